@@ -96,6 +96,18 @@ std::string line(const Fact& fact) {
           [](const ZookeeperBehind& f) { return fmt::format("ZooKeeper behind by {}", f.records); },
           [](const OperatorActed& f) { return f.what; },
           [](const TopicVanished& f) { return fmt::format("a topic vanished partitions={}", f.partitions); },
+          [](const Reason& f) { return line(f); },
+          [](const TopicsCounted& f) { return fmt::format("topics {} partitions={}", f.topics, f.partitions); },
+          [](const IsrChanged& f) {
+            return fmt::format("isr {} partitions={} last={}", f.joined ? "joined" : "left", f.partitions,
+                               f.last_in_sync);
+          },
+          [&](const LeadersElected& f) {
+            return fmt::format("{} election partitions={}{}",
+                               f.type == LeadersElected::Type::kPreferred ? "preferred" : "unclean", f.partitions,
+                               list(f.leaders));
+          },
+          [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
           [](const PartitionLed& f) {
             return fmt::format("n{} leads partition {} e{}", f.broker.value(), f.partition, f.epoch);
           },

@@ -11,6 +11,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/reason.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/engine/queue.hpp"
 
@@ -87,6 +88,31 @@ struct PartitionsLed {
   std::int64_t partitions = 0;
   std::int64_t unreadable = 0;  // of these: their log directory has failed
   friend bool operator==(const PartitionsLed&, const PartitionsLed&) = default;
+};
+/// The committed metadata now contain this many topics and partitions.
+struct TopicsCounted {
+  std::int64_t topics = 0;
+  std::int64_t partitions = 0;
+  std::int64_t unreplicated = 0;  // partitions with a single replica
+  friend bool operator==(const TopicsCounted&, const TopicsCounted&) = default;
+};
+/// A committed change removed the observed broker from the ISR of existing partitions, or added it.
+struct IsrChanged {
+  bool joined = false;
+  std::int64_t partitions = 0;
+  std::int64_t last_in_sync = 0;  // of these: partitions that went offline because it was the last in-sync replica
+};
+/// The controller committed preferred or unclean leader elections.
+struct LeadersElected {
+  enum class Type : std::uint8_t { kPreferred, kUnclean } type = Type::kPreferred;
+  std::int64_t partitions = 0;
+  std::vector<NodeId> leaders{};  // the brokers that became leaders
+};
+/// The observed coordinator became the leader without metadata that had been committed.
+struct MetadataLost {
+  std::int64_t records = 0;  // metadata records, or ZooKeeper transactions
+  std::int64_t topics = 0;
+  std::int64_t partitions = 0;
 };
 /// These controllers vote now (KIP-853).
 struct VotersChanged {
@@ -204,7 +230,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             DamageRead, GaveUp, EnsemblePhase, SessionsExpired, SessionConnected, SessionWrote,
                             CommitAdvanced, PartitionStands, PartitionFlows, ClientError, RecordsFailed, RecordsLost,
                             PartitionLed, MigrationEntered, MigrationWorked, MigrationAwaits, MigrationStuck,
-                            MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished>;
+                            MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
+                            IsrChanged, LeadersElected, MetadataLost>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -174,6 +174,7 @@ struct DataClients {
   std::int32_t partitions = 0;
   Acks acks = Acks::kAll;  // of producers
   Duration every{};        // of producers: each writes a record to each partition
+  ConfigValues config{};   // Kafka's client keys
 };
 /// Clients of ZooKeeper that are no brokers; there are none under KRaft.
 struct ZookeeperClients {

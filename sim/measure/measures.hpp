@@ -183,8 +183,16 @@ struct JmxSample {
   std::int64_t value = 0;
 };
 
+/// The run depends on behaviour that the model lacks, so its client impact may be understated.
+struct NotModelled {
+  std::string mechanism;  // a stable identifier, such as "log_recovery"
+  std::string text;
+};
+
 struct Measures {
   cluster::Coordination coordination{};
+  Time end{};  // of the observation; an interval without an end lasted at least until then
+  std::vector<NotModelled> not_modelled;
   std::vector<Failover> failovers;
   std::vector<Failover> ensemble;  // ZooKeeper's own
   CommitStages commit;

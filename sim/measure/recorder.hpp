@@ -93,6 +93,11 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::RecordsFailed& failed);
   void on(const cluster::Observation& observation, const cluster::RecordsLost& lost);
   void on(const cluster::Observation&, const cluster::PartitionLed&) {}
+  void on(const cluster::Observation&, const cluster::Reason&) {}
+  void on(const cluster::Observation&, const cluster::TopicsCounted&) {}
+  void on(const cluster::Observation&, const cluster::IsrChanged&) {}
+  void on(const cluster::Observation&, const cluster::LeadersElected&) {}
+  void on(const cluster::Observation&, const cluster::MetadataLost&) {}
   void on(const cluster::Observation& observation, const cluster::MigrationEntered& entered);
   void on(const cluster::Observation& observation, const cluster::MigrationWorked& worked);
   void on(const cluster::Observation& observation, const cluster::MigrationAwaits& awaits);

@@ -12,6 +12,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/fault_words.hpp"
+#include "sim/cluster/reason.hpp"
 
 namespace kraftsim::measure {
 
@@ -61,6 +62,7 @@ struct Entry {
   std::string text;                  // "controller 3 is the active controller"
   std::optional<std::size_t> cause;  // the entry that set it off, by its place in the list; none: nobody knows
   std::optional<Duration> duration;  // where it has one
+  std::vector<cluster::Reason> reasons{};  // the timeouts and errors behind it, most significant first
 };
 
 /// Somebody was the active controller.

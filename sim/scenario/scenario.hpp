@@ -34,6 +34,7 @@ struct Expectation {
   std::optional<std::int64_t> most;             // of a metric that counts: so many in the whole run
   std::string verdict;                         // "live"
   Duration within{};                           // after the last fault has ended
+  bool over_sweep = false;                     // evaluated on the samples of all seeds together, not on each run
 };
 
 /// What a file that was written for one run says of it: `replay` takes the seed from here and compares the outcome.
