@@ -50,7 +50,7 @@ inline constexpr std::int32_t kFirstBroker = 101;
 
 // ---- configuration keys ----
 
-enum class KeyRole : std::uint8_t { kController, kBroker, kZookeeperServer };
+enum class KeyRole : std::uint8_t { kController, kBroker, kZookeeperServer, kClient };
 
 /// One configuration key as a scenario may set it. Tables of these drive the reader, the schema and the docs.
 struct ConfigKey {
@@ -60,6 +60,9 @@ struct ConfigKey {
   std::int64_t min;
   std::int64_t max;
   std::string_view what;  // one sentence
+
+  /// Kafka spells the value true or false. A feature level is a number even if it has only two values.
+  [[nodiscard]] constexpr bool is_boolean() const { return min == 0 && max == 1 && !name.ends_with(".version"); }
 };
 
 /// Values by key, in the key's own unit (milliseconds for `.ms`). Only what a scenario set.

@@ -1,29 +1,91 @@
-// Defaults are Kafka's (ReplicationConfigs and ServerLogConfigs of 4.x).
+// Defaults are those of Kafka 4.x (ReplicationConfigs, ServerLogConfigs, ProducerConfig and ConsumerConfig).
 #include "sim/data/config.hpp"
 
+#include <algorithm>
+#include <chrono>
+
 namespace kraftsim::data {
+namespace {
+
+constexpr std::int64_t kJavaIntMax = 2'147'483'647;
+constexpr const char* kStrictMinIsrKey = "replica.strict.min.isr";
+constexpr const char* kRetryBackoffMaxKey = "retry.backoff.max.ms";
+constexpr const char* kLeaderDiscoveryKey = "client.leader.discovery";
+
+}  // namespace
 
 std::vector<cluster::ConfigKey> config_keys() {
-  constexpr std::int64_t kDay = 86'400'000;
   constexpr auto kBroker = cluster::KeyRole::kBroker;
   return {
-      {"min.insync.replicas", kBroker, 1, 1, 1000,
-       "A partition with fewer in-sync replicas takes no records with acks=all, and commits none."},
-      {"replica.lag.time.max.ms", kBroker, 30'000, 1, kDay,
-       "A follower that has not caught up for so long leaves the in-sync replicas; looked at every half of this."},
-      {"replica.fetch.wait.max.ms", kBroker, 500, 1, kDay,
-       "How long a follower's fetch waits at the leader when there is nothing new."},
+      {cluster::kMinInsync, kBroker, 1, 1, 1000,
+       "A partition with fewer in-sync replicas rejects acks=all writes. Since Kafka 3.7 its high watermark stops "
+       "too."},
+      {kReplicaLagKey, kBroker, 30'000, 1, kJavaIntMax,
+       "A follower that has not caught up for this long leaves the ISR. The leader checks at half this interval."},
+      {kReplicaFetchWaitKey, kBroker, 500, 0, kJavaIntMax,
+       "How long this broker's replica fetches wait at the leader for new records."},
+      {kReplicaFetchBackoffKey, kBroker, 1000, 0, kJavaIntMax, "Delay before a follower retries a failed fetch."},
+      {kReplicaSocketTimeoutKey, kBroker, 30'000, 1, kJavaIntMax,
+       "How long a follower waits for the connection when it reconnects to a leader."},
+      {kRequestTimeoutKey, kBroker, 30'000, 1, kJavaIntMax,
+       "How long a follower waits for a Fetch response. Kafka's other uses of this broker key are not modelled."},
+      {kStrictMinIsrKey, kBroker, 1, 0, 1,
+       "The high watermark stops below min.insync.replicas, which is capped at the replication factor (KAFKA-15583, "
+       "Kafka 3.7). Not a Kafka key: it selects the behaviour of a release."},
   };
 }
 
 ReplicaConfig replica_config(const cluster::ConfigValues& values) {
   const std::vector<cluster::ConfigKey> keys = config_keys();
-  const auto ms = [&](std::string_view name) {
-    return std::chrono::milliseconds(cluster::config_value(values, keys, name));
+  const auto number = [&](const char* name) { return cluster::config_value(values, keys, name); };
+  const auto ms = [&](const char* name) { return std::chrono::milliseconds(number(name)); };
+  return {.lag_time_max = ms(kReplicaLagKey),
+          .fetch_wait_max = ms(kReplicaFetchWaitKey),
+          // Simulated time must advance between two retries, even on a network without latency.
+          .fetch_backoff = std::max(ms(kReplicaFetchBackoffKey), std::chrono::milliseconds(1)),
+          .socket_timeout = ms(kReplicaSocketTimeoutKey),
+          .request_timeout = ms(kRequestTimeoutKey),
+          .min_insync = number(cluster::kMinInsync),
+          .strict_min_isr = number(kStrictMinIsrKey) != 0};
+}
+
+std::vector<cluster::ConfigKey> client_keys() {
+  constexpr auto kClient = cluster::KeyRole::kClient;
+  return {
+      {kRequestTimeoutKey, kClient, 30'000, 1, kJavaIntMax,
+       "How long a client waits for a response before it closes the connection, refreshes its metadata and retries."},
+      {kDeliveryTimeoutKey, kClient, 120'000, 1, kJavaIntMax,
+       "A producer fails records that are not acknowledged in this time. The default is raised to request.timeout.ms "
+       "if that is longer."},
+      {kMetadataMaxAgeKey, kClient, 300'000, 0, kJavaIntMax,
+       "A client refreshes its metadata at this interval even if no request fails."},
+      {kFetchMaxWaitKey, kClient, 500, 0, kJavaIntMax, "How long a consumer's fetch waits at the leader for records."},
+      {kRetryBackoffMaxKey, kClient, 1000, 1, kJavaIntMax,
+       "Upper limit of the retry backoff, which starts at 100 ms and doubles (KIP-580, Kafka 3.7)."},
+      {kLeaderDiscoveryKey, kClient, 1, 0, 1,
+       "A client learns of a new leader from an error response and retries there at once (KIP-951, Kafka 3.7). Not a "
+       "Kafka key: it selects the behaviour of a release."},
   };
-  return {.lag_time_max = ms("replica.lag.time.max.ms"),
-          .fetch_wait_max = ms("replica.fetch.wait.max.ms"),
-          .min_insync = cluster::config_value(values, keys, "min.insync.replicas")};
+}
+
+ClientConfig client_config(const cluster::ConfigValues& values) {
+  const std::vector<cluster::ConfigKey> keys = client_keys();
+  const auto number = [&](const char* name) { return cluster::config_value(values, keys, name); };
+  const auto ms = [&](const char* name) { return std::chrono::milliseconds(number(name)); };
+  const auto request = ms(kRequestTimeoutKey);
+  const auto delivery = ms(kDeliveryTimeoutKey);
+  return {.request_timeout = request,
+          .delivery_timeout = values.contains(kDeliveryTimeoutKey) ? delivery : std::max(delivery, request),
+          .metadata_max_age = ms(kMetadataMaxAgeKey),
+          .fetch_max_wait = ms(kFetchMaxWaitKey),
+          .retry_backoff_max = ms(kRetryBackoffMaxKey),
+          .leader_discovery = number(kLeaderDiscoveryKey) != 0};
+}
+
+kraft::Duration ClientConfig::backoff(int failures) const {
+  constexpr kraft::Duration kInitial = std::chrono::milliseconds(100);  // retry.backoff.ms
+  constexpr int kMostDoublings = 25;                                    // exceeds any retry.backoff.max.ms
+  return std::min(retry_backoff_max, kInitial * (1 << std::min(failures, kMostDoublings)));
 }
 
 }  // namespace kraftsim::data

@@ -1,15 +1,50 @@
-// The configuration keys of brokers that concern their data plane. They are the same under both coordinations, whose
-// tables take them in.
+// The configuration keys of the data plane: those of brokers, and those of producers and consumers. They are the same
+// in every metadata mode.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
-#include "sim/data/replica_manager.hpp"
 
 namespace kraftsim::data {
 
+inline constexpr const char* kRequestTimeoutKey = "request.timeout.ms";
+inline constexpr const char* kDeliveryTimeoutKey = "delivery.timeout.ms";
+inline constexpr const char* kMetadataMaxAgeKey = "metadata.max.age.ms";
+inline constexpr const char* kFetchMaxWaitKey = "fetch.max.wait.ms";
+inline constexpr const char* kReplicaLagKey = "replica.lag.time.max.ms";
+inline constexpr const char* kReplicaFetchWaitKey = "replica.fetch.wait.max.ms";
+inline constexpr const char* kReplicaFetchBackoffKey = "replica.fetch.backoff.ms";
+inline constexpr const char* kReplicaSocketTimeoutKey = "replica.socket.timeout.ms";
+
+struct ReplicaConfig {
+  kraft::Duration lag_time_max{};
+  kraft::Duration fetch_wait_max{};
+  kraft::Duration fetch_backoff{};
+  kraft::Duration socket_timeout{};
+  kraft::Duration request_timeout{};
+  std::int64_t min_insync = 0;
+  bool strict_min_isr = false;
+};
+
+struct ClientConfig {
+  kraft::Duration request_timeout{};
+  kraft::Duration delivery_timeout{};
+  kraft::Duration metadata_max_age{};
+  kraft::Duration fetch_max_wait{};
+  kraft::Duration retry_backoff_max{};
+  bool leader_discovery = false;
+
+  /// The delay before a retry that follows this many earlier failures (KIP-580, without jitter).
+  [[nodiscard]] kraft::Duration backoff(int failures) const;
+};
+
+/// The keys of brokers.
 [[nodiscard]] std::vector<cluster::ConfigKey> config_keys();
 [[nodiscard]] ReplicaConfig replica_config(const cluster::ConfigValues& values);
+
+[[nodiscard]] std::vector<cluster::ConfigKey> client_keys();
+[[nodiscard]] ClientConfig client_config(const cluster::ConfigValues& values);
 
 }  // namespace kraftsim::data

@@ -75,6 +75,8 @@ class DataPlane {
   };
   [[nodiscard]] std::vector<WantedIsr> take_isrs() { return std::exchange(isrs_, {}); }
   [[nodiscard]] std::vector<cluster::Fact> take_facts() { return std::exchange(facts_, {}); }
+  /// The timeouts and rejections that brokers encountered as leaders or followers, by broker.
+  [[nodiscard]] std::vector<std::pair<NodeId, cluster::Reason>> take_reasons() { return std::exchange(reasons_, {}); }
 
  private:
   struct Broker {
@@ -101,6 +103,7 @@ class DataPlane {
   std::vector<Leadership> latest_;  // of each partition: the leader in its latest epoch
   std::vector<WantedIsr> isrs_;
   std::vector<cluster::Fact> facts_;
+  std::vector<std::pair<NodeId, cluster::Reason>> reasons_;
 };
 
 }  // namespace kraftsim::data

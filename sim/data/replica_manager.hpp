@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 #include "sim/data/partition_log.hpp"
 
@@ -30,12 +31,6 @@ struct PartitionState {
   Leadership now{};
   std::int64_t version = -1;  // rises with every change (the partition epoch)
   std::int32_t min_insync = 0;  // min.insync.replicas of its topic or of all brokers; 0: nobody has set it there
-};
-
-struct ReplicaConfig {
-  Duration lag_time_max = std::chrono::seconds(30);       // replica.lag.time.max.ms
-  Duration fetch_wait_max = std::chrono::milliseconds(500);  // replica.fetch.wait.max.ms
-  std::int64_t min_insync = 1;                            // min.insync.replicas
 };
 
 /// The connection that brought a request.

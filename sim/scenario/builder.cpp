@@ -395,6 +395,10 @@ class Builder {
       expected.within = view.duration("within");
       expected.metric = view.text("metric");
       expected.verdict = view.text("verdict");
+      expected.over_sweep = view.text("over") == "sweep";
+      if (expected.over_sweep && !view.has("metric")) {
+        view.wrong(problems_, "over", "expected \"run\", got \"sweep\": only a metric can be bounded over a sweep");
+      }
       if (view.has("metric")) {
         bounds(view, expected);
       } else if (view.has("no_alert")) {

@@ -24,6 +24,7 @@ std::string_view home(KeyRole role) {
     case KeyRole::kController: return "/cluster/controllers/config";
     case KeyRole::kBroker: return "/cluster/brokers/config";
     case KeyRole::kZookeeperServer: return "/cluster/zookeeper/config";
+    case KeyRole::kClient: return "/workload/N/clients/config";
   }
   return {};
 }
@@ -197,7 +198,7 @@ class Checker {
       const std::string at = pointer_to(pointer, member.name);
       if (member.name == "source") {
         read_.text(member.value, at);
-      } else if (std::find(names.begin(), names.end(), member.name) != names.end()) {
+      } else if (std::ranges::count(names, member.name) + std::ranges::count(kRetiredServices, member.name) > 0) {
         read_.latency(member.value, at);
       } else {
         problems_.add_unknown(member.name_place, at,

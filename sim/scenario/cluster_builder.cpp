@@ -47,7 +47,7 @@ void overlay(const ObjectView& view, world::DiskProfile& disk) {
 void overlay(const Value* times, cluster::ServiceTimes& service) {
   if (times == nullptr) return;
   for (const Member& member : times->members) {
-    if (member.name == "source") continue;
+    if (member.name == "source" || std::ranges::count(kRetiredServices, member.name) > 0) continue;
     if (const auto time = ValueReader(nullptr).latency(member.value, {})) service[member.name] = *time;
   }
 }
@@ -65,21 +65,22 @@ void overlay(const ObjectView& view, std::vector<cluster::PauseSpec>& pauses) {
   }
 }
 
-/// Disk, service times and configuration of a role or of one node, on top of what `node` has.
-void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
-  overlay(view.object("disk"), node.disk);
-  overlay(view.find("service"), node.service);
-  const Value* config = view.find("config");
+void overlay(const Value* config, Coordination coordination, KeyRole role, cluster::ConfigValues& values) {
   if (config == nullptr) return;
   for (const Member& member : config->members) {
     for (const KnownKey& known : known_keys()) {
       const bool applies = known.coordination == coordination || coordination == Coordination::kMigration;
       if (!applies || known.key.role != role || known.key.name != member.name) continue;
-      if (const auto value = ValueReader(nullptr).config(member.value, {}, known.key)) {
-        node.config[member.name] = *value;
-      }
+      if (const auto value = ValueReader(nullptr).config(member.value, {}, known.key)) values[member.name] = *value;
     }
   }
+}
+
+/// Disk, service times and configuration of a role or of one node, on top of what `node` has.
+void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
+  overlay(view.object("disk"), node.disk);
+  overlay(view.find("service"), node.service);
+  overlay(view.find("config"), coordination, role, node.config);
 }
 
 std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
@@ -150,7 +151,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
                            topics.count("min_insync_replicas")});
   }
   links(spec, problems);
-  spec.workload = workload();
+  spec.workload = workload(coordination);
   if (moves) {
     spec.migration = migration(problems);
     spec.workload.administration = administration();
@@ -250,7 +251,7 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   }
 }
 
-void ClusterBuilder::add_data_clients(const ObjectView& view, cluster::Workload& load) const {
+void ClusterBuilder::add_data_clients(const ObjectView& view, Coordination mode, cluster::Workload& load) const {
   std::int32_t partitions = 0;
   for (const ObjectView& topics : scenario_.object("cluster").objects("topics")) {
     const std::int64_t all = std::int64_t{topics.count("count")} * topics.count("partitions");
@@ -262,6 +263,8 @@ void ClusterBuilder::add_data_clients(const ObjectView& view, cluster::Workload&
   clients.acks = view.text("acks") == "0"   ? cluster::Acks::kNone
                  : view.text("acks") == "1" ? cluster::Acks::kLeader
                                             : cluster::Acks::kAll;
+  clients.config = settings_of(release(), mode, KeyRole::kClient);
+  overlay(view.find("config"), mode, KeyRole::kClient, clients.config);
   for (const bool reads : {false, true}) {
     clients.reads = reads;
     clients.count = view.count(reads ? "consumers" : "producers");
@@ -269,7 +272,7 @@ void ClusterBuilder::add_data_clients(const ObjectView& view, cluster::Workload&
   }
 }
 
-cluster::Workload ClusterBuilder::workload() const {
+cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
   cluster::Workload load;
   for (const ObjectView& item : scenario_.objects("workload")) {
     const ObjectView clients = item.object("clients");
@@ -278,7 +281,7 @@ cluster::Workload ClusterBuilder::workload() const {
       sessions.count = clients.count("zookeeper_sessions");
       if (clients.has("zookeeper_writes_every")) sessions.writes_every = clients.duration("zookeeper_writes_every");
     }
-    add_data_clients(clients, load);
+    add_data_clients(clients, coordination, load);
     if (!item.has("create_topics")) continue;
     const ObjectView topics = item.object("create_topics");
     load.create_topics.push_back({topics.duration("every"), topics.count("partitions"), topics.count("replication"),

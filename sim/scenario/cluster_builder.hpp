@@ -48,8 +48,8 @@ class ClusterBuilder {
   void exceptions(cluster::ClusterSpec& spec) const;
   static void share_files(cluster::ClusterSpec& spec);
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
-  [[nodiscard]] cluster::Workload workload() const;
-  void add_data_clients(const ObjectView& view, cluster::Workload& load) const;
+  [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
+  void add_data_clients(const ObjectView& view, cluster::Coordination mode, cluster::Workload& load) const;
   [[nodiscard]] std::vector<cluster::QuorumChange> quorum_changes() const;
   [[nodiscard]] std::vector<cluster::AdministrationLoad> administration() const;
   [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;

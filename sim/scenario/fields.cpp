@@ -475,6 +475,8 @@ std::vector<ObjectType> workload_objects() {
             .what = "Consumers. Each reads the partitions in use."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
             .what = "How many partitions these producers and consumers use: the first of the initial topics."},
+           {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kClient,
+            .what = "Kafka's producer and consumer keys, such as request.timeout.ms (`kraftsim list config`)."},
            {.name = "zookeeper_sessions", .kind = Kind::kInteger, .fallback = "0", .max = kMostSessions,
             .what = "ZooKeeper sessions of clients other than brokers; there are none under KRaft."},
            {.name = "zookeeper_writes_every", .kind = Kind::kDuration,
@@ -510,9 +512,13 @@ std::vector<ObjectType> expectation_objects() {
           {.name = "metric",
            .kind = Kind::kChoice,
            .choices = metric_names(),
+           .deprecated_choices = {"unavailable_commits"},
            .what = "The metric to bound: one of `kraftsim list metrics`."},
           {.name = "coordination", .kind = Kind::kChoice, .choices = coordinations(),
            .what = "By default each that the scenario runs on."},
+          {.name = "over", .kind = Kind::kChoice, .choices = {"run", "sweep"}, .fallback = "run",
+           .what = "The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep "
+                   "together."},
       },
       .one_of = {{"metric", "no_alert", "verdict"}}};
   for (const std::string_view quantile : {"min", "p50", "p90", "p95", "p99", "p99.9", "max"}) {

@@ -44,6 +44,7 @@ struct Field {
   Shape shape = Shape::kOne;
   std::string_view of{};
   std::vector<std::string_view> choices{};
+  std::vector<std::string_view> deprecated_choices{};  // still accepted, but never suggested
   std::optional<cluster::KeyRole> role{};
   bool required = false;
   std::string_view fallback{};  // the default as a file would state it, without quotes; empty: see `what`

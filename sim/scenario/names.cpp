@@ -24,10 +24,13 @@ const std::vector<KnownKey>& known_keys() {
     for (const KeyRole role : {KeyRole::kController, KeyRole::kBroker}) {
       keys.push_back({Coordination::kMigration,
                       {cluster::kMigrationEnable, role, 0, 0, 1,
-                       "1: it takes part in a move from ZooKeeper to KRaft. The operator sets it; a fault that "
-                       "restarts a node with another value is a mistake of his."}});
+                       "The node takes part in a ZooKeeper to KRaft migration. The migration steps set it; a restart "
+                       "fault can set another value to simulate a misconfiguration."}});
     }
     for (const auto& key : data::config_keys()) keys.push_back({Coordination::kZookeeper, key});
+    for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper}) {
+      for (const auto& key : data::client_keys()) keys.push_back({mode, key});
+    }
     return keys;
   }();
   return kKeys;
@@ -49,6 +52,7 @@ std::string_view plural(KeyRole role) {
     case KeyRole::kController: return "controllers";
     case KeyRole::kBroker: return "brokers";
     case KeyRole::kZookeeperServer: return "ZooKeeper servers";
+    case KeyRole::kClient: return "clients";
   }
   return {};
 }

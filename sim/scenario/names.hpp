@@ -2,6 +2,7 @@
 // by side, for the checker, the schema and `kraftsim list`.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,8 @@ struct KnownService {
   cluster::ServiceName service;
 };
 [[nodiscard]] const std::vector<KnownService>& known_services();
+/// Kinds of work that earlier versions of kraftsim had. They are accepted with a warning and have no effect.
+inline constexpr std::array<std::string_view, 2> kRetiredServices{"client.response", "controller.partition"};
 
 /// "controllers", "brokers", "ZooKeeper servers".
 [[nodiscard]] std::string_view plural(cluster::KeyRole role);

@@ -65,6 +65,7 @@ kraft::Duration ObjectView::duration(std::string_view name) const {
 
 std::string ObjectView::text(std::string_view name) const {
   const Value* value = find(name);
+  if (value != nullptr && kSilent.choice(*value, {}, field(name))) return value->text;  // it may be a number
   const auto stated = value == nullptr ? std::nullopt : kSilent.text(*value, {});
   return stated.value_or(std::string(field(name).fallback));
 }

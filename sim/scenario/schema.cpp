@@ -25,7 +25,8 @@ Json config_schema(const cluster::ConfigKey& key) {
                     {"default", key.default_value},
                     {"description", key.what}};
   if (key.min != 0 || key.max != 1) return number;
-  return {{"type", {"integer", "boolean"}}, {"minimum", 0}, {"maximum", 1}, {"default", key.default_value},
+  const Json fallback = key.is_boolean() ? Json(key.default_value != 0) : Json(key.default_value);
+  return {{"type", {"integer", "boolean"}}, {"minimum", 0}, {"maximum", 1}, {"default", fallback},
           {"description", key.what}};
 }
 
@@ -35,6 +36,7 @@ std::string_view config_name(cluster::KeyRole role) {
     case cluster::KeyRole::kController: return "controller_config";
     case cluster::KeyRole::kBroker: return "broker_config";
     case cluster::KeyRole::kZookeeperServer: return "zookeeper_config";
+    case cluster::KeyRole::kClient: return "client_config";
   }
   return {};
 }
@@ -51,6 +53,7 @@ Json configs() {
     const std::string_view of_role = config_name(known.key.role);
     Json& properties = result[std::string(of_role)];
     if (!properties.contains(name)) properties[name] = config_schema(known.key);
+    if (known.key.role == cluster::KeyRole::kClient) continue;  // not a key of any node
     const Json key = ref(std::string_view(fmt::format("{}/properties/{}", of_role, name)));
     if (known.key.role != cluster::KeyRole::kBroker) either[name] = key;
     if (!any.contains(name)) any[name] = key;
@@ -69,6 +72,11 @@ Json service_object() {
     Json latency = ref("latency");
     latency["description"] = known.service.what;
     properties[std::string(known.service.name)] = latency;
+  }
+  for (const std::string_view name : kRetiredServices) {
+    Json latency = ref("latency");
+    latency["deprecated"] = true;
+    properties[std::string(name)] = latency;
   }
   return {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
 }
@@ -143,6 +151,16 @@ Json nodes_object() {
   return {{"type", "object"}, {"patternProperties", patterns}, {"additionalProperties", false}};
 }
 
+/// A choice that is a single digit may be written as a number.
+Json choice_schema(const Field& field) {
+  Json values(field.choices);
+  for (const std::string_view choice : field.choices) {
+    if (choice.size() == 1 && choice[0] >= '0' && choice[0] <= '9') values.push_back(choice[0] - '0');
+  }
+  for (const std::string_view alias : field.deprecated_choices) values.push_back(alias);
+  return {{"enum", values}};
+}
+
 Json one(const Field& field) {
   switch (field.kind) {
     case Kind::kText: return {{"type", "string"}};
@@ -155,7 +173,7 @@ Json one(const Field& field) {
     case Kind::kFraction: return ref("fraction");
     case Kind::kRate: return ref("rate");
     case Kind::kTarget: return ref("target");
-    case Kind::kChoice: return {{"enum", field.choices}};
+    case Kind::kChoice: return choice_schema(field);
     case Kind::kConfig: return ref(field.role ? config_name(*field.role) : kAnyConfig);
     case Kind::kService: return ref("service");
     case Kind::kNodes: return nodes_object();

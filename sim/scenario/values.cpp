@@ -204,9 +204,10 @@ std::optional<cluster::Target> ValueReader::target(const Value& value, Pointer p
 }
 
 std::optional<std::string> ValueReader::choice(const Value& value, Pointer pointer, const Field& field) const {
-  const bool known = std::find(field.choices.begin(), field.choices.end(), value.text) != field.choices.end();
-  // A version reads like a number.
-  if ((value.kind == Value::Kind::kString || value.kind == Value::Kind::kDecimal) && known) return value.text;
+  const bool known =
+      std::ranges::count(field.choices, value.text) + std::ranges::count(field.deprecated_choices, value.text) > 0;
+  // A release and acks may be written as numbers.
+  if ((value.kind == Value::Kind::kString || is_number(value)) && known) return value.text;
   if (problems_ != nullptr) {
     const std::vector<std::string> names(field.choices.begin(), field.choices.end());
     std::string message = fmt::format("{} is not one of {}", describe(value), fmt::join(names, " "));
@@ -219,6 +220,9 @@ std::optional<std::int64_t> ValueReader::config(const Value& value, Pointer poin
                                                 const cluster::ConfigKey& key) const {
   const bool is_switch = key.min == 0 && key.max == 1;
   if (is_switch && value.kind == Value::Kind::kBoolean) return value.text == "true" ? 1 : 0;
+  if (key.is_boolean() && value.kind != Value::Kind::kInteger) {
+    return bad(value, pointer, fmt::format("expected true or false without quotes, got {}", describe(value)));
+  }
   if (value.kind == Value::Kind::kString) {
     std::string meant;
     if (const auto length = parse_duration(shown(value.text)); length.value && key.name.ends_with(".ms")) {

@@ -22,9 +22,9 @@ constexpr PartitionIndex kOnly{0};
 /// A partition on three brokers. Messages of each pair arrive in order, and when `deliver` says so.
 class Trio {
  public:
-  explicit Trio(ReplicaConfig config = {}) {
+  explicit Trio(const cluster::ConfigValues& config = {}) {
     for (const NodeId node : nodes_) {
-      brokers_.emplace(node, ReplicaManager(node, config, 1));
+      brokers_.emplace(node, ReplicaManager(node, replica_config(config), 1));
       brokers_.at(node).start(now_);
       known_[node] = 0;
     }
@@ -156,7 +156,7 @@ TEST_CASE("a record is acknowledged with acks=all when all in-sync replicas have
 }
 
 TEST_CASE("with fewer in-sync replicas than there must be, acks=all is refused") {
-  Trio trio({.min_insync = 2});
+  Trio trio(cluster::ConfigValues{{cluster::kMinInsync, 2}});
   trio.settle();
   trio.change({NodeId(101)}, NodeId(101));
   trio.learn(NodeId(101));
@@ -186,7 +186,7 @@ TEST_CASE("what only the leader had is lost with it, and its log is cut to the n
 TEST_CASE("what was on the disk before one power failure is there after the next") {
   const NodeId node(101);
   const Time begin(1h);
-  ReplicaManager broker(node, {}, 1);
+  ReplicaManager broker(node, replica_config({}), 1);
   const auto runs_and_writes = [&](Time at, std::int64_t version, std::int64_t records) {
     ReplicaManager::Effects fx;
     broker.start(at);
@@ -205,7 +205,7 @@ TEST_CASE("property: whoever is elected from the ISR has all that was acknowledg
   std::int64_t acknowledged = 0;
   for (std::uint64_t seed = 1; seed <= 20000; ++seed) {
     kraft::Rng rng(seed);
-    Trio trio({.lag_time_max = 2s, .min_insync = static_cast<std::int64_t>(1 + seed % 2)});
+    Trio trio({{kReplicaLagKey, 2000}, {cluster::kMinInsync, static_cast<std::int64_t>(1 + seed % 2)}});
     for (int step = 0; step < 400; ++step) {
       const NodeId node = trio.nodes()[rng.below(3)];
       switch (rng.below(8)) {
