@@ -1,6 +1,8 @@
 # generated/kraftsim_version.hpp: what `kraftsim version` and every result object say about the build. Only
 # sim/report/build.cpp includes it, so that a new commit recompiles one file and no more.
+include(${CMAKE_CURRENT_LIST_DIR}/Source.cmake)
 set(KRAFTSIM_COMMIT unknown)
+set(KRAFTSIM_SOURCE "")
 set(git git -c safe.directory=${PROJECT_SOURCE_DIR} -C ${PROJECT_SOURCE_DIR})
 execute_process(COMMAND ${git} rev-parse --show-toplevel
   OUTPUT_VARIABLE top OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
@@ -9,6 +11,7 @@ if(top STREQUAL PROJECT_SOURCE_DIR)
     RESULT_VARIABLE failed OUTPUT_VARIABLE head OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
   if(NOT failed)
     set(KRAFTSIM_COMMIT ${head})
+    kraftsim_pinned_source(${PROJECT_SOURCE_DIR} KRAFTSIM_SOURCE)
   endif()
   # A new commit configures again.
   execute_process(COMMAND ${git} rev-parse --git-path logs/HEAD

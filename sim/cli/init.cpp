@@ -6,6 +6,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/report/build.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/shell_word.hpp"
 
@@ -19,13 +20,32 @@ constexpr const char* kGithub = ".github/workflows/cluster.yml";
 constexpr const char* kGitlab = ".gitlab-ci.yml";
 
 void init_options(Options& options) {
-  options.add_options()("gitlab", po::bool_switch(), "write a CI file for GitLab, not for GitHub");
+  options.add_options()("gitlab", po::bool_switch(), "write a CI file for GitLab, not for GitHub")(
+      "source", po::value<std::string>()->value_name("URL"),
+      "where CI installs kraftsim from: git+https://HOST/PATH@COMMIT, or the URL of a wheel");
+}
+
+/// The URL is written to a file that will be committed, so it must not contain credentials. Errors do not repeat it.
+std::string install_source(const Arguments& arguments) {
+  if (arguments.count("source") == 0) return report::pinned_source();
+  const std::string url = arguments["source"].as<std::string>();
+  const std::size_t scheme = url.find("://");
+  if (scheme == std::string::npos || scenario::shell_word(url) != url) {
+    throw UsageError("--source: expected a URL such as git+https://HOST/PATH@COMMIT, without a query or fragment");
+  }
+  const std::string rest = url.substr(scheme + 3);
+  const std::string authority = rest.substr(0, rest.find('/'));
+  if (const std::size_t at = authority.rfind('@'); at != std::string::npos && authority.substr(0, at) != "git") {
+    throw UsageError("--source: expected a URL without credentials; keep them in the CI system's secrets");
+  }
+  return url;
 }
 
 int init_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
   const fs::path folder = given.empty() ? "." : given.front();
   const std::string_view unwanted = flag(arguments, "gitlab") ? kGithub : kGitlab;
+  const std::string source = install_source(arguments);
   std::error_code error;
   for (const scenario::BuiltIn& file : scenario::first_project()) {
     if (file.name == unwanted) continue;
@@ -36,8 +56,17 @@ int init_main(const Arguments& arguments) {
     }
     fs::create_directories(path.parent_path().empty() ? fs::path(".") : path.parent_path(), error);
     if (error) throw OutputError(fmt::format("'{}' cannot be made: {}", path.parent_path().string(), error.message()));
-    write_file(path, std::string(file.text));
+    constexpr std::string_view kSourceVariable = "KRAFTSIM_SOURCE: \"";
+    std::string text(file.text);
+    const std::size_t variable = text.find(kSourceVariable);
+    if (variable != std::string::npos) text.insert(variable + kSourceVariable.size(), source);
+    write_file(path, text);
     print(fmt::format("wrote  {}\n", path.string()));
+    if (variable == std::string::npos) continue;
+    print(source.empty()
+              ? "       Fill in KRAFTSIM_SOURCE there, as git+https://HOST/PATH@COMMIT; the job fails until then.\n"
+                "       kraftsim is not on PyPI, and this build does not come from a published commit.\n"
+              : fmt::format("       It installs kraftsim from {}\n", source));
   }
   const std::string scenario = (folder / scenario::first_project().front().name).lexically_normal().string();
   print(fmt::format("\nNext:\n"
@@ -56,10 +85,12 @@ Command init_command() {
       .operands = "[FOLDER]",
       .least = 0,
       .most = 1,
-      .help = "Writes cluster.kraftsim.json, test_cluster.py and a CI file into FOLDER, by default the present one,\n"
-              "and says what to type next. It never changes a file that is there.\n\n"
-              "  kraftsim init\n"
-              "  kraftsim init my_project --gitlab",
+      .help =
+          "Writes cluster.kraftsim.json, test_cluster.py and a CI file into FOLDER, by default the present one,\n"
+          "and says what to type next. It never changes a file that is there. The CI file installs the\n"
+          "commit that this kraftsim was built from; if that is unknown, the command says what to fill in.\n\n"
+          "  kraftsim init\n"
+          "  kraftsim init my_project --gitlab",
       .options = init_options,
       .run = init_main,
   };

@@ -7,4 +7,6 @@ namespace kraftsim::report {
 
 Build this_build() { return {KRAFTSIM_VERSION, KRAFTSIM_COMMIT, KRAFTSIM_COMPILER}; }
 
+std::string pinned_source() { return KRAFTSIM_SOURCE; }
+
 }  // namespace kraftsim::report

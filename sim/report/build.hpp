@@ -14,5 +14,7 @@ struct Build {
 
 /// The program that runs.
 [[nodiscard]] Build this_build();
+/// The pip URL of the commit that it was built from, without credentials; empty if none is known (cmake/Source.cmake).
+[[nodiscard]] std::string pinned_source();
 
 }  // namespace kraftsim::report

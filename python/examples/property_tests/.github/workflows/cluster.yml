@@ -2,6 +2,11 @@
 name: cluster
 on: [push, pull_request]
 
+# kraftsim is not on PyPI. Pin its source, because results for a seed differ between versions:
+# git+https://HOST/PATH@COMMIT, or the URL of a wheel, which needs no compiler.
+env:
+  KRAFTSIM_SOURCE: ""
+
 jobs:
   simulate:
     runs-on: ubuntu-latest
@@ -14,7 +19,10 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"
-      - run: pip install 'kraftsim[test]'
+      - run: >-
+          sudo apt-get update && sudo apt-get install -y
+          g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev libyaml-cpp-dev
+      - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
       - uses: actions/cache@v4  # with it, Hypothesis begins with what failed before
         with:
           path: .hypothesis
