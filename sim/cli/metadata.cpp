@@ -43,6 +43,9 @@ int metadata_main(const Arguments& arguments) {
   if (format != "text" && format != "json") throw UsageError("--format is text or json, not '" + format + "'");
   try {
     const auto state = std::make_shared<const tools::ClusterState>(tools::read_cluster_state(given[1]));
+    if (const std::string newer = state->newer_feature(); !newer.empty()) {
+      fmt::print(stderr, "note: {}; fields that it adds are not shown\n", newer);
+    }
     tools::MetadataShell shell(tools::metadata_tree(state), format == "json");
     if (given.size() > 2)
       return shell.run({given.begin() + 2, given.end()}, std::cout, std::cerr) ? kHeld : kBadScenario;

@@ -120,10 +120,12 @@ Given cluster_of(std::vector<std::string> paths) {
     given.text = scenario::scenario_text(paths[0]);
     given.path = paths[0];
     refuse_kraft(given);
+    cluster.counts_all_brokers = true;
   } else {
     const tools::Imported imported = tools::import_cluster(files);
-    cluster.knows_brokers = imported.knows_brokers;
-    cluster.knows_topics = imported.knows_topics;
+    const bool is_stale = cluster.zookeeper && !cluster.zookeeper->incomplete.empty();
+    cluster.knows_brokers = imported.knows_brokers && !is_stale;
+    cluster.knows_topics = imported.knows_topics && !is_stale;
     given.text = imported.scenario;
     given.path = "imported.json";
   }
@@ -207,8 +209,8 @@ Command plan_command() {
       .least = 2,
       .most = kManyFiles,
       .help =
-          "CLUSTER is what 'import' takes of a cluster with ZooKeeper: best a copy of a ZooKeeper server's data\n"
-          "directory and the brokers' server.properties. Or it is a scenario, with these settings or without.\n"
+          "CLUSTER is what 'import' takes of a cluster with ZooKeeper: best a copy of a ZooKeeper server's dataDir\n"
+          "and dataLogDir, and every broker's server.properties. Or it is a scenario, with these files or without.\n"
           "The plan says what must be so before and what of it does not hold, and for each step of Kafka 3.9's\n"
           "procedure its settings and commands, how long it takes in simulations, what is unavailable meanwhile,\n"
           "how to see that it worked, and how to go back.\n"

@@ -1,10 +1,13 @@
 // `quorum`: how the controllers stand, from the files of their nodes.
 #include "sim/tools/quorum.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/tools/quorum_evidence.hpp"
 #include "sim/tools/quorum_problems.hpp"
 
 namespace kraftsim::cli {
@@ -33,7 +36,11 @@ int quorum_main(const Arguments& arguments) {
   if (all || flag(arguments, "replication")) print(tools::replication(quorum));
   const std::vector<tools::Problem> problems = tools::find_problems(quorum);
   for (const tools::Problem& problem : problems) fmt::print(stderr, "\n{}", tools::text(problem));
-  return problems.empty() ? kHeld : kViolated;
+  for (const tools::Problem& unknown : tools::missing_evidence(quorum))
+    fmt::print(stderr, "\n{}", tools::text(unknown));
+  if (std::ranges::count(problems, tools::Problem::Severity::kProblem, &tools::Problem::severity) > 0) return kViolated;
+  const auto is_newer = [](const tools::QuorumNode& node) { return !node.newer_format().empty(); };
+  return std::ranges::any_of(quorum.nodes, is_newer) ? kInconclusive : kHeld;
 }
 
 }  // namespace
@@ -48,11 +55,11 @@ Command quorum_command() {
       .help =
           "Reads the log directories and settings (as import does) of a cluster's nodes, copies will do, and prints\n"
           "what kafka-metadata-quorum describe would, though no controller runs. HighWatermark is how far a\n"
-          "majority of the voters has the log. Then come problems, each with what to do about it, on standard\n"
-          "error: a node id or an address given twice, nodes of another cluster, voters that differ, a disk that\n"
-          "is new, and others. Exit code 1: there are problems.\n\n"
+          "majority of the voters has the log. -1 means unknown. Standard error lists problems, each with a tested\n"
+          "fix and its preconditions or a pointer to Kafka's documentation, and the checks that lack their files.\n"
+          "Exit code 1: there are problems. Exit code 4: the files are newer than this kraftsim.\n\n"
           "  kraftsim quorum describe controller-1/metadata controller-1/server.properties controller-2/...\n"
-          "  kraftsim run scenarios/election_leader_killed.json --log-dirs disks; kraftsim quorum describe disks/*",
+          "  kraftsim run election_leader_killed --log-dirs disks; kraftsim quorum describe disks/*",
       .options = quorum_options,
       .run = quorum_main,
   };

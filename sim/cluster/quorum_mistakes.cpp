@@ -11,9 +11,6 @@
 namespace kraftsim::cluster {
 namespace {
 
-constexpr const char* kRightAddress =
-    "give each voter the address at which the other machines reach it; localhost is everybody's own";
-
 /// "a: node 1, node 2; b: node 3".
 std::string listed(const NodesBy& nodes, std::string_view between) {
   std::string text;
@@ -27,59 +24,65 @@ std::string in_brackets(const std::string& text) { return text.empty() ? "" : " 
 
 }  // namespace
 
-std::string line(const Problem& problem) { return problem.what + " (mend: " + problem.mend + ")"; }
+std::string line(const Problem& problem) { return problem.what + in_brackets(line(problem.advice)); }
 
-std::optional<Problem> several_clusters(const NodesBy& cluster_id) {
+std::optional<Problem> several_clusters(const NodesBy& cluster_id, Advice advice) {
   if (cluster_id.size() < 2) return std::nullopt;
   return Problem{fmt::format("the nodes belong to different clusters ({}): they refuse each other's requests "
                              "(INCONSISTENT_CLUSTER_ID)",
                              listed(cluster_id, ": ")),
-                 "format anew those that hold nothing yet, with the cluster.id of the others: kafka-storage format "
-                 "--cluster-id ID"};
+                 std::move(advice)};
 }
 
 std::optional<Problem> voters_differ(const NodesBy& voters) {
   if (voters.size() < 2) return std::nullopt;
-  return Problem{"controller.quorum.voters differs: " + listed(voters, " for "),
-                 "write the same voters, ids and addresses, into every node's settings; then restart one by one"};
+  return Problem{"controller.quorum.voters differs: " + listed(voters, " for ") +
+                     ". Each node uses its own list, so a controller that the voters do not list only observes. "
+                     "Editing the lists is not a supported way to add or remove a voter: two leaders can be elected, "
+                     "and up to Kafka 3.7 a node refuses to start if the ids differ from those in its quorum-state "
+                     "file. Membership changes need a dynamic quorum (new clusters from 3.9, existing ones from 4.1)",
+                 Advice(KafkaDocs::kMembership)};
 }
 
 Problem names_no_controller(const std::string& nodes, bool dynamic) {
   return {"the settings of " + nodes + " name no controller",
-          dynamic ? "set controller.quorum.bootstrap.servers to the controllers' addresses"
-                  : "set controller.quorum.voters as on the other nodes"};
+          Advice(dynamic ? Remedy::kSetBootstrapServers : Remedy::kRestoreVoters)};
 }
 
-Problem share_an_address(const std::string& voters, const std::string& address) {
+Problem share_an_address(const std::string& voters, const std::string& address, bool dynamic) {
   return {fmt::format("voters {} share the address {}: whoever asks one of them reaches another", voters, address),
-          kRightAddress};
+          dynamic ? Advice(KafkaDocs::kProvisioning) : Advice(Remedy::kCorrectVoterAddresses)};
 }
 
 Problem new_disk(const std::string& node, NodeId id, const std::string& now, const std::string& before) {
   return {fmt::format("{} has a new disk{}; the voter in the log is the one before{}, and does not answer any more",
                       node, in_brackets(now), in_brackets(before)),
-          fmt::format("kafka-metadata-quorum remove-controller --controller-id {} --controller-directory-id {}; then "
-                      "add-controller on the node",
-                      id.value(), before.empty() ? "ID" : before)};
+          Advice(Remedy::kReplaceVoter, {line(id), before.empty() ? "ID" : before})};
+}
+
+Problem new_disk_without_majority(const std::string& node, const std::string& unavailable) {
+  return {node +
+              " has a new disk and does not count as a voter; remove-controller and add-controller need a leader, "
+              "so they cannot repair the quorum now",
+          Advice(Remedy::kRestoreMajority, {unavailable.empty() ? "any unavailable voter" : unavailable, node})};
 }
 
 Problem log_counts(const std::string& nodes, const std::string& named, const std::string& in_log) {
   return {fmt::format("controller.quorum.voters of {} names {}, but the log says that {} vote, and the log counts",
                       nodes, named, in_log),
-          "change voters with kafka-metadata-quorum add-controller and remove-controller; in the settings, "
-          "controller.quorum.bootstrap.servers takes the place of controller.quorum.voters"};
+          Advice(Remedy::kSetBootstrapServers)};
 }
 
-Problem two_voters() {
+Problem two_voters(bool can_add) {
   return {"there are two voters: when either stops, no controller can act",
-          "add a third, which may stop at any time; or run one, which fails half as often as two"};
+          can_add ? Advice(Remedy::kAddVoter) : Advice(KafkaDocs::kMembership)};
 }
 
 Problem batch_too_large(std::int64_t records, std::int64_t bytes, std::int64_t most) {
   return {fmt::format("{} records of one request take {} bytes, and a batch of the metadata log at most {}: whichever "
                       "controller is asked gives up its leadership (RecordBatchTooLargeException)",
                       grouped(records), grouped(bytes), grouped(most)),
-          "ask for less at a time; to throttle a reassignment, move fewer partitions at once"};
+          Advice(Remedy::kSplitRequest)};
 }
 
 // ---- in a scenario ----
@@ -143,7 +146,8 @@ std::vector<Problem> mistakes_in_files(const ClusterSpec& spec) {
   }
   std::vector<Problem> problems;
   if (!any) return problems;
-  if (auto problem = several_clusters(named(clusters))) problems.push_back(*std::move(problem));
+  const Advice reformat(Remedy::kFormatEmptyNode, {"ID", "the node with the wrong cluster id"});
+  if (auto problem = several_clusters(named(clusters), reformat)) problems.push_back(*std::move(problem));
   if (!none.empty()) problems.push_back(names_no_controller(names(none, spec.coordination), spec.kraft_version > 0));
   if (spec.kraft_version > 0) {
     const std::string in_log = numbers(voters_of(spec));
@@ -156,7 +160,7 @@ std::vector<Problem> mistakes_in_files(const ClusterSpec& spec) {
   if (!alone.empty()) {
     problems.push_back({fmt::format("controller.quorum.voters of {} has the other voters at localhost: {} only itself",
                                     names(alone, spec.coordination), alone.size() == 1 ? "it asks" : "each asks"),
-                        kRightAddress});
+                        Advice(Remedy::kCorrectVoterAddresses)});
   }
   return problems;
 }

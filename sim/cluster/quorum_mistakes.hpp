@@ -7,29 +7,35 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/remedy.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
 
 struct Problem {
+  enum class Severity : std::uint8_t { kProblem, kWarning, kUnknown };
   std::string what;  // with the names of nodes and files
-  std::string mend;  // what to do about it
+  Advice advice{};
+  Severity severity = Severity::kProblem;
 };
-[[nodiscard]] std::string line(const Problem& problem);  // "what (mend: …)"
+[[nodiscard]] std::string line(const Problem& problem);  // "what (advice)"
 
 /// Names of nodes, by what their files say.
 using NodesBy = std::map<std::string, std::string>;
 
 /// None if they all say the same.
-[[nodiscard]] std::optional<Problem> several_clusters(const NodesBy& cluster_id);
+[[nodiscard]] std::optional<Problem> several_clusters(const NodesBy& cluster_id, Advice advice);
 [[nodiscard]] std::optional<Problem> voters_differ(const NodesBy& voters);
 [[nodiscard]] Problem names_no_controller(const std::string& nodes, bool dynamic);
-[[nodiscard]] Problem share_an_address(const std::string& voters, const std::string& address);
-// ---- the next two under kraft.version 1, where the log alone says who votes (KIP-853) ----
+[[nodiscard]] Problem share_an_address(const std::string& voters, const std::string& address, bool dynamic);
+// ---- the next three under kraft.version 1, where the log alone says who votes (KIP-853) ----
 /// Directory ids may be empty: not known.
 [[nodiscard]] Problem new_disk(const std::string& node, NodeId id, const std::string& now, const std::string& before);
+/// The same while no leader can be elected. `unavailable` names the voters that are down; it may be empty.
+[[nodiscard]] Problem new_disk_without_majority(const std::string& node, const std::string& unavailable);
 [[nodiscard]] Problem log_counts(const std::string& nodes, const std::string& named, const std::string& in_log);
-[[nodiscard]] Problem two_voters();
+/// `can_add`: the quorum is known to be dynamic, and may have a leader.
+[[nodiscard]] Problem two_voters(bool can_add = false);
 /// Of the metadata log, which takes batches of at most `most` bytes.
 [[nodiscard]] Problem batch_too_large(std::int64_t records, std::int64_t bytes, std::int64_t most);
 

@@ -90,7 +90,8 @@ void add_checks(Page& page, const PlannedMigration& plan) {
   page.heading("What must be so before", 2);
   std::vector<std::string> items;
   for (const PlanCheck& check : plan.checks) {
-    items.push_back(fmt::format("[{}] {} {}", word(check.state), check.what, check.how));
+    const bool is_unknown = check.state == PlanCheck::State::kUnknown;  // "check" in JSON, whose values are stable
+    items.push_back(fmt::format("[{}] {} {}", is_unknown ? "unknown" : word(check.state), check.what, check.how));
   }
   page.items(items);
 }
@@ -174,7 +175,10 @@ void add_step(Page& page, const PlanStep& step, std::size_t number) {
   if (step.back.empty()) {
     page.say("There is no way back to ZooKeeper.");
   } else {
-    page.say("The way back to ZooKeeper from here:");
+    const cluster::Advice& rollback = step.rollback;
+    page.say(rollback.empty() ? "Rollback:"
+                              : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(),
+                                            rollback.action()));
     page.items(step.back, step.back.size() > 1);
   }
 }
@@ -232,6 +236,7 @@ std::string migration_json(const Build& build, const PlannedMigration& plan) {
                      {"unavailable", step.unavailable},
                      {"signs", std::move(signs)},
                      {"if_not", step.if_not},
+                     {"back_only_if", step.rollback.precondition()},
                      {"back", step.back}});
   }
   Json trials = Json::array();  // none without simulations

@@ -12,6 +12,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/metadata/settings.hpp"
 #include "core/records/bytes.hpp"
+#include "sim/scenario/newer_format.hpp"
 #include "sim/scenario/text_file.hpp"
 
 namespace kraftsim::scenario {
@@ -33,7 +34,10 @@ struct Found {
 std::string read(const std::string& text, Found& found) {
   kraft::protocol::Reader in(std::as_bytes(std::span(text)));
   const std::vector<kraft::records::BatchRef> batches = kraft::records::read_batches(in);
-  if (in.error()) return fmt::format("cannot be read at byte {}: {}", in.error()->offset, in.error()->what);
+  if (in.error()) {
+    const std::string newer = newer_batches(std::as_bytes(std::span(text)));
+    return fmt::format("cannot be read at byte {}: {}", in.error()->offset, newer.empty() ? in.error()->what : newer);
+  }
   const auto* last =
       batches.empty() ? nullptr : get_if<kraft::records::ControlRecords>(&batches.back()->records);
   if (last == nullptr || !holds_alternative<kraft::protocol::SnapshotFooterRecord>(last->back())) {

@@ -9,6 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/newer_format.hpp"
+#include "sim/tools/config_values.hpp"
+#include "sim/tools/role_settings.hpp"
 
 namespace kraftsim::tools {
 namespace {
@@ -68,6 +71,8 @@ void anonymise(Properties& settings, Replacements& names) {
       std::vector<std::string> folders = settings.list(key);
       for (std::string& each : folders) each = names.of("folder", each);
       value = fmt::format("{}", fmt::join(folders, ","));
+    } else if (is_typed_key(key)) {
+      if (!number_in(value)) value = has_placeholder(value) ? "${hidden}" : "(hidden)";
     } else if (std::ranges::find(kHarmless, key) == std::end(kHarmless) && !is_number_here(key)) {
       value.clear();
     }
@@ -82,7 +87,10 @@ void anonymise(Quorum& quorum) {
     node.path = names.of("files", node.path);
     node.settings_from = names.of("files", node.settings_from);
     node.settings_are_whole = false;
-    if (!node.unreadable.empty()) node.unreadable = "a batch is damaged";
+    if (!node.unreadable.empty()) {
+      node.unreadable = node.unreadable_cause == FileError::Cause::kNewer ? scenario::newer_than_kraftsim("its format")
+                                                                          : "the details are hidden";
+    }
     for (auto& [key, value] : node.meta) {
       if (key == "cluster.id") value = names.of("cluster", value);
       if (key == "directory.id") value = names.of("disk", value);

@@ -9,6 +9,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/protocol/record_batch.hpp"
+#include "sim/scenario/newer_format.hpp"
 
 namespace kraftsim::tools {
 namespace {
@@ -31,17 +32,24 @@ class Replay {
       const std::size_t begin = in.offset();
       const auto read = read_batch(in);
       const auto fail = [&](const std::string& what) {
+        const std::string newer = scenario::newer_batches(std::as_bytes(std::span(text)).subspan(begin));
+        if (!newer.empty()) {
+          throw FileError(fmt::format("{}: the batch at byte {}: {}", path.string(), begin, newer),
+                          FileError::Cause::kNewer);
+        }
         throw FileError(fmt::format("{}: the batch at byte {}: {}; see: kraftsim log dump {}", path.string(), begin,
-                                    what, path.string()));
+                                    what, path.string()),
+                        FileError::Cause::kCorruptLog);
       };
       if (in.error()) fail(in.error()->what);
       if (!read && snapshot && !has_ended_) fail("the snapshot is cut short");
       if (!read) return;  // the rest was being written when the node ended
       if (!read->checksum_is_right) fail("its checksum is wrong");
       if (!snapshot && read->batch.base_offset > state_.end_offset) {
-        throw FileError(fmt::format("{}: it goes on at offset {}, and offsets {} to {} are missing: {}", path.string(),
-                                    read->batch.base_offset, state_.end_offset, read->batch.base_offset - 1,
-                                    where_the_rest_is_));
+        throw FileError(
+            fmt::format("{}: it goes on at offset {}, and offsets {} to {} are missing: {}", path.string(),
+                        read->batch.base_offset, state_.end_offset, read->batch.base_offset - 1, where_the_rest_is_),
+            FileError::Cause::kCorruptLog);
       }
       for (const DefaultRecord& record : read->batch.records) {
         const std::int64_t offset = wrapping_sum(read->batch.base_offset, record.offset_delta);
@@ -173,6 +181,13 @@ std::vector<fs::path> files(const fs::path& folder, std::string_view extension) 
 }
 
 }  // namespace
+
+std::string ClusterState::newer_feature() const {
+  for (const auto& [name, level] : features) {
+    if (std::string newer = scenario::newer_feature(name, level); !newer.empty()) return newer;
+  }
+  return {};
+}
 
 ClusterState read_cluster_state(const fs::path& path) {
   ClusterState state;

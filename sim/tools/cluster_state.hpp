@@ -27,6 +27,9 @@ struct ClusterState {
   kraft::metadata::Settings settings{};
   std::int64_t end_offset = 0;
   std::int64_t last_epoch = 0;  // of the last record
+
+  /// Describes a feature level that is newer than this kraftsim; empty if there is none.
+  [[nodiscard]] std::string newer_feature() const;
 };
 
 /// Reads a log directory (`log.dirs`, or the __cluster_metadata-0 in it), or one .checkpoint or .log file.

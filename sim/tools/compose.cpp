@@ -66,7 +66,7 @@ std::string expand(std::string_view text, const Properties& variables) {
 Properties variables_beside(const fs::path& file) {
   const fs::path path = file.parent_path() / ".env";
   std::error_code error;
-  return fs::exists(path, error) ? read_properties(path) : Properties();
+  return fs::exists(path, error) ? read_properties(path, FileEncoding::kUtf8) : Properties();
 }
 
 /// "KAFKA_NODE_ID" is node.id: "_" stands for a dot, "__" for an underscore, "___" for a dash. Empty: no setting.
@@ -169,7 +169,7 @@ class Compose {
   [[nodiscard]] Properties read_beside(const std::string& name, const Yaml& where) const {
     const fs::path path = file_.parent_path() / expand(name, variables_);
     std::error_code error;
-    if (fs::exists(path, error)) return read_properties(path);
+    if (fs::exists(path, error)) return read_properties(path, FileEncoding::kUtf8);
     throw FileError(
         fmt::format("{}: {} is not there; copy it as well, or take this line out", where.place, path.string()));
   }

@@ -7,6 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "sim/tools/config_values.hpp"
+#include "sim/tools/node_settings.hpp"
+
 namespace kraftsim::tools {
 namespace {
 
@@ -27,19 +30,13 @@ bool begins_with_one_of(std::string_view key, std::initializer_list<std::string_
 bool is_secret(std::string_view key) {
   constexpr std::string_view kWords[] = {"password", "passwd",     "secret",      "passphrase",
                                          "token",    "credential", "certificate", "chain"};
+  // A third-party config provider may give its credentials any name.
+  if (key.starts_with("config.providers.") && key.find(".param.") != std::string_view::npos) {
+    return !key.ends_with(".allowed.paths") && !key.ends_with(".allowlist.pattern");
+  }
   const std::string_view last = key.substr(key.rfind('.') + 1);
   return last == "key" || key.ends_with("jaas.config") ||
          std::ranges::any_of(kWords, [&](std::string_view word) { return last.find(word) != std::string_view::npos; });
-}
-
-/// As a .properties file has it.
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '\\') out += '\\';
-    out += c;
-  }
-  return out;
 }
 
 /// Of "...LoginModule required username="kafka" password=...;".
@@ -63,7 +60,7 @@ class Translation {
       of_.mechanism = set.empty() ? "GSSAPI" : set;
       of_.replaces_scram = of_.mechanism.starts_with("SCRAM");
     }
-    of_.zookeeper_tls = broker_.value("zookeeper.ssl.client.enable") == "true";
+    of_.zookeeper_tls = config_boolean(broker_.value("zookeeper.ssl.client.enable")).value_or(false);
     find_principal();
   }
 
@@ -104,7 +101,7 @@ class Translation {
     for (const std::string& entry : split_list(map)) {
       const std::size_t colon = std::min(entry.find(':'), entry.size());
       const std::string name = lower(entry.substr(0, colon));
-      if (name == lower(of_.inter_broker)) of_.protocol = entry.substr(std::min(colon + 1, entry.size()));
+      if (name == lower(of_.inter_broker)) of_.protocol = in_capitals(entry.substr(std::min(colon + 1, entry.size())));
       if (name != lower(of_.listener)) of_.protocols += entry + ",";
     }
     of_.protocols += fmt::format("{}:{}", of_.listener, of_.protocol);
@@ -120,11 +117,13 @@ class Translation {
     const std::string login = broker_.value(prefix_ + lower(of_.mechanism) + ".sasl.jaas.config");
     of_.has_login = !login.empty();
     if (broker_.empty() || !effective("principal.builder.class").empty()) return;
-    const std::string asked = effective("ssl.client.auth");
+    const std::string asked = lower(effective("ssl.client.auth"));
     const bool by_certificate = uses_tls_ && (asked == "required" || asked == "requested");
     if (!of_.mechanism.empty()) {
-      if (const std::string user = user_in(login); !user.empty()) of_.principal = "User:" + user;
-    } else if (!by_certificate) {
+      const bool is_user_name = of_.mechanism == "PLAIN" || of_.replaces_scram;
+      if (const std::string user = user_in(login); is_user_name && !user.empty() && !has_placeholder(user))
+        of_.principal = "User:" + user;
+    } else if (!by_certificate && !has_placeholder(asked + of_.protocols + of_.inter_broker)) {
       of_.principal = "User:ANONYMOUS";
     }
   }
@@ -142,9 +141,9 @@ class Translation {
     constexpr std::string_view kOwn[] = {"zookeeper.connect", "zookeeper.metadata.migration.enable",
                                          "sasl.mechanism.controller.protocol"};  // the controllers' differ
     if (std::ranges::find(kOwn, key) != std::end(kOwn)) return false;
-    const bool always = begins_with_one_of(key, {"zookeeper.", "password.encoder.", "delegation.token.",
-                                                 "principal.builder.class", "security.providers",
-                                                 "allow.everyone.if.no.acl.found", "connections.max.reauth.ms"});
+    const bool always = begins_with_one_of(
+        key, {"zookeeper.", "password.encoder.", "delegation.token.", "config.providers", "principal.builder.class",
+              "security.providers", "allow.everyone.if.no.acl.found", "connections.max.reauth.ms"});
     return always || (uses_tls_ && key.starts_with("ssl.")) ||
            (!of_.mechanism.empty() && key.starts_with("sasl.")) ||
            (key.starts_with(prefix_) && is_security(key.substr(prefix_.size())));
@@ -152,7 +151,7 @@ class Translation {
 
   void add(std::vector<std::string>& lines, const std::string& key, std::string_view value) {
     if (is_secret(key)) of_.secrets.push_back(key);
-    lines.push_back(fmt::format("{}={}", key, is_secret(key) ? std::string(kNotPrinted) : escaped(value)));
+    lines.push_back(property_line(key, is_secret(key) ? kNotPrinted : value));
   }
 
   const Properties& broker_;

@@ -10,6 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/protocol/record.hpp"
 #include "core/protocol/record_batch.hpp"
+#include "sim/scenario/newer_format.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {
@@ -84,7 +85,8 @@ class Dump {
       position += read->size;
     }
     if (in.error()) {
-      complain(in.error()->offset, in.error()->what);
+      const std::string newer = scenario::newer_batches(file.subspan(position));
+      complain(in.error()->offset, newer.empty() ? in.error()->what : newer);
     } else if (position < file.size()) {
       out_ << fmt::format("Found {} invalid bytes at the end of {}\n", file.size() - position,
                           path_.filename().string());
@@ -114,31 +116,48 @@ class Dump {
       std::vector<std::string> headers;
       for (const DefaultRecord::Header& header : record.headers) headers.push_back(header.key);
       const auto size = [](const auto& bytes) { return bytes ? static_cast<std::int64_t>(bytes->size()) : -1; };
-      out_ << fmt::format("| offset: {} {}: {} keySize: {} valueSize: {} sequence: {} headerKeys: [{}] {}\n",
-                 wrapping_sum(batch.base_offset, record.offset_delta), time,
-                 append_time ? batch.max_timestamp : wrapping_sum(batch.base_timestamp, record.timestamp_delta),
-                 size(record.key), size(record.value), sequence(record.offset_delta), fmt::join(headers, ","),
-                 batch.is_control() ? control_text(record) : metadata_text(batch.base_offset, record, position));
+      out_ << fmt::format(
+          "| offset: {} {}: {} keySize: {} valueSize: {} sequence: {} headerKeys: [{}] {}\n",
+          wrapping_sum(batch.base_offset, record.offset_delta), time,
+          append_time ? batch.max_timestamp : wrapping_sum(batch.base_timestamp, record.timestamp_delta),
+          size(record.key), size(record.value), sequence(record.offset_delta), fmt::join(headers, ","),
+          batch.is_control() ? control_text(read, record, position) : metadata_text(read, record, position));
     }
   }
 
-  std::string metadata_text(std::int64_t base_offset, const DefaultRecord& record, std::size_t position) {
+  /// Reports a record that cannot be decoded, and returns the reason.
+  std::string undecodable(const ReadBatch& read, const DefaultRecord& record, std::size_t position,
+                          const ReadError& error) {
+    std::string why = read.checksum_is_right ? scenario::newer_record(record, read.batch.is_control()) : "";
+    if (why.empty()) why = error.what;
+    complain(position, fmt::format("offset {}, byte {} of the record: {}",
+                                   wrapping_sum(read.batch.base_offset, record.offset_delta), error.offset, why));
+    return why;
+  }
+
+  std::string metadata_text(const ReadBatch& read, const DefaultRecord& record, std::size_t position) {
     if (!record.value) return {};
     Reader in(*record.value);
     const auto said = read_metadata_record(in);
-    if (!in.error()) return "payload: " + json(said);
-    const std::int64_t offset = wrapping_sum(base_offset, record.offset_delta);
-    complain(position, fmt::format("offset {}, byte {} of the record: {}", offset, in.error()->offset,
-                                   in.error()->what));
-    return fmt::format("payload: Error at {}, skipping. {}", offset, in.error()->what);
+    if (in.error()) {
+      return fmt::format("payload: Error at {}, skipping. {}",
+                         wrapping_sum(read.batch.base_offset, record.offset_delta),
+                         undecodable(read, record, position, *in.error()));
+    }
+    if (const auto* feature = get_if<FeatureLevelRecord>(&said.record); feature != nullptr && read.checksum_is_right) {
+      const std::string newer = scenario::newer_feature(feature->name, feature->feature_level);
+      if (!newer.empty()) errors_ << fmt::format("note: {}: {}\n", path_.string(), newer);
+    }
+    return "payload: " + json(said);
   }
 
-  static std::string control_text(const DefaultRecord& record) {
+  std::string control_text(const ReadBatch& read, const DefaultRecord& record, std::size_t position) {
     const Bytes none;
     Reader key(record.key ? *record.key : none);
     Reader value(record.value ? *record.value : none);
     const auto said = read_control_record(key, value);
-    if (value.error()) return fmt::format("controlType: UNKNOWN ({})", value.error()->what);
+    if (value.error())
+      return fmt::format("controlType: UNKNOWN ({})", undecodable(read, record, position, *value.error()));
     const auto name = visit(kraft::overloaded{
                                      [](const LeaderChangeMessage&) { return "LeaderChange:"; },
                                      [](const SnapshotHeaderRecord&) { return "SnapshotHeader"; },

@@ -16,6 +16,7 @@
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/tools/anonymise.hpp"
+#include "sim/tools/config_problems.hpp"
 #include "sim/tools/quorum_output.hpp"
 #include "sim/tools/role_settings.hpp"
 #include "sim/tools/topic_checkpoint.hpp"
@@ -62,6 +63,7 @@ class Import {
       if (is_combined_) cluster["combined"] = true;
     }
     cluster["brokers"] = brokers();
+    state_controller_min_isr(cluster);
     if (Document shapes = topics(); !shapes.empty()) cluster["topics"] = std::move(shapes);
     if (!exceptions_.empty()) cluster["nodes"] = std::move(exceptions_);
     if (broker_count() == 0) note("no broker has registered: the controllers are alone");
@@ -81,11 +83,14 @@ class Import {
       const scenario::Scenario read = scenario::read_text(text, "the scenario");
       std::set<std::string> said;  // once, whichever nodes it is about; and what the files were found to have before
       for (const Problem& mistake : cluster::mistakes_in_files(read.clusters.front())) said.insert(line(mistake));
+      for (const bool can_add : {false, true}) {
+        if (quorum_.voters.size() == 2) said.insert(line(cluster::two_voters(can_add)));
+      }
       for (const scenario::Diagnostic& warning : read.warnings) {
         const std::string key = warning.pointer.substr(warning.pointer.rfind('/') + 1);
         const bool is_setting = key.find('.') != std::string::npos;
         if (!said.insert(is_setting ? key : warning.message).second) continue;
-        problems_.push_back({(is_setting ? key + ": " : "") + warning.message, ""});
+        problems_.push_back({(is_setting ? key + ": " : "") + warning.message});
       }
     } catch (const scenario::ScenarioError& error) {
       throw FileError(fmt::format("this cluster cannot be simulated:\n{}", error.what()));
@@ -132,6 +137,7 @@ class Import {
     described_ = read_quorum_output(outputs);
     read_zookeeper(zookeeper, nodes);
     quorum_ = make_quorum(std::move(nodes), std::move(deployment_.nodes), described_);
+    quorum_.releases = deployment_.releases;
     state_ = quorum_.newest_metadata();
     for (const QuorumNode& node : quorum_.nodes) {
       if (state_ == nullptr && !node.unreadable.empty()) throw FileError(node.unreadable);
@@ -141,7 +147,11 @@ class Import {
                                   "is set");
     }
     if (options_.anonymous) anonymise(quorum_);
-    if (!with_zookeeper_) problems_ = find_problems(quorum_);
+    if (with_zookeeper_) {
+      find_refused_values(quorum_, problems_);
+    } else {
+      problems_ = find_problems(quorum_);
+    }
     tell_apart();
   }
 
@@ -155,10 +165,13 @@ class Import {
     }
     if (folders.empty()) return;
     with_zookeeper_ = true;
-    for (const fs::path& folder : folders) {  // of several servers, the one that has seen most
-      ZookeeperCluster read = read_zookeeper_cluster(folder, connect);
-      if (zookeeper_ && zookeeper_->last_zxid >= read.last_zxid) continue;
-      zookeeper_ = std::move(read);
+    zookeeper_ = read_zookeeper_cluster(folders, connect);
+    if (!zookeeper_->incomplete.empty()) {
+      problems_.push_back({"the current brokers and topics: " +
+                               (options_.anonymous ? "ZooKeeper's transaction logs (dataLogDir) are incomplete"
+                                                   : zookeeper_->incomplete),
+                           {},
+                           Problem::Severity::kUnknown});
     }
     nodes.push_back({.path = folders.front().string(), .metadata = zookeeper_->state});
   }
@@ -387,6 +400,13 @@ class Import {
     write_voters("controller", controllers_);
     tell_ids("controller", controllers_);
     return result;
+  }
+
+  /// A scenario's controllers inherit min.insync.replicas from its brokers unless it is stated. Real ones do not.
+  void state_controller_min_isr(Document& document) const {
+    if (with_zookeeper_ || !broker_settings_.split().usual.contains(cluster::kMinInsync)) return;
+    Document& config = document["controllers"]["config"];
+    if (!config.contains(cluster::kMinInsync)) config[cluster::kMinInsync] = 1;
   }
 
   Document servers() {

@@ -12,7 +12,16 @@ namespace kraftsim::tools {
 /// A file cannot be used: which, where in it, and why.
 class FileError : public std::runtime_error {
  public:
-  using std::runtime_error::runtime_error;
+  enum class Cause : std::uint8_t {
+    kOther,       // missing, inaccessible or of the wrong kind
+    kCorruptLog,  // a file in __cluster_metadata-0 was read and is invalid
+    kNewer,       // the format is newer than this kraftsim
+  };
+  explicit FileError(const std::string& what, Cause cause = Cause::kOther) : std::runtime_error(what), cause_(cause) {}
+  [[nodiscard]] Cause cause() const { return cause_; }
+
+ private:
+  Cause cause_;
 };
 
 /// Throws FileError.

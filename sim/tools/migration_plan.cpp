@@ -10,6 +10,8 @@
 #include <fmt/ranges.h>
 
 #include "core/records/record.hpp"
+#include "sim/scenario/shell_word.hpp"
+#include "sim/tools/config_values.hpp"
 #include "sim/tools/controller_security.hpp"
 #include "sim/tools/log_file.hpp"
 #include "sim/tools/quorum.hpp"
@@ -19,6 +21,8 @@ namespace kraftsim::tools {
 namespace {
 
 namespace fs = std::filesystem;
+using cluster::KafkaDocs;
+using cluster::Remedy;
 using kraft::NodeId;
 using CheckState = PlanCheck::State;
 
@@ -31,6 +35,15 @@ constexpr const char* kCopy = "The metadata is copied";
 constexpr const char* kSomeId = "CLUSTER_ID";
 constexpr const char* kSomeBroker = "broker-1";
 constexpr const char* kAnonymous = "User:ANONYMOUS";
+constexpr const char* kSomeEnsemble = "ZOOKEEPER_CONNECT";
+constexpr const char* kAclAuthorizer = "kafka.security.authorizer.AclAuthorizer";
+constexpr const char* kStandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+constexpr const char* kStopControllers =
+    "Stop all controllers, and disable their automatic restart (systemd, Kubernetes).";
+constexpr const char* kDiscardControllers =
+    "Deprovision the controllers: once the cluster works in ZooKeeper mode, delete the controllers' metadata "
+    "directories. A later attempt needs newly formatted controllers; with a log that contains an earlier copy, the "
+    "migration stays INACTIVE.";
 
 /// By which the controller makes and changes topics (ControllerServer, ControllerApis, ConfigurationControlManager).
 constexpr const char* kDecisions[] = {"num.partitions",
@@ -40,8 +53,21 @@ constexpr const char* kDecisions[] = {"num.partitions",
                                       "auto.leader.rebalance.enable",
                                       "leader.imbalance.check.interval.seconds",
                                       "delete.topic.enable",
+                                      "remote.log.storage.system.enable",
+                                      "unclean.leader.election.interval.ms",
+                                      "controller.quota.window.num",
+                                      "controller.quota.window.size.seconds",
                                       "create.topic.policy.class.name",
                                       "alter.config.policy.class.name"};
+/// Prefixes of the defaults that complete a topic's configuration before it is validated (LogConfig.validate).
+constexpr const char* kValidationDefaults[] = {"log.retention.ms",
+                                               "log.retention.minutes",
+                                               "log.retention.hours",
+                                               "log.retention.bytes",
+                                               "log.local.retention.",
+                                               "log.cleanup.policy",
+                                               "log.cleaner.min.compaction.lag.ms",
+                                               "log.cleaner.max.compaction.lag.ms"};
 
 std::string controller_metric(const char* name) {
   return fmt::format("kafka.controller:type=KafkaController,name={}", name);
@@ -78,6 +104,26 @@ std::int64_t metadata_bytes(const ClusterToMigrate& cluster) {
       bytes += size_bytes(record);
   }
   return bytes;
+}
+
+/// Brokers that partitions name, and that were not registered (KRaftMigrationDriver.areZkBrokersReadyForMigration).
+std::vector<NodeId> gone_with_replicas(const ClusterState& state) {
+  std::set<NodeId> gone;
+  for (const auto& [id, topic] : state.topics) {
+    for (const auto& [index, partition] : topic.partitions) {
+      for (const NodeId replica : partition.replicas) {
+        if (!state.brokers.contains(replica)) gone.insert(replica);
+      }
+    }
+  }
+  return {gone.begin(), gone.end()};
+}
+
+/// node.id is a synonym in ZooKeeper mode.
+std::optional<NodeId> configured_broker_id(const Deployment::Node& node) {
+  const auto id =
+      to_number<std::int32_t>(node.settings.value(node.settings.contains("broker.id") ? "broker.id" : "node.id"));
+  return id >= 0 ? std::optional(NodeId(*id)) : std::nullopt;
 }
 
 class Planner {
@@ -125,12 +171,21 @@ class Planner {
   }
 
  private:
+  static std::string fix(Remedy remedy, const std::array<std::string, 3>& arguments = {}) {
+    return cluster::sentence(cluster::Advice(remedy, arguments));
+  }
+  static std::string see(KafkaDocs section) { return cluster::sentence(cluster::Advice(section)); }
+
   [[nodiscard]] std::optional<std::size_t> broker_count() const {
     if (!cluster_.knows_brokers) return std::nullopt;
     return std::max(cluster_.spec.brokers.size(), cluster_.brokers.size());
   }
 
   [[nodiscard]] std::string unknown() const {
+    if (cluster_.zookeeper && !has_current_znodes()) {
+      return fmt::format("The current brokers, topics and partitions are unknown, so nothing is simulated: {}.",
+                         cluster_.zookeeper->incomplete);
+    }
     if (cluster_.knows_brokers && cluster_.knows_topics) return {};
     return fmt::format("Not known: how many {} there are. Without them nothing is simulated, and no step has a length. "
                        "Give a copy of ZooKeeper's data directory as well.",
@@ -179,7 +234,8 @@ class Planner {
         const std::string name = security_.inter_broker + "://";
         if (!listener.starts_with(name)) continue;
         const std::string address = listener.substr(name.size());
-        if (!address.starts_with(':') && !address.starts_with("0.0.0.0")) return address;
+        if (!address.starts_with(':') && !address.starts_with("0.0.0.0") && !has_placeholder(address))
+          return scenario::shell_word(address);
       }
     }
     return {};
@@ -192,6 +248,7 @@ class Planner {
     };
     std::vector<std::string> names{all("controller", controllers_.size())};
     if (setting("zookeeper.connect").empty()) names.push_back(all("zookeeper", cluster_.spec.coordinators.size()));
+    if (has_placeholder(zookeeper_)) names.emplace_back(kSomeEnsemble);
     if (broker_address().empty()) names.emplace_back(kSomeBroker);
     if (cluster_id().empty()) names.emplace_back(kSomeId);
     return names;
@@ -203,23 +260,54 @@ class Planner {
 
   /// What every node says of the way to the controllers.
   [[nodiscard]] std::string way_to_controllers() const {
-    return fmt::format("{}controller.listener.names={}\nlistener.security.protocol.map={}\n{}", quorum(),
-                       security_.listener, security_.protocols, lines_of(security_.for_all));
+    return fmt::format("{}controller.listener.names={}\n{}\n{}", quorum(), security_.listener,
+                       property_line("listener.security.protocol.map", security_.protocols),
+                       lines_of(security_.for_all));
   }
 
   [[nodiscard]] std::string one_server() const { return zookeeper_.substr(0, zookeeper_.find(',')); }
   [[nodiscard]] std::string root() const {
     return zookeeper_.find('/') == std::string::npos ? "" : zookeeper_.substr(zookeeper_.find('/'));
   }
-  [[nodiscard]] std::string shell(const std::string& command) const {
-    const std::string server = one_server().substr(0, one_server().find('/'));
-    return fmt::format("bin/zookeeper-shell.sh {}{} {}{}", server, root(),
-                       security_.zookeeper_tls ? "-zk-tls-config-file server.properties " : "", command);
+  [[nodiscard]] std::string shell() const {
+    const std::string server = one_server().substr(0, one_server().find('/')) + root();
+    return fmt::format("bin/zookeeper-shell.sh {}{}",
+                       has_placeholder(zookeeper_) ? kSomeEnsemble : scenario::shell_word(server),
+                       security_.zookeeper_tls ? " -zk-tls-config-file server.properties" : "");
+  }
+  [[nodiscard]] std::string shell(const std::string& command) const { return shell() + " " + command; }
+
+  /// ACL znodes are no evidence: they can exist without an authorizer.
+  [[nodiscard]] bool has_authorizer() const { return !setting("authorizer.class.name").empty(); }
+  [[nodiscard]] std::size_t acl_count() const {
+    return cluster_.zookeeper ? cluster_.zookeeper->state.settings.acls.size() : 0;
+  }
+  /// For nodes in KRaft mode. Only Kafka's ZooKeeper-based authorizer is replaced.
+  [[nodiscard]] std::string authorizer_lines() const {
+    if (cluster_.settings.empty()) {
+      return fmt::format(
+          "# only if the brokers use AclAuthorizer, and with their super.users:\n# authorizer.class.name={}\n",
+          kStandardAuthorizer);
+    }
+    if (!has_authorizer()) return {};
+    const std::string name = setting("authorizer.class.name");
+    return property_line("authorizer.class.name", name == kAclAuthorizer ? kStandardAuthorizer : name) + "\n";
   }
 
-  [[nodiscard]] bool has_acls() const {
-    return !setting("authorizer.class.name").empty() ||
-           (cluster_.zookeeper && cluster_.zookeeper->state.settings.acls.size() > 0);
+  // ---- evidence: a check holds only if the input covers everything that it is about ----
+
+  [[nodiscard]] bool has_current_znodes() const { return cluster_.zookeeper && cluster_.zookeeper->incomplete.empty(); }
+  [[nodiscard]] bool has_all_broker_ids() const {
+    return cluster_.counts_all_brokers && cluster_.brokers.size() == broker_count();
+  }
+  [[nodiscard]] bool has_all_configurations() const {
+    return has_all_broker_ids() && !cluster_.settings.empty() && std::ranges::all_of(cluster_.brokers, [&](NodeId id) {
+             return std::ranges::any_of(cluster_.settings,
+                                        [&](const Deployment::Node& node) { return configured_broker_id(node) == id; });
+           });
+  }
+  [[nodiscard]] std::string according_to_znodes() const {
+    return fmt::format("According to ZooKeeper's data up to zxid {:#x}.", cluster_.zookeeper->last_zxid);
   }
 
   // ---- what must be so before ----
@@ -239,9 +327,11 @@ class Planner {
     log_dirs(found);
     replicas(found);
     add(CheckState::kUnknown, "ZooKeeper's servers are all well, and stay so until the end.",
-        "Each answers mntr, one as the leader. Until all brokers run with KRaft, new leaders of partitions go through "
-        "ZooKeeper: without a majority of its servers, clients wait for them.");
+        "The command srvr (echo srvr | nc HOST PORT) shows each server's mode, and one must be the leader. It is "
+        "enabled by default; mntr must be listed in 4lw.commands.whitelist. Until all brokers run in KRaft mode, "
+        "partition leader changes need a majority of the ZooKeeper servers.");
     policies(found);
+    configurations(found);
     differences(found);
     security(found);
     authorizer(found);
@@ -265,8 +355,9 @@ class Planner {
     std::set<std::string> others = cluster_.releases;
     others.erase("3.9");
     if (!others.empty()) {
-      found.push_back({CheckState::kProblem, what,
-                       fmt::format("The files name {}: bring all to 3.9 first. {}", fmt::join(others, ", "), kafka_4)});
+      found.push_back(
+          {CheckState::kProblem, what,
+           fmt::format("The files name {}. {} {}", fmt::join(others, ", "), kafka_4, see(KafkaDocs::kUpgrade))});
     } else {
       found.push_back({CheckState::kUnknown, what,
                        "JMX of each broker: kafka.server:type=app-info,id=ID, attribute Version. " + kafka_4});
@@ -284,7 +375,7 @@ class Planner {
     bool has_comment = false;
     for (const Deployment::Node& node : cluster_.settings) {
       const std::string version = node.settings.value("inter.broker.protocol.version");
-      if (version.empty()) continue;
+      if (version.empty() || has_placeholder(version)) continue;
       ++known;
       if (is_3_9(version)) continue;
       others.insert(fmt::format("{} in {}", version, node.from));
@@ -293,10 +384,10 @@ class Planner {
     const std::string what = "inter.broker.protocol.version is 3.9 on every broker.";
     if (!others.empty()) {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("It is {}: {}.", fmt::join(others, ", "),
-                                   has_comment ? "a comment needs a line of its own, or Kafka does not start"
-                                               : "upgrade first")});
-    } else if (known > 0 && known == cluster_.settings.size() && known >= broker_count().value_or(known + 1)) {
+                       fmt::format("It is {}{}. {}", fmt::join(others, ", "),
+                                   has_comment ? ": a comment needs a line of its own, or Kafka does not start" : "",
+                                   has_comment ? fix(Remedy::kCorrectConfig) : see(KafkaDocs::kUpgrade))});
+    } else if (known == cluster_.settings.size() && has_all_configurations()) {
       found.push_back({CheckState::kHolds, what, "So say their settings."});
     } else {
       found.push_back(
@@ -307,34 +398,33 @@ class Planner {
   void node_ids(std::vector<PlanCheck>& found) const {
     std::vector<std::string> without;
     for (const Deployment::Node& node : cluster_.settings) {
-      const auto id = to_number<std::int32_t>(node.settings.value("broker.id"));
-      if (!id || *id < 0) without.push_back(node.from);
+      if (!configured_broker_id(node) && !has_placeholder(node.settings.value("broker.id")))
+        without.push_back(node.from);
     }
     if (!without.empty()) {
       found.push_back(
           {CheckState::kProblem, "Every broker's id is in its settings.",
-           fmt::format("broker.id is missing in {}: set it to what meta.properties says. Above 1000 it also takes "
-                       "broker.id.generation.enable=false, or Kafka refuses it.",
-                       fmt::join(without, ", "))});
+           fmt::format("broker.id is missing in {}. {}", fmt::join(without, ", "), fix(Remedy::kPinBrokerId))});
     }
     if (!cluster_.twice.empty()) {
       found.push_back({CheckState::kProblem, "Every broker has an id of its own.",
                        fmt::format("{} stands in the settings of several.", line(cluster_.twice))});
     }
-    if (cluster_.zookeeper) {
+    if (has_current_znodes()) {
       std::vector<NodeId> absent;
-      std::ranges::copy_if(cluster_.brokers, std::back_inserter(absent),
-                           [&](NodeId id) { return !cluster_.zookeeper->state.brokers.contains(id); });
+      for (const Deployment::Node& node : cluster_.settings) {
+        const auto id = configured_broker_id(node);
+        if (id && !cluster_.zookeeper->state.brokers.contains(*id)) absent.push_back(*id);
+      }
       if (!absent.empty()) {
         const bool one = absent.size() == 1;
         found.push_back({CheckState::kProblem, "Every broker of the settings is registered in ZooKeeper.",
-                         fmt::format("{} {} not: start {}, or leave out settings of another cluster. What follows "
-                                     "counts {}.",
-                                     line(absent), one ? "is" : "are", one ? "it" : "them", one ? "it" : "them")});
+                         fmt::format("{} {} not, but the plan counts {}. {}", line(absent), one ? "is" : "are",
+                                     one ? "it" : "them", fix(Remedy::kStartMissingBroker))});
       }
     }
     const std::string what = "No controller has a broker's id: they share one space with KRaft.";
-    if (cluster_.brokers.size() == broker_count()) {
+    if (has_all_broker_ids()) {
       found.push_back(
           {CheckState::kHolds, what,
            fmt::format("Brokers are {}; the controllers become {}.", line(cluster_.brokers), line(controllers_))});
@@ -362,29 +452,30 @@ class Planner {
   /// cannot read /migration tries again and again (KRaftMigrationDriver).
   void left_behind(std::vector<PlanCheck>& found) const {
     const std::string what = "No earlier migration has left its state behind.";
-    if (!cluster_.zookeeper) {
+    const std::string deletion = fix(Remedy::kDeleteMigrationZnode, {shell()});
+    const std::string if_null =
+        "A null /migration, as zookeeper-security-migration.sh leaves it, blocks the migration up to "
+        "Kafka 3.9.1; controllers of 3.9.2 recreate it (KAFKA-19480). ";
+    if (cluster_.zookeeper && cluster_.zookeeper->kraft_controls) {
+      found.push_back({CheckState::kProblem, what,
+                       "A migration is under way or complete: /controller belongs to a KRaft controller. Do not "
+                       "format new controllers. " +
+                           see(KafkaDocs::kMigration)});
+    } else if (cluster_.zookeeper && cluster_.zookeeper->migrated_up_to >= 0) {
+      found.push_back({CheckState::kProblem, what,
+                       fmt::format("/migration says that everything was copied, up to offset {}. A new quorum would "
+                                   "overwrite ZooKeeper's topics with its own empty metadata. {}",
+                                   cluster_.zookeeper->migrated_up_to, deletion)});
+    } else if (!has_current_znodes()) {
       found.push_back({CheckState::kUnknown, what,
                        shell("get /migration") +
                            ": there is no such node, or its kraft_metadata_offset is -1. Else a new "
-                           "quorum overwrites ZooKeeper's topics with its own empty metadata. If the node is there "
-                           "and null, zookeeper-security-migration.sh has left it so, and the migration would never "
-                           "begin (KAFKA-19480). Then " +
-                           shell("delete /migration")});
-    } else if (cluster_.zookeeper->kraft_controls) {
-      found.push_back(
-          {CheckState::kProblem, what, "A migration is under way: /controller belongs to a KRaft controller."});
+                           "quorum overwrites ZooKeeper's topics with its own empty metadata. " +
+                           if_null + deletion});
     } else if (cluster_.zookeeper->migration_is_empty) {
-      found.push_back({CheckState::kProblem, what,
-                       "/migration is there and null, as zookeeper-security-migration.sh leaves it: the migration "
-                       "would never begin (KAFKA-19480). Delete it first: " +
-                           shell("delete /migration")});
-    } else if (cluster_.zookeeper->migrated_up_to >= 0) {
-      found.push_back({CheckState::kProblem, what,
-                       fmt::format("/migration says that everything was copied, up to offset {}. A new quorum would "
-                                   "overwrite ZooKeeper's topics with its own empty metadata. Delete it first: {}",
-                                   cluster_.zookeeper->migrated_up_to, shell("delete /migration"))});
+      found.push_back({CheckState::kUnknown, what, "/migration exists and is null. " + if_null + deletion});
     } else {
-      found.push_back({CheckState::kHolds, what, "ZooKeeper's data has none."});
+      found.push_back({CheckState::kHolds, what, according_to_znodes()});
     }
   }
 
@@ -410,51 +501,40 @@ class Planner {
       found.push_back({CheckState::kProblem, "Every partition has a second replica.",
                        fmt::format("{} not: nobody can use them while their broker restarts, three times or so.",
                                    single == 1 ? "One has" : fmt::format("{} have", single))});
+    } else if (!cluster_.knows_topics) {
+      found.push_back({CheckState::kUnknown, "Every partition has a second replica.",
+                       "kafka-topics.sh --describe shows each topic's ReplicationFactor."});
     }
     const std::string what = "Every replica is in sync.";
-    if (!cluster_.zookeeper) {
+    if (!has_current_znodes() || cluster_.zookeeper->state.brokers.empty()) {
       found.push_back({CheckState::kUnknown, what,
                        fmt::format("JMX of each broker: {} is 0, and so is {} of the controller. A broker that is gone "
                                    "for good and still has replicas keeps the migration from beginning.",
                                    kSyncSign, controller_metric("OfflinePartitionsCount"))});
       return;
     }
-    if (const std::vector<NodeId> gone = gone_with_replicas(); !gone.empty()) {
+    if (const std::vector<NodeId> gone = gone_with_replicas(cluster_.zookeeper->state); !gone.empty()) {
       const bool one = gone.size() == 1;
       found.push_back({CheckState::kProblem, "Every broker that has replicas is there.",
-                       fmt::format("{0} {1} not, and the migration would wait for {2} for ever: start {2}, or move the "
-                                   "replicas elsewhere, or delete these topics.",
-                                   line(gone), one ? "is" : "are", one ? "it" : "them")});
+                       fmt::format("{} {} not, and the migration would wait indefinitely. {}", line(gone),
+                                   one ? "is" : "are", fix(Remedy::kStartMissingBroker))});
     }
     std::size_t lagging = 0;
     for (const auto& [id, topic] : cluster_.zookeeper->state.topics) {
-      lagging += static_cast<std::size_t>(std::ranges::count_if(topic.partitions, [](const auto& partition) {
-        return partition.second.isr.size() < partition.second.replicas.size();
+      lagging += static_cast<std::size_t>(std::ranges::count_if(topic.partitions, [&](const auto& partition) {
+        const auto is_registered = [&](NodeId broker) { return cluster_.zookeeper->state.brokers.contains(broker); };
+        const auto& state = partition.second;
+        return state.isr.size() < state.replicas.size() || !is_registered(state.leader) ||
+               !std::ranges::all_of(state.isr, is_registered);
       }));
     }
     if (lagging == 0) {
-      found.push_back({CheckState::kHolds, what, "So says ZooKeeper's data."});
+      found.push_back({CheckState::kHolds, what, according_to_znodes()});
     } else {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("{} had fewer than they should when ZooKeeper's data was copied.",
+                       fmt::format("{} had no leader or an incomplete ISR when ZooKeeper's data was copied.",
                                    counted(lagging, "partition", "partitions"))});
     }
-  }
-
-  /// Brokers that partitions name, and that were not registered (KRaftMigrationDriver.areZkBrokersReadyForMigration).
-  /// Empty if none was: then the copy is of a cluster that stood still.
-  [[nodiscard]] std::vector<NodeId> gone_with_replicas() const {
-    const ClusterState& state = cluster_.zookeeper->state;
-    std::set<NodeId> gone;
-    for (const auto& [id, topic] : state.topics) {
-      for (const auto& [index, partition] : topic.partitions) {
-        for (const NodeId replica : partition.replicas) {
-          if (!state.brokers.contains(replica)) gone.insert(replica);
-        }
-      }
-    }
-    if (state.brokers.empty()) gone.clear();
-    return {gone.begin(), gone.end()};
   }
 
   /// What a controller with KRaft does by its own settings, and one from among the brokers did by theirs.
@@ -462,6 +542,49 @@ class Planner {
     if (setting("create.topic.policy.class.name").empty() && setting("alter.config.policy.class.name").empty()) return;
     found.push_back({CheckState::kUnknown, "The controllers have the classes of your policies.",
                      "Controllers ask them now, not brokers: copy their jars."});
+    if (setting("alter.config.policy.class.name").empty()) return;
+    found.push_back({CheckState::kUnknown, "The AlterConfigPolicy works with the input that KRaft gives it.",
+                     "For incremental changes it receives different values than in ZooKeeper mode (KAFKA-19026). On "
+                     "Kafka 3.9.2, alter.config.policy.kraft.compatibility.enable=true gives it KRaft's input "
+                     "before the migration."});
+  }
+
+  void configurations(std::vector<PlanCheck>& found) const {
+    if (!has_all_configurations()) {
+      found.push_back({CheckState::kUnknown,
+                       "Every broker has an explicit broker.id and the settings that this plan uses.",
+                       "The input does not show the configuration of every broker. Give each server.properties, and "
+                       "ZooKeeper's data, which lists the brokers."});
+    }
+    for (const Deployment::Node& node : cluster_.settings) {
+      for (const RefusedValue& value : refused_values(node.settings)) {
+        found.push_back({value.certain ? CheckState::kProblem : CheckState::kUnknown,
+                         fmt::format("Kafka accepts the values in {}.", node.from),
+                         fmt::format("{}. {}", value.what,
+                                     value.certain ? fix(Remedy::kCorrectConfig) : see(KafkaDocs::kConfiguration))});
+      }
+    }
+    const std::string controller = "\n" + controller_properties();
+    std::vector<std::string> unresolved;
+    std::vector<std::string> omitted;
+    for (const auto& [key, value] : settings_) {
+      if (has_placeholder(value)) unresolved.push_back(key);
+      const bool is_replaced = key == "broker.id" || key == "log.dir" || key == "inter.broker.protocol.version" ||
+                               key == "security.inter.broker.protocol";
+      if (!is_replaced && controller.find("\n" + property_line(key, "")) == std::string::npos) omitted.push_back(key);
+    }
+    if (!unresolved.empty() || settings_.contains("config.providers")) {
+      found.push_back(
+          {CheckState::kUnknown, "The controllers can resolve the brokers' placeholders.",
+           "They need the classes of config.providers, and the variables and files that these read." +
+               (unresolved.empty() ? ""
+                                   : fmt::format(" Not resolved or checked here: {}.", fmt::join(unresolved, ", ")))});
+    }
+    if (!omitted.empty()) {
+      found.push_back({CheckState::kUnknown,
+                       "The controllers and their plugins need none of the other broker settings.",
+                       fmt::format("Not copied to controller.properties: {}.", fmt::join(omitted, ", "))});
+    }
   }
 
   /// Of the brokers' settings, those that the controllers get. A node's own certificate is nobody else's.
@@ -523,7 +646,8 @@ class Planner {
            "None are known here, and the files below have none: give the brokers' server.properties as well. "
            "Otherwise see to it yourself that the controllers' listener is secured like the one between brokers, and "
            "that the controllers have the brokers' ssl.*, sasl.* and zookeeper.* settings, and those of new topics, "
-           "which are theirs to make now: num.partitions, default.replication.factor, min.insync.replicas.");
+           "which are theirs to make now: num.partitions, default.replication.factor, min.insync.replicas, "
+           "remote.log.storage.system.enable.");
       return;
     }
     if (!security_.secrets.empty()) {
@@ -551,7 +675,7 @@ class Planner {
            "(java.security.auth.login.config). Start the controllers with it, too, or the migration stands still once "
            "they are to tell the brokers what they have taken over.");
     }
-    if (setting("zookeeper.set.acl") == "true") {
+    if (config_boolean(setting("zookeeper.set.acl")).value_or(false)) {
       open("The controllers may change what the brokers have written into ZooKeeper.",
            "zookeeper.set.acl protects it: the controllers, and zookeeper-shell.sh, must log in to ZooKeeper as the "
            "brokers do, with the Client section of the same file in KAFKA_OPTS, or a certificate with the same name.");
@@ -578,15 +702,19 @@ class Planner {
 
   /// StandardAuthorizer lets only super users in until it has read the rules, and it reads them from a leader.
   void principals(std::vector<PlanCheck>& found) const {
-    if (!has_acls()) return;
+    if (!has_authorizer()) return;
+    const bool share_principal =
+        has_all_configurations() && std::ranges::all_of(cluster_.settings, [&](const Deployment::Node& node) {
+          return controller_security(node.settings).principal == security_.principal;
+        });
     const std::string what = "Controllers and brokers are super users of the controllers.";
     const std::string why = "Others may neither vote nor register before the rules are read.";
-    if (security_.principal == kAnonymous && !is_super_user()) {
+    if (security_.principal == kAnonymous && !is_super_user() && !has_placeholder(setting("super.users"))) {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("{} Brokers speak to one another without a login, as {}: secure the controllers' "
-                                   "listener, or add this to super.users, and let nobody else reach the listener.",
-                                   why, kAnonymous)});
-    } else if (!security_.principal.empty()) {
+                       fmt::format("{} Brokers speak to one another without a login, as {}, which is not a super "
+                                   "user. Making it one gives every unauthenticated client full access. {}",
+                                   why, kAnonymous, see(KafkaDocs::kAuthorization))});
+    } else if (!security_.principal.empty() && share_principal) {
       found.push_back({CheckState::kHolds, what,
                        fmt::format("They log in as {}, and controller.properties has it in super.users.",
                                    security_.principal)});
@@ -599,21 +727,38 @@ class Planner {
   }
 
   void authorizer(std::vector<PlanCheck>& found) const {
-    constexpr std::string_view kOld = "kafka.security.authorizer.AclAuthorizer";
     const std::string set = setting("authorizer.class.name");
     const std::string what = "The authorizer can do without ZooKeeper.";
-    if (set == kOld) {
+    if (set == kAclAuthorizer) {
+      const bool on_all =
+          has_all_configurations() && std::ranges::all_of(cluster_.settings, [&](const Deployment::Node& node) {
+            return node.settings.value("authorizer.class.name") == set;
+          });
       found.push_back(
-          {CheckState::kHolds, what,
+          {on_all ? CheckState::kHolds : CheckState::kUnknown, what,
            "AclAuthorizer cannot, and StandardAuthorizer takes its place: on the controllers from the start, on "
-           "brokers when they restart with KRaft. Its rules are copied."});
-    } else if (!set.empty() && set != "org.apache.kafka.metadata.authorizer.StandardAuthorizer") {
-      found.push_back({CheckState::kProblem, what, fmt::format("{} is none of Kafka's: ask its makers.", set)});
+           "brokers when they restart with KRaft. Its rules are copied. Every broker must use this authorizer today."});
+    } else if (has_placeholder(set)) {
+      found.push_back({CheckState::kUnknown, what,
+                       fmt::format("A placeholder hides the class. In KRaft mode, {} replaces AclAuthorizer.",
+                                   kStandardAuthorizer)});
+    } else if (!set.empty() && set != kStandardAuthorizer) {
+      found.push_back({CheckState::kProblem, what,
+                       fmt::format("{} is not part of Kafka 3.9, and may not support KRaft. The files below keep it, "
+                                   "because another authorizer would change who has access. {}",
+                                   set, see(KafkaDocs::kAuthorization))});
     } else if (cluster_.settings.empty()) {
       found.push_back(
           {CheckState::kUnknown, what,
-           fmt::format("If authorizer.class.name is {}, it becomes StandardAuthorizer when brokers restart with KRaft.",
-                       kOld)});
+           fmt::format("The brokers' authorizer.class.name was not given{}, so the files below enable no authorizer. "
+                       "If it is {}, controllers and KRaft brokers need StandardAuthorizer, or ACLs are not enforced.",
+                       acl_count() > 0 ? " (ZooKeeper contains ACLs, but they may be unused)" : "", kAclAuthorizer)});
+    } else if (set.empty() && acl_count() > 0) {
+      found.push_back(
+          {CheckState::kUnknown, "The ACLs in ZooKeeper are meant to be unenforced.",
+           fmt::format("ZooKeeper contains {}, but the given brokers have no authorizer.class.name. The plan enables "
+                       "no authorizer: one would deny every client that has no matching ACL.",
+                       counted(acl_count(), "ACL", "ACLs"))});
     }
   }
 
@@ -659,8 +804,11 @@ class Planner {
 
   [[nodiscard]] std::string settings_of_decisions() const {
     std::string lines;
-    for (const char* key : kDecisions) {
-      if (settings_.contains(key)) lines += fmt::format("{}={}\n", key, setting(key));
+    for (const auto& [key, value] : settings_) {
+      const auto begins_key = [&name = key](const char* prefix) { return name.starts_with(prefix); };
+      if (std::ranges::count(kDecisions, key) > 0 || std::ranges::any_of(kValidationDefaults, begins_key)) {
+        lines += property_line(key, value) + "\n";
+      }
     }
     return lines;
   }
@@ -669,55 +817,54 @@ class Planner {
   [[nodiscard]] std::string controller_is_missing() const {
     if (options_.static_quorum) {
       return "The active controller logs \"Still waiting for all controller nodes ready to begin the migration\": the "
-             "line ends with the controller that is not there, or has no zookeeper.metadata.migration.enable=true. "
-             "Start it, with this setting.";
+             "line ends with the controller that is not there, or has no zookeeper.metadata.migration.enable=true. " +
+             fix(Remedy::kEnableMigration);
     }
     return "There are fewer controllers than you have started, or one has no "
-           "zookeeper.metadata.migration.enable=true: mend that now. Nobody waits for them, and one without this "
-           "setting ends the move for good when it becomes active.";
+           "zookeeper.metadata.migration.enable=true. The migration does not wait for them, and a controller "
+           "without this setting ends it permanently when it becomes active. " +
+           fix(Remedy::kEnableMigration);
+  }
+
+  [[nodiscard]] std::string controller_properties() const {
+    std::vector<std::int32_t> others;
+    for (std::size_t i = 1; i < controllers_.size(); ++i) others.push_back(controllers_[i].value());
+    std::string settings = "process.roles=controller\n";
+    if (!others.empty()) settings += fmt::format("# {} on the others:\n", fmt::join(others, ", "));
+    settings += lines_of({property_line("node.id", line(controllers_.front())),
+                          property_line("listeners", security_.listener + "://:9093"),
+                          "# each controller's own host name, which all nodes resolve and any certificate contains:",
+                          property_line("advertised.listeners", security_.listener + "://controller-1:9093")});
+    settings += way_to_controllers();
+    settings += lines_of({"log.dirs=/var/lib/kafka/metadata", "zookeeper.metadata.migration.enable=true",
+                          property_line("zookeeper.connect", zookeeper_),
+                          property_line("inter.broker.listener.name", security_.inter_broker)});
+    settings += lines_of(security_.for_controllers) + authorizer_lines();
+    if (has_authorizer()) settings += property_line("super.users", super_users()) + "\n";
+    return settings + settings_of_decisions();
   }
 
   [[nodiscard]] PlanStep provision() const {
-    std::vector<std::int32_t> others;
-    for (std::size_t i = 1; i < controllers_.size(); ++i) others.push_back(controllers_[i].value());
-    std::string settings = fmt::format(
-        "process.roles=controller\n"
-        "{}"
-        "node.id={}\n"
-        "listeners={}://:9093\n"
-        "{}"
-        "log.dirs=/var/lib/kafka/metadata\n"
-        "zookeeper.metadata.migration.enable=true\n"
-        "zookeeper.connect={}\n"
-        "inter.broker.listener.name={}\n"
-        "{}",
-        others.empty() ? "" : fmt::format("# {} on the others:\n", fmt::join(others, ", ")),
-        controllers_.front().value(), security_.listener, way_to_controllers(), zookeeper_, security_.inter_broker,
-        lines_of(security_.for_controllers));
-    if (has_acls()) {
-      settings += "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";
-      settings += fmt::format("super.users={}\n", super_users());
-    }
-    settings += settings_of_decisions();
-    const std::string id = cluster_id().empty() ? kSomeId : cluster_id();
+    const std::string id = cluster_id().empty() ? kSomeId : scenario::shell_word(cluster_id());
     PlanStep step{
         .id = "controllers",
         .title = "Start the controllers",
         .what = {"They find ZooKeeper and wait for the brokers; nothing changes for anybody."},
-        .files = {{"controller.properties", settings}},
+        .files = {{"controller.properties", controller_properties()}},
         .unavailable = {"nothing"},
         .signs = {{"active controller", controller_metric("ZkMigrationState"), "2"},
                   {"active controller", "transitioning from WAIT_FOR_CONTROLLER_QUORUM to WAIT_FOR_BROKERS", "", true}},
         .if_not =
             {controller_is_missing(),
              "ZkMigrationState is 0, or controllers end with \"Should not have ZK migrations enabled\": the first "
-             "active controller ran without this setting, and their log keeps that for good. Stop the controllers, "
-             "delete their directories, and format them again."},
-        .back = {"Stop the controllers, and delete their directories."}};
+             "active controller ran without this setting, and their log keeps that for good. " +
+                 fix(Remedy::kReformatMigrationControllers)},
+        .rollback = cluster::Advice(Remedy::kRollBackBeforeCopy),
+        .back = {kStopControllers, kDiscardControllers}};
     if (id == kSomeId) step.commands.push_back(shell("get /cluster/id"));
     if (options_.static_quorum) {
       step.commands.push_back(
-          fmt::format("bin/kafka-storage.sh format --cluster-id {} --config controller.properties", id));
+          fmt::format("bin/kafka-storage.sh format --cluster-id={} --config controller.properties", id));
     } else {
       std::vector<std::string> voters;
       for (std::size_t i = 0; i < controllers_.size(); ++i) {
@@ -725,7 +872,7 @@ class Planner {
         voters.push_back(fmt::format("{0}@controller-{1}:9093:$DIR_{1}", controllers_[i].value(), i + 1));
       }
       step.commands.push_back(
-          fmt::format("bin/kafka-storage.sh format --cluster-id {} --config controller.properties "
+          fmt::format("bin/kafka-storage.sh format --cluster-id={} --config controller.properties "
                       "--initial-controllers \"{}\"",
                       id, fmt::join(voters, ",")));
     }
@@ -766,9 +913,10 @@ class Planner {
         .unavailable = missing_in_a_roll(),
         .signs = {{"active controller", controller_metric("MigratingZkBrokerCount"),
                    broker_count() ? std::to_string(*broker_count()) : "the number of brokers"}},
-        .back = {"Before the last broker: restart those that you have changed with their old settings, then stop the "
-                 "controllers.",
-                 "With the last one the next step begins by itself; the way back is the next step's."}};
+        .if_not = {"The next step begins by itself when the last broker is back. From then on, its rollback applies."},
+        .rollback = cluster::Advice(Remedy::kRollBackBeforeCopy),
+        .back = {"Restart the changed brokers one by one with their previous settings.", kStopControllers,
+                 kDiscardControllers}};
   }
 
   /// The controller commits twice a second at least, and writes into /migration how far ZooKeeper has that. It raises
@@ -778,19 +926,16 @@ class Planner {
     return {"znode /migration", "kraft_metadata_offset", "higher a few seconds later: " + shell("get /migration")};
   }
   [[nodiscard]] std::string see_that_zookeeper_follows() const {
-    return fmt::format("See that ZooKeeper still gets what changes: {}, twice, a few seconds apart. "
-                       "kraft_metadata_offset must rise. If it stands still, restart the active controller, and look "
-                       "again.",
-                       shell("get /migration"));
+    return fmt::format(
+        "See that ZooKeeper still gets what changes: {}, twice, a few seconds apart. "
+        "kraft_metadata_offset must rise. If it does not, do not continue. {}",
+        shell("get /migration"), fix(Remedy::kRestartActiveController));
   }
 
   /// Tried on a real cluster, as all that can go wrong here: tests/figures/data/kafka_migration_lost_answers.json.
   [[nodiscard]] std::string write_incomplete_topic_anew() const {
-    return fmt::format(
-        "Find it: {} lists a znode \"state\" for each partition of the others. Delete what there is of it: "
-        "{}, then {}. Restart the active controller: the next one writes the topic to ZooKeeper anew, and "
-        "its data stay.",
-        shell("ls -R /brokers/topics"), shell("deleteall /brokers/topics/TOPIC"), shell("delete /config/topics/TOPIC"));
+    return fmt::format("Find it: {} lists a znode \"state\" for each partition of the others. {}",
+                       shell("ls -R /brokers/topics"), fix(Remedy::kRewriteIncompleteTopic, {shell(), "TOPIC"}));
   }
 
   /// A controller from among the brokers takes the epoch after /controller_epoch. It refuses to change partitions that
@@ -801,16 +946,16 @@ class Planner {
                 "Stop changing topics and settings, and wait until {} of the active controller stays below 10 while "
                 "kraft_metadata_offset still rises: what ZooKeeper does not have by then is lost.",
                 controller_metric("ZkWriteBehindLag")),
-            "Stop all controllers at once, and kill what still runs after a few seconds: one that writes to ZooKeeper "
-            "may never end. From now on there is no controller: a broker that fails takes its partitions with it. "
-            "Therefore do the next three without a pause.",
+            "Stop all controllers at once, and disable their automatic restart (systemd, Kubernetes): one that returns "
+            "can take /controller again. Kill any that still runs after a few seconds, since one that writes to "
+            "ZooKeeper may never exit. No partition gets a new leader from now on, so do the next three steps "
+            "without a pause.",
             fmt::format("Compare two epochs, and keep what is printed: {}; {}, there kraft_controller_epoch. If the "
                         "first is lower, raise it above the other: {}. Otherwise the new controller cannot change the "
                         "partitions that the KRaft controllers have changed (KAFKA-20488).",
                         shell("get /controller_epoch"), shell("get /migration"), shell("set /controller_epoch NUMBER")),
             shell("delete /controller") + ". Then ActiveControllerCount of one broker is 1.",
-            shell("delete /migration") +
-                ". Left behind, it lets a later attempt overwrite ZooKeeper's topics."};
+            shell("delete /migration") + ". Left behind, it lets a later attempt overwrite ZooKeeper's topics."};
   }
 
   /// ZooKeeper's brokers refuse the settings of KRaft's controllers unless they are to migrate.
@@ -824,6 +969,7 @@ class Planner {
     std::vector<std::string> back{see_that_zookeeper_follows()};
     std::ranges::copy(take_control_back(), std::back_inserter(back));
     back.push_back(restart_as_before("one by one"));
+    back.emplace_back(kDiscardControllers);
     return {
         .id = "metadata",
         .title = kCopy,
@@ -850,25 +996,26 @@ class Planner {
              "active controller takes its own change for another controller's. It logs \"Conditional update on KRaft "
              "Migration ZNode failed\" or, again and again, \"Encountered ZooKeeper error during event "
              "MetadataChangeEvent\". From then on it writes nothing to ZooKeeper, and brokers that run with ZooKeeper "
-             "hear of no new leaders. ZkWriteBehindLag stays 0 all the while. Restart the active controller: the next "
-             "one writes everything again.",
+             "hear of no new leaders. ZkWriteBehindLag stays 0 all the while. " +
+                 fix(Remedy::kRestartActiveController),
              "It stays in BECOME_CONTROLLER after \"Unable to claim leadership\": the same, while it took /controller. "
-             "No controller can act. Restart the active one.",
+             "No controller can act. The previous fix applies.",
              "A controller stays in SYNC_KRAFT_TO_ZK, and logs errors of SyncKRaftMetadataEvent: ZooKeeper has only a "
              "part of some topic, since its creation was interrupted. " +
                  write_incomplete_topic_anew(),
              "The active controller logs an error of MetadataChangeEvent, and kraft_metadata_offset rises all the "
              "same: it has given up a change, though it may say that it will retry. Brokers that run with ZooKeeper do "
              "not hear of it. If a broker had just stopped, clients take it for the leader of its partitions until the "
-             "next controller is active. The reason is such a topic, too, or an expired session; the remedy is the "
-             "same."},
+             "next controller is active. The cause is an incomplete topic or an expired ZooKeeper session; the "
+             "fixes above apply."},
+        .rollback = cluster::Advice(Remedy::kRollBackDualWrite),
         .back = std::move(back)};
   }
 
   [[nodiscard]] PlanStep second_roll() const {
     std::string settings =
         "process.roles=broker\n# the number that broker.id was:\nnode.id=...\n" + way_to_controllers();
-    if (has_acls()) settings += "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";
+    settings += authorizer_lines();
     settings += "# removed: broker.id, inter.broker.protocol.version, control.plane.listener.name, zookeeper.*\n";
     std::vector<std::string> back{
         see_that_zookeeper_follows(),
@@ -877,6 +1024,7 @@ class Planner {
                     kFirstRoll)};
     std::ranges::copy(take_control_back(), std::back_inserter(back));
     back.push_back(restart_as_before("one by one a second time"));
+    back.emplace_back(kDiscardControllers);
     std::vector<std::string> what = restart_each("Their data stays, and nothing is formatted.");
     what.emplace_back(fmt::format(
         "Before each, see that kraft_metadata_offset of /migration rises, and that the active controller has "
@@ -892,8 +1040,8 @@ class Planner {
             .signs = {{"active controller", controller_metric("MigratingZkBrokerCount"), "0"},
                       {"active controller", controller_metric("ZkMigrationState"), "1"},
                       zookeeper_follows()},
-            .if_not = {fmt::format("kraft_metadata_offset stands still: restart the active controller, as in \"{}\".",
-                                   kCopy)},
+            .if_not = {"kraft_metadata_offset does not rise. " + fix(Remedy::kRestartActiveController)},
+            .rollback = cluster::Advice(Remedy::kRollBackKraftBrokers),
             .back = std::move(back)};
   }
 
@@ -906,9 +1054,8 @@ class Planner {
              "ZooKeeper, as long as kraft_metadata_offset rises. Beware: a controller that becomes active without the "
              "flag finalises, even by accident.",
              "Then restart the controllers one by one without the migration, the active one last.",
-             "A controller may not end when it is told to, if it was writing to ZooKeeper: after 30 s, kill it. Its "
-             "log "
-             "is on disk, and on those of the others."},
+             "A controller that was writing to ZooKeeper may hang during shutdown. " +
+                 fix(Remedy::kKillStuckController)},
         .files = {{"controller.properties",
                    "# removed: zookeeper.metadata.migration.enable, zookeeper.connect and all other zookeeper.*\n"}},
         .commands = {"bin/kafka-server-stop.sh", "bin/kafka-server-start.sh -daemon controller.properties"},
@@ -917,15 +1064,15 @@ class Planner {
   }
 
   [[nodiscard]] PlanStep afterwards() const {
-    return {
-        .id = "afterwards",
-        .title = "Afterwards",
-        .is_simulated = false,
-        .what = {"ZooKeeper can go, if nobody else uses it. metadata.version may change again, and Kafka 4 is open."},
-        .commands = {fmt::format("bin/kafka-metadata-quorum.sh --bootstrap-server {}{} describe --status",
-                                 broker_address().empty() ? std::string(kSomeBroker) + ":9092" : broker_address(),
-                                 security_.protocol == "PLAINTEXT" ? "" : " --command-config client.properties")},
-        .unavailable = {"nothing"}};
+    return {.id = "afterwards",
+            .title = "Afterwards",
+            .is_simulated = false,
+            .what = {"Once ZkMigrationState is 3 and no node has zookeeper.connect, ZooKeeper can be shut down, unless "
+                     "another application uses it. metadata.version may change again, and Kafka 4 is open."},
+            .commands = {fmt::format("bin/kafka-metadata-quorum.sh --bootstrap-server {}{} describe --status",
+                                     broker_address().empty() ? std::string(kSomeBroker) + ":9092" : broker_address(),
+                                     security_.protocol == "PLAINTEXT" ? "" : " --command-config client.properties")},
+            .unavailable = {"nothing"}};
   }
 
   const ClusterToMigrate& cluster_;
@@ -950,22 +1097,24 @@ ClusterToMigrate read_cluster_to_migrate(const std::vector<fs::path>& given) {
     if (node.settings.contains("process.roles")) {
       throw FileError(node.from + ": process.roles is set, so this cluster runs with KRaft already");
     }
-    if (const auto id = to_number<std::int32_t>(node.settings.value("broker.id")); id && *id >= 0) {
-      const bool again = std::ranges::count(cluster.brokers, NodeId(*id)) > 0;
-      if (again && std::ranges::count(cluster.twice, NodeId(*id)) == 0) cluster.twice.emplace_back(*id);
+    if (const auto id = configured_broker_id(node)) {
+      const bool again = std::ranges::count(cluster.brokers, *id) > 0;
+      if (again && std::ranges::count(cluster.twice, *id) == 0) cluster.twice.emplace_back(*id);
       cluster.brokers.emplace_back(*id);
     }
     cluster.settings.push_back(std::move(node));
   }
   const std::string connect =
       cluster.settings.empty() ? "" : cluster.settings.front().settings.value("zookeeper.connect");
-  for (const fs::path& path : paths) {
-    if (!is_zookeeper_data(path)) continue;
-    ZookeeperCluster read = read_zookeeper_cluster(path, connect);
-    if (!cluster.zookeeper || cluster.zookeeper->last_zxid < read.last_zxid) cluster.zookeeper = std::move(read);
-  }
-  if (cluster.zookeeper) {
-    for (const auto& [id, broker] : cluster.zookeeper->state.brokers) cluster.brokers.push_back(id);
+  std::vector<fs::path> data;
+  std::ranges::copy_if(paths, std::back_inserter(data), is_zookeeper_data);
+  cluster.counts_all_brokers = deployment.has_all_nodes;
+  if (!data.empty()) {
+    cluster.zookeeper = read_zookeeper_cluster(data, connect);
+    const ClusterState& state = cluster.zookeeper->state;
+    cluster.counts_all_brokers = cluster.zookeeper->incomplete.empty() && !state.brokers.empty();
+    for (const auto& [id, broker] : state.brokers) cluster.brokers.push_back(id);
+    std::ranges::copy(gone_with_replicas(state), std::back_inserter(cluster.brokers));
   }
   std::ranges::sort(cluster.brokers);
   const auto same = std::ranges::unique(cluster.brokers);

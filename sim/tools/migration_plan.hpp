@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/remedy.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/tools/deployment.hpp"
 #include "sim/tools/zookeeper_cluster.hpp"
@@ -29,6 +30,7 @@ struct ClusterToMigrate {
   std::vector<Deployment::Node> settings{};  // of brokers
   std::set<std::string> releases{};          // of Kafka, "3.9", where the files tell
   std::optional<ZookeeperCluster> zookeeper{};
+  bool counts_all_brokers = false;  // the input describes the whole cluster; .properties files may be a sample
 };
 /// What files tell beside the shape, of the paths that `import` takes. Throws FileError, also if it runs with KRaft.
 [[nodiscard]] ClusterToMigrate read_cluster_to_migrate(const std::vector<std::filesystem::path>& paths);
@@ -80,6 +82,7 @@ struct PlanStep {
   std::vector<std::string> unavailable{};
   std::vector<PlanSign> signs{};
   std::vector<std::string> if_not{};   // what else may be seen, what it means, and what helps
+  cluster::Advice rollback{};          // the preconditions of `back`
   std::vector<std::string> back{};     // how to undo everything up to here; empty: there is no way back
   std::optional<PlanLength> length{};  // none: it was not simulated
   std::optional<cluster::Duration> no_writes{};  // the longest in these runs that a partition took none

@@ -1,8 +1,9 @@
-// Kafka's .properties files: the format of java.util.Properties, but for characters by their numbers (\u0041). It must
-// not know what a key means.
+// Kafka's .properties files: the format of java.util.Properties.
+// It must not know what a key means.
 #pragma once
 
 #include <charconv>
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -31,7 +32,16 @@ template <class Number> [[nodiscard]] std::optional<Number> to_number(std::strin
   return number;
 }
 
-/// Throws FileError.
-[[nodiscard]] Properties read_properties(const std::filesystem::path& path);
+/// A value as Kafka's ConfigDef parses it; nothing if it has another type.
+[[nodiscard]] std::optional<std::int64_t> config_integer(std::string_view text);
+[[nodiscard]] std::optional<bool> config_boolean(std::string_view text);
+
+/// Kafka reads its files as ISO 8859-1.
+enum class FileEncoding : std::uint8_t { kLatin1, kUtf8 };
+/// Keys and values are returned in UTF-8. Throws FileError.
+[[nodiscard]] Properties read_properties(const std::filesystem::path& path,
+                                         FileEncoding encoding = FileEncoding::kLatin1);
+/// "key=value" in ASCII, escaped so that java.util.Properties reads exactly this key and value.
+[[nodiscard]] std::string property_line(std::string_view key, std::string_view value);
 
 }  // namespace kraftsim::tools

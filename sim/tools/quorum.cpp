@@ -13,7 +13,9 @@
 #include "core/node/recovery.hpp"
 #include "core/records/bytes.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/newer_format.hpp"
 #include "sim/scenario/text_file.hpp"
+#include "sim/tools/config_values.hpp"
 #include "sim/tools/zookeeper_data.hpp"
 
 namespace kraftsim::tools {
@@ -42,13 +44,18 @@ void take_settings(QuorumNode& node, Deployment::Node& file) {
 /// Throws FileError if Kafka would not start on it.
 QuorumStateFile read_quorum_state(const fs::path& path) {
   const scenario::TextFile file = scenario::read_text_file(path);
-  std::string why = file.error;
-  const auto read = why.empty() ? kraft::node::recover_quorum_state(file.text, why) : std::nullopt;
-  if (!read) throw FileError(fmt::format("{}: {}", path.string(), why));
+  if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
+  const scenario::Document json = scenario::Document::parse(file.text, nullptr, false);
+  if (const auto version = json.find("data_version"); version != json.end() && version->is_number() && *version > 1) {
+    throw FileError(scenario::newer_than_kraftsim(fmt::format("{}: data_version {}", path.string(), version->dump())),
+                    FileError::Cause::kNewer);
+  }
+  std::string why;
+  const auto read = kraft::node::recover_quorum_state(file.text, why);
+  if (!read) throw FileError(fmt::format("{}: {}", path.string(), why), FileError::Cause::kCorruptLog);
   QuorumStateFile state{.leader_id = read->leader_id.value_or(NodeId(-1)).value(),
                         .leader_epoch = read->leader_epoch.value(),
                         .voted_id = read->voted_key ? read->voted_key->id.value() : -1};
-  const scenario::Document json = scenario::Document::parse(file.text, nullptr, false);
   const auto voters = json.find("currentVoters");
   if (voters == json.end() || !voters->is_array()) return state;
   for (const auto& voter : *voters) {
@@ -75,7 +82,11 @@ BootstrapFile read_bootstrap(const fs::path& path) {
       records.push_back(record);
     }
   }
-  if (in.error()) throw FileError(fmt::format("{}: {}", path.string(), in.error()->what));
+  if (in.error()) {
+    const std::string newer = scenario::newer_batches(std::as_bytes(std::span(text)));
+    if (!newer.empty()) throw FileError(fmt::format("{}: {}", path.string(), newer), FileError::Cause::kNewer);
+    throw FileError(fmt::format("{}: {}", path.string(), in.error()->what));
+  }
   const std::int64_t most = splits ? kraft::node::ControllerConfig().max_records_per_batch : std::ssize(records);
   BootstrapFile largest;
   BootstrapFile batch;
@@ -102,6 +113,7 @@ std::vector<QuorumVoter> voters_in(const kraft::protocol::VotersRecord& record) 
 /// "1@host:9093,2@…".
 std::vector<QuorumVoter> voters_in(const Properties& settings) {
   std::vector<QuorumVoter> voters;
+  if (has_placeholder(settings.value("controller.quorum.voters"))) return voters;
   const std::vector<std::string> names = settings.list("controller.listener.names");
   for (const std::string& each : settings.list("controller.quorum.voters")) {
     const cluster::VoterAddress voter = cluster::parse_voters(each).front();
@@ -131,6 +143,7 @@ void find_voters(Quorum& quorum, const DescribedQuorum& described) {
   }
   if (quorum.voters.empty() && metadata != nullptr) {
     for (const auto& [id, controller] : metadata->controllers) quorum.voters.push_back({id});
+    quorum.voters_are_assumed = !quorum.voters.empty();
   }
 }
 
@@ -200,6 +213,8 @@ bool is_part_of_log(const fs::directory_entry& entry) {
   return entry.path().extension() == ".log" || entry.path().extension() == ".checkpoint";
 }
 
+bool has_known_end(const QuorumNode& node) { return node.has_log_dir && (node.metadata || node.unreadable.empty()); }
+
 std::string members(const std::vector<QuorumVoter>& members) {
   std::vector<std::string> texts;
   for (const QuorumVoter& member : members) {
@@ -215,7 +230,7 @@ std::string members(const std::vector<QuorumVoter>& members) {
 std::vector<QuorumVoter> observers(const Quorum& quorum) {
   std::vector<QuorumVoter> found;
   for (const QuorumNode& node : quorum.nodes) {
-    if (node.has_log_dir && quorum.voter(node.id) == nullptr) {
+    if (node.has_log_dir && !quorum.votes(node)) {
       found.push_back({node.id, node.meta.value("directory.id")});
     }
   }
@@ -225,6 +240,20 @@ std::vector<QuorumVoter> observers(const Quorum& quorum) {
 }  // namespace
 
 bool QuorumNode::is_controller() const { return settings.has("process.roles", "controller"); }
+
+std::string QuorumNode::newer_format() const {
+  if (unreadable_cause == FileError::Cause::kNewer) return unreadable;
+  if (to_number<int>(meta.value("version")) > 1)
+    return scenario::newer_than_kraftsim("meta.properties version " + meta.value("version"));
+  return metadata ? metadata->newer_feature() : std::string();
+}
+
+bool Quorum::votes(const QuorumNode& node) const {
+  const QuorumVoter* const listed = voter(node.id);
+  const std::string directory = node.meta.value("directory.id");
+  return listed != nullptr &&
+         (!dynamic || listed->directory_id.empty() || directory.empty() || directory == listed->directory_id);
+}
 
 NodeId QuorumNode::configured_id() const { return settings_id(settings); }
 
@@ -261,7 +290,7 @@ QuorumStateFile Quorum::latest() const {
 std::int64_t Quorum::held_by_majority() const {
   std::vector<std::int64_t> ends;
   for (const QuorumVoter& voter : voters) {
-    if (const QuorumNode* const known = node(voter.id); known != nullptr && known->metadata) {
+    if (const QuorumNode* const known = node(voter.id); known != nullptr && known->metadata && votes(*known)) {
       ends.push_back(known->end_offset());
     }
   }
@@ -312,14 +341,20 @@ QuorumNode read_log_dir(const fs::path& path) {
   QuorumNode node{.path = path.string(), .has_log_dir = true};
   std::error_code error;
   if (fs::exists(path / "meta.properties", error)) node.meta = read_properties(path / "meta.properties");
-  node.id = as_id(node.meta.value("node.id"));
+  node.id = settings_id(node.meta);  // broker.id, if the directory was created in ZooKeeper mode
+  node.has_partitions = std::ranges::any_of(fs::directory_iterator(path, error), [&](const fs::directory_entry& entry) {
+    return entry.is_directory(error) && entry.path().filename() != kMetadataLog &&
+           entry.path().filename() != "lost+found";
+  });
   const fs::path partition = path / kMetadataLog;
   if (!fs::is_directory(partition, error)) return node;
   const auto attempt = [&](auto read) {
     try {
       read();
     } catch (const FileError& failed) {
-      if (node.unreadable.empty()) node.unreadable = failed.what();
+      if (!node.unreadable.empty() && failed.cause() != FileError::Cause::kNewer) return;
+      node.unreadable = failed.what();
+      node.unreadable_cause = failed.cause();
     }
   };
   const fs::path bootstrap = path / "bootstrap.checkpoint";
@@ -360,7 +395,10 @@ Quorum read_quorum(const std::vector<fs::path>& paths) {
                                       : "there is no such file"));
     }
   }
-  return make_quorum(std::move(nodes), read_deployment(settings).nodes);
+  Deployment deployment = read_deployment(settings);
+  Quorum quorum = make_quorum(std::move(nodes), std::move(deployment.nodes));
+  quorum.releases = std::move(deployment.releases);
+  return quorum;
 }
 
 std::string status(const Quorum& quorum) {
@@ -374,16 +412,20 @@ std::string status(const Quorum& quorum) {
     most = std::max(most, node.end_offset());
     least = std::min(least, node.end_offset());
   }
+  const bool lag_is_known = !quorum.voters.empty() && std::ranges::all_of(quorum.voters, [&](const QuorumVoter& voter) {
+    const QuorumNode* const node = quorum.node(voter.id);
+    return node != nullptr && has_known_end(*node) && quorum.votes(*node);
+  });
   std::string text;
   const auto add = [&](const char* name, const auto& value) { text += fmt::format("{:<24}{}\n", name, value); };
   add("ClusterId:", cluster_id);
   add("LeaderId:", latest.leader_id);
   add("LeaderEpoch:", latest.leader_epoch);
   add("HighWatermark:", quorum.held_by_majority());
-  add("MaxFollowerLag:", std::max<std::int64_t>(0, most - least));
-  add("MaxFollowerLagTimeMs:", most > least ? -1 : 0);
-  add("CurrentVoters:", members(quorum.voters));
-  add("CurrentObservers:", members(observers(quorum)));
+  add("MaxFollowerLag:", lag_is_known ? most - least : -1);
+  add("MaxFollowerLagTimeMs:", lag_is_known && most == least ? 0 : -1);
+  add("CurrentVoters:", quorum.voters.empty() ? "unknown" : members(quorum.voters));
+  add("CurrentObservers:", quorum.voters.empty() ? "unknown" : members(observers(quorum)));
   return text;
 }
 
@@ -397,15 +439,17 @@ std::string replication(const Quorum& quorum) {
   const auto add = [&](const char* role, auto belongs) {
     for (const QuorumNode& node : quorum.nodes) {
       if (!node.has_log_dir || !belongs(node)) continue;
-      rows.push_back({line(node.id), node.meta.value("directory.id"), std::to_string(node.end_offset()),
-                      std::to_string(most - node.end_offset()), "-1", "-1", role});
+      rows.push_back({line(node.id), node.meta.value("directory.id"),
+                      std::to_string(has_known_end(node) ? node.end_offset() : -1),
+                      std::to_string(has_known_end(node) ? most - node.end_offset() : -1), "-1", "-1", role});
     }
   };
   const auto leads = [&](const QuorumNode& node) { return leader >= 0 && node.id.value() == leader; };
-  const auto votes = [&](const QuorumNode& node) { return quorum.voter(node.id) != nullptr; };
+  const auto votes = [&](const QuorumNode& node) { return quorum.votes(node); };
   add("Leader", leads);
   add("Follower", [&](const QuorumNode& node) { return votes(node) && !leads(node); });
-  add("Observer", [&](const QuorumNode& node) { return !votes(node) && !leads(node); });
+  add(quorum.voters.empty() ? "Unknown" : "Observer",
+      [&](const QuorumNode& node) { return !votes(node) && !leads(node); });
   std::array<std::size_t, 7> widths{};
   for (const Row& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,7 +41,11 @@ struct QuorumNode {
   std::optional<ClusterState> metadata{};
   std::optional<BootstrapFile> bootstrap{};
   std::string unreadable{};  // why there is no metadata, though there are files
+  FileError::Cause unreadable_cause = FileError::Cause::kOther;
+  bool has_partitions = false;  // the log directory also contains topic data
 
+  /// Describes what is newer than this kraftsim in its files; empty if nothing is.
+  [[nodiscard]] std::string newer_format() const;
   [[nodiscard]] bool is_controller() const;
   /// What its settings say; -1: nothing.
   [[nodiscard]] kraft::NodeId configured_id() const;
@@ -64,7 +69,11 @@ struct Quorum {
   std::vector<QuorumNode> nodes;  // by id
   std::vector<QuorumVoter> voters;
   bool dynamic = false;  // the voters are in the log (kraft.version 1)
+  bool voters_are_assumed = false;   // they are the registered controllers, which may include observers
+  std::set<std::string> releases{};  // of Kafka, where the deployment files name them
 
+  /// Whether the node is a voter, and has the directory that the voter set records.
+  [[nodiscard]] bool votes(const QuorumNode& node) const;
   [[nodiscard]] const QuorumVoter* voter(kraft::NodeId id) const;
   [[nodiscard]] const QuorumNode* node(kraft::NodeId id) const;
   /// The metadata of the node whose log reaches farthest; nullptr if there is none.

@@ -9,18 +9,41 @@
 #include <fmt/ranges.h>
 
 #include "core/node/config.hpp"
-#include "sim/scenario/names.hpp"
+#include "sim/scenario/shell_word.hpp"
+#include "sim/tools/config_problems.hpp"
+#include "sim/tools/config_values.hpp"
 #include "sim/tools/node_settings.hpp"
-#include "sim/tools/role_settings.hpp"
 
 namespace kraftsim::tools {
 namespace {
 
+using cluster::Advice;
+using cluster::KafkaDocs;
+using cluster::Remedy;
 using kraft::NodeId;
 using Problems = std::vector<Problem>;
 
 std::string named(const QuorumNode& node) {
   return node.id.value() < 0 ? node.path : fmt::format("node {} ({})", node.id.value(), node.path);
+}
+
+/// Whether a placeholder hides the node's identity, listeners or voters.
+bool has_unresolved_topology(const QuorumNode& node) {
+  constexpr const char* kTopology[] = {"node.id",
+                                       "broker.id",
+                                       "process.roles",
+                                       "listeners",
+                                       "advertised.listeners",
+                                       "controller.listener.names",
+                                       "inter.broker.listener.name",
+                                       "listener.security.protocol.map",
+                                       "controller.quorum.voters",
+                                       "controller.quorum.bootstrap.servers"};
+  return std::ranges::any_of(kTopology, [&](const char* key) { return has_placeholder(node.settings.value(key)); });
+}
+
+bool is_in_zookeeper_mode(const QuorumNode& node) {
+  return !node.settings.contains("process.roles") && node.settings.contains("zookeeper.connect");
 }
 
 void id_given_twice(const Quorum& quorum, Problems& problems) {
@@ -29,37 +52,38 @@ void id_given_twice(const Quorum& quorum, Problems& problems) {
     const QuorumNode& b = quorum.nodes[i];
     if (a.id != b.id || a.id.value() < 0) continue;
     const std::string directory = a.meta.value("directory.id");
-    const char* mend =
-        "give one of them a node.id of its own, in its settings, and format its disk anew: the one that holds nothing "
-        "yet, if there is one";
     const bool by_settings = !a.settings.empty() && !b.settings.empty() && (a.meta.empty() || b.meta.empty());
-    if (by_settings) {
-      mend =
-          "one of them has another node's id: write into each the node.id that is in meta.properties on its disk. No "
-          "disk needs to be formatted for this";
-    } else if (!directory.empty() && directory == b.meta.value("directory.id")) {
-      mend =
-          "meta.properties of one is a copy: put back what it was, with the cluster.id, node.id and directory.id of "
-          "that disk. Format it anew only if all of the disk is a copy";
+    const bool is_copy = !directory.empty() && directory == b.meta.value("directory.id");
+    const auto has_log = [](const QuorumNode& node) { return node.metadata || !node.unreadable.empty(); };
+    // Only one of a node's log directories contains the metadata log.
+    const bool may_be_one_node = a.has_log_dir && b.has_log_dir && !is_copy && !(has_log(a) && has_log(b)) &&
+                                 (a.settings.empty() || b.settings.empty());
+    if (may_be_one_node) {
+      problems.push_back({fmt::format("whether {} and {} are log directories of one node, or two nodes have the id {}",
+                                      a.path, b.path, a.id.value()),
+                          {},
+                          Problem::Severity::kUnknown});
+      continue;
     }
     problems.push_back(
-        {fmt::format("{} and {} both are node {}: the cluster takes them for one",
-                     by_settings ? a.settings_from : a.path, by_settings ? b.settings_from : b.path, a.id.value()),
-         mend});
+        {fmt::format("{} and {} both are node {}: the cluster takes them for one{}",
+                     by_settings ? a.settings_from : a.path, by_settings ? b.settings_from : b.path, a.id.value(),
+                     is_copy ? ". They have the same directory.id, so one meta.properties is a copy" : ""),
+         Advice(KafkaDocs::kProvisioning)});
   }
 }
 
 /// Then the disk is right, unless another one says that it is the same node's.
 void another_node_id(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.nodes) {
+    if (node.id.value() < 0 || is_in_zookeeper_mode(node) || has_placeholder(node.settings.value("node.id"))) continue;
     const NodeId said = node.configured_id();
     if (node.settings.empty() || node.id == said || std::ranges::count(quorum.nodes, node.id, &QuorumNode::id) > 1)
       continue;
     const std::string id = said.value() < 0 ? "has no node.id" : "says node.id=" + line(said);
     problems.push_back({fmt::format("{} {}, and its disk, {}, is node {}'s: Kafka does not start", node.settings_from,
                                     id, node.path, node.id.value()),
-                        fmt::format("the setting is wrong: write node.id={} into {}. The disk is right: leave it as it "
-                                    "is", node.id.value(), node.settings_from)});
+                        Advice(Remedy::kRestoreNodeId, {line(node.id), node.settings_from})});
   }
 }
 
@@ -96,45 +120,42 @@ std::string cluster_of(const QuorumNode& node) {
   return (node.meta.empty() ? node.settings : node.meta).value("cluster.id");
 }
 
-/// Only a disk that holds nothing may be formatted. Where the others agree, they are right.
+/// A node whose log is intact, from a majority of such voters other than `node`; nullptr if the given files show no
+/// such majority. Without one, the files of `node` may be the last copy of committed metadata.
+const QuorumNode* intact_majority_without(const Quorum& quorum, const QuorumNode& node) {
+  std::map<std::string, std::set<NodeId>> intact;  // by cluster id
+  for (const QuorumNode& other : quorum.nodes) {
+    if (other.id == node.id || !quorum.votes(other) || !other.unreadable.empty() || other.end_offset() == 0) continue;
+    std::set<NodeId>& voters = intact[cluster_of(other)];
+    voters.insert(other.id);
+    if (2 * voters.size() > quorum.voters.size() && !cluster_of(other).empty()) return &other;
+  }
+  return nullptr;
+}
+
+/// For a node with a wrong or missing cluster id. Only a directory that is seen to be empty may be formatted.
+Advice advice_to_join(const Quorum& quorum, const QuorumNode& node) {
+  const QuorumNode* const member = intact_majority_without(quorum, node);
+  if (member == nullptr || !node.has_log_dir || !node.unreadable.empty()) return Advice(KafkaDocs::kProvisioning);
+  if (node.end_offset() == 0 && !node.has_partitions)
+    return Advice(Remedy::kFormatEmptyNode, {scenario::shell_word(cluster_of(*member)), named(node)});
+  if (are_of_one_cluster(node, *member)) return Advice(Remedy::kRestoreClusterId, {cluster_of(*member), node.path});
+  return Advice(KafkaDocs::kProvisioning);
+}
+
 void another_cluster(const Quorum& quorum, Problems& problems) {
   ByWhatTheySay clusters;
-  std::map<std::string, std::size_t> sizes;
+  std::vector<const QuorumNode*> outsiders;
   for (const QuorumNode& node : quorum.nodes) {
     const std::string id = cluster_of(node);
     if (id.empty()) continue;
     clusters.add(id, node);
-    ++sizes[id];
+    const QuorumNode* const member = intact_majority_without(quorum, node);
+    if (member != nullptr && cluster_of(*member) != id) outsiders.push_back(&node);
   }
-  std::optional<Problem> problem = cluster::several_clusters(clusters.nodes());
-  if (!problem) return;
-  const auto size = [](const auto& each) { return each.second; };
-  const auto most = std::ranges::max_element(sizes, {}, size);
-  const bool agree = std::ranges::count(sizes, most->second, size) == 1;
-  std::string mend;
-  bool any_empty = false;
-  for (const QuorumNode& node : quorum.nodes) {
-    if (cluster_of(node).empty() || (agree && cluster_of(node) == most->first)) continue;
-    if (node.end_offset() == 0 && node.unreadable.empty()) {
-      any_empty = true;
-      continue;
-    }
-    const bool is_known = std::ranges::any_of(quorum.nodes, [&](const QuorumNode& other) {
-      return (agree ? cluster_of(other) == most->first : cluster_of(other) != cluster_of(node)) &&
-             are_of_one_cluster(node, other);
-    });
-    const std::string right = agree ? "cluster.id=" + most->first : "the right cluster.id";
-    mend += named(node);
-    mend += is_known ? fmt::format(" holds this cluster's metadata: write {} into its meta.properties, and do not "
-                                   "format it. ",
-                                   right)
-                     : fmt::format(" holds metadata: do not format it before you know whose. If they are this "
-                                   "cluster's, write {} into its meta.properties. ",
-                                   right);
-  }
-  if (any_empty) mend += problem->mend;
-  if (mend.ends_with(". ")) mend.resize(mend.size() - 2);
-  problems.push_back({std::move(problem->what), std::move(mend)});
+  add(cluster::several_clusters(clusters.nodes(), outsiders.size() == 1 ? advice_to_join(quorum, *outsiders.front())
+                                                                        : Advice(KafkaDocs::kProvisioning)),
+      problems);
 }
 
 void not_formatted(const Quorum& quorum, Problems& problems) {
@@ -143,22 +164,32 @@ void not_formatted(const Quorum& quorum, Problems& problems) {
     if (node.metadata || !node.unreadable.empty()) {
       problems.push_back(
           {fmt::format("{} has a metadata log and no meta.properties: Kafka does not start on it", node.path),
-           "put meta.properties back: version=1, and cluster.id, node.id and directory.id as they were"});
+           Advice(KafkaDocs::kProvisioning)});
     } else {
-      problems.push_back({fmt::format("{} is not formatted: Kafka does not start on it", node.path),
-                          "kafka-storage format --cluster-id ID --config server.properties; with "
-                          "--no-initial-controllers if the quorum exists already"});
+      problems.push_back(
+          {fmt::format("{} is not formatted: Kafka does not start on it", node.path), advice_to_join(quorum, node)});
     }
   }
 }
 
 void log_cannot_be_read(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.nodes) {
-    if (node.unreadable.empty()) continue;
-    problems.push_back(
-        {fmt::format("the metadata log of {} cannot be read: {}", named(node), node.unreadable),
-         "if a majority of the other voters is well: move the directory away, format it anew, and let the "
-         "node fetch everything"});
+    if (node.unreadable.empty() || node.unreadable_cause == FileError::Cause::kNewer) continue;
+    Problem problem{fmt::format("the metadata log of {} cannot be read: {}", named(node), node.unreadable),
+                    Advice(KafkaDocs::kDebugging)};
+    if (node.unreadable_cause == FileError::Cause::kCorruptLog) {
+      const QuorumNode* const member = intact_majority_without(quorum, node);
+      if (member != nullptr && cluster_of(*member) == cluster_of(node)) {
+        problem.advice =
+            Advice(Remedy::kRefetchMetadata, {(std::filesystem::path(node.path) / "__cluster_metadata-0").string()});
+      } else {
+        problem.what +=
+            ". The given files do not show a majority of voters with intact logs, so this "
+            "__cluster_metadata-0 may contain the last copy of committed metadata";
+        problem.advice = Advice(KafkaDocs::kDiskReplacement);
+      }
+    }
+    problems.push_back(std::move(problem));
   }
 }
 
@@ -167,6 +198,7 @@ void configured_differently(const Quorum& quorum, Problems& problems) {
   if (quorum.dynamic) return;
   ByWhatTheySay sets;
   for (const QuorumNode& node : quorum.nodes) {
+    if (has_placeholder(node.settings.value("controller.quorum.voters"))) continue;
     std::vector<std::string> voters = node.settings.list("controller.quorum.voters");
     std::ranges::sort(voters);
     if (!voters.empty()) sets.add(fmt::format("{}", fmt::join(voters, ",")), node);
@@ -181,7 +213,7 @@ void one_address_for_all(const Quorum& quorum, Problems& problems) {
   }
   for (const auto& [address, voters] : by_address) {
     if (voters.size() < 2) continue;
-    problems.push_back(cluster::share_an_address(fmt::format("{}", fmt::join(voters, ", ")), address));
+    problems.push_back(cluster::share_an_address(fmt::format("{}", fmt::join(voters, ", ")), address, quorum.dynamic));
   }
 }
 
@@ -191,7 +223,13 @@ void knows_no_controller(const Quorum& quorum, Problems& problems) {
         !node.settings.list("controller.quorum.bootstrap.servers").empty()) {
       continue;
     }
-    problems.push_back(cluster::names_no_controller(named(node), quorum.dynamic));
+    Problem problem = cluster::names_no_controller(named(node), quorum.dynamic);
+    if (quorum.voters.empty()) problem.advice = Advice(KafkaDocs::kProvisioning);
+    if (is_in_zookeeper_mode(node)) {
+      problem.what += ": the broker runs in ZooKeeper mode";
+      problem.advice = Advice(KafkaDocs::kMigration);
+    }
+    problems.push_back(std::move(problem));
   }
 }
 
@@ -221,33 +259,32 @@ std::vector<std::pair<const QuorumNode*, NodeSettings>> good_settings(const Quor
 
 void settings_are_refused(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.nodes) {
-    const bool with_zookeeper = !node.settings.contains("process.roles") && node.settings.contains("zookeeper.connect");
-    if (!node.settings_are_whole || with_zookeeper) continue;
+    if (!node.settings_are_whole || is_in_zookeeper_mode(node) || has_unresolved_topology(node)) continue;
     try {
       static_cast<void>(as_kafka_reads(node));
     } catch (const FileError& refused) {
-      problems.push_back({fmt::format("Kafka does not start on {}", refused.what()),
-                          fmt::format("put that right in {}, and start the node again", node.settings_from)});
+      problems.push_back({fmt::format("Kafka does not start on {}", refused.what()), Advice(Remedy::kCorrectConfig)});
     }
   }
 }
 
-/// Kafka takes milliseconds, and nothing behind them: a comment needs a line of its own.
-void values_are_no_numbers(const Quorum& quorum, Problems& problems) {
-  std::map<std::string, std::string> nodes;  // by the setting and its value
+/// QuorumState.initialize compares the two up to Kafka 3.7.
+void voters_were_edited(const Quorum& quorum, Problems& problems) {
+  if (quorum.dynamic) return;
   for (const QuorumNode& node : quorum.nodes) {
-    for (const auto& [key, value] : node.settings) {
-      const bool is_known = std::ranges::any_of(scenario::known_keys(), [&](const auto& known) {
-        return known.key.name == key;
-      });
-      if (!is_known || number_in(value) || value.find("${") != std::string::npos) continue;
-      std::string& names = nodes[key + "=" + value];
-      names += (names.empty() ? "" : ", ") + named(node);
+    if (!node.quorum_state || has_unresolved_topology(node)) continue;
+    std::set<std::int32_t> stored;
+    std::set<std::int32_t> configured;
+    for (const NodeId id : node.quorum_state->current_voters) stored.insert(id.value());
+    for (const cluster::VoterAddress& voter : cluster::parse_voters(node.settings.value("controller.quorum.voters"))) {
+      configured.insert(voter.id.value());
     }
-  }
-  for (const auto& [setting, names] : nodes) {
-    problems.push_back({fmt::format("'{}' is no number: Kafka does not start ({})", setting, names),
-                        "write a number in the setting's own unit, milliseconds for .ms, and nothing behind it"});
+    if (stored.empty() || configured.empty() || stored == configured) continue;
+    problems.push_back(
+        {fmt::format("controller.quorum.voters of {} names {}, and its quorum-state file {}: up to "
+                     "Kafka 3.7 the node refuses to start, and no release supports changing static voters",
+                     named(node), fmt::join(configured, ", "), fmt::join(stored, ", ")),
+         Advice(KafkaDocs::kMembership)});
   }
 }
 
@@ -269,8 +306,7 @@ void lost_its_voters(const Quorum& quorum, Problems& problems) {
                    "controller.quorum.bootstrap.servers in place of controller.quorum.voters: it knows of no voter and "
                    "never votes",
                    fmt::join(names, ", "), names.size() == 1 ? "has" : "have"),
-       "put controller.quorum.voters back, as it was; it can go once the quorum is dynamic: kafka-features upgrade "
-       "--feature kraft.version=1"});
+       Advice(Remedy::kRestoreVoters)});
 }
 
 /// Of the voters' endpoints in the log, a node looks for the one with the name of its own first controller listener.
@@ -278,7 +314,7 @@ void another_listener(const Quorum& quorum, Problems& problems) {
   if (!quorum.dynamic) return;
   for (const QuorumNode& node : quorum.nodes) {
     const std::vector<std::string> names = node.settings.list("controller.listener.names");
-    if (names.empty()) continue;
+    if (names.empty() || has_placeholder(names.front())) continue;
     const std::string name = in_capitals(names.front());
     for (const QuorumVoter& voter : quorum.voters) {
       const auto is_named = [&](const std::string& endpoint) { return endpoint.starts_with(name + "://"); };
@@ -288,7 +324,7 @@ void another_listener(const Quorum& quorum, Problems& problems) {
           {fmt::format("{} looks for the controllers' listener {}, and in the log that of node {} is {}: it finds no "
                        "leader",
                        named(node), name, voter.id.value(), there.substr(0, there.find("://"))),
-           "give the first of controller.listener.names the same name on every node"});
+           Advice(Remedy::kAlignControllerListener)});
       break;
     }
   }
@@ -311,8 +347,9 @@ void different_protocols(const Quorum& quorum, Problems& problems) {
   std::vector<std::string> texts;
   for (const auto& [protocol, nodes] : asked.nodes()) texts.push_back(protocol + ": " + nodes);
   problems.push_back({fmt::format("the controllers' listener speaks one protocol here and another there ({}): these "
-                                  "nodes cannot talk to each other", fmt::join(texts, "; ")),
-                      "give it the same protocol in every node's listener.security.protocol.map, brokers' too"});
+                                  "nodes cannot talk to each other",
+                                  fmt::join(texts, "; ")),
+                      Advice(Remedy::kAlignControllerListener)});
 }
 
 /// A voter in the log tells its new address by itself (KIP-853, UpdateRaftVoter); configured ones do not.
@@ -332,8 +369,7 @@ void another_port(const Quorum& quorum, Problems& problems) {
           {fmt::format("controller.quorum.voters has node {} at {}, where every node finds itself, and {} listens for "
                        "controllers at {}",
                        node->id.value(), expected->host, settings.path, here),
-           fmt::format("write {}@{}:{} into every node's controller.quorum.voters", node->id.value(), here,
-                       *ports.begin())});
+           Advice(Remedy::kCorrectVoterAddresses)});
       continue;
     }
     if (!expected || ports.contains(expected->port) || ports.contains(0)) continue;
@@ -341,19 +377,19 @@ void another_port(const Quorum& quorum, Problems& problems) {
         {fmt::format("controller.quorum.voters has node {} at port {}, and {} listens for controllers on {}: the "
                      "others do not reach it",
                      node->id.value(), expected->port, node->settings_from, fmt::join(ports, ", ")),
-         "write the same port into both, unless something on the way forwards one to the other"});
+         Advice(Remedy::kCorrectVoterAddresses)});
   }
 }
 
 /// Of settings to which something is added before Kafka reads them, this much can be said.
 void listener_is_missing(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.nodes) {
-    if (node.settings.empty() || node.settings_are_whole) continue;
+    if (node.settings.empty() || node.settings_are_whole || is_in_zookeeper_mode(node)) continue;
     const std::vector<std::string> names = node.settings.list("controller.listener.names");
     if (names.empty()) {
       problems.push_back(
           {fmt::format("the settings of {} have no controller.listener.names: Kafka does not start", named(node)),
-           "set it to the name of the controllers' listener, CONTROLLER as a rule, on brokers too"});
+           Advice(Remedy::kCorrectConfig)});
       continue;
     }
     const std::vector<std::string> listeners = node.settings.list("listeners");
@@ -364,7 +400,7 @@ void listener_is_missing(const Quorum& quorum, Problems& problems) {
     problems.push_back({fmt::format("controller.listener.names of {} is {}, and its listeners are {}: nobody can reach "
                                     "this controller",
                                     named(node), fmt::join(names, ","), fmt::join(listeners, ",")),
-                        fmt::format("add {}://:9093 to its listeners, or name the one that is there", names.front())});
+                        Advice(Remedy::kCorrectConfig)});
   }
 }
 
@@ -375,6 +411,7 @@ void settings_and_log_disagree(const Quorum& quorum, Problems& problems) {
   for (const QuorumVoter& voter : quorum.voters) in_log.insert(line(voter.id));
   std::map<std::set<std::string>, std::vector<std::string>> configured;
   for (const QuorumNode& node : quorum.nodes) {
+    if (has_placeholder(node.settings.value("controller.quorum.voters"))) continue;
     std::set<std::string> ids;
     for (const std::string& voter : node.settings.list("controller.quorum.voters")) {
       ids.insert(voter.substr(0, voter.find('@')));
@@ -389,18 +426,25 @@ void settings_and_log_disagree(const Quorum& quorum, Problems& problems) {
 }
 
 void another_disk(const Quorum& quorum, Problems& problems) {
+  const auto is_replaced = [&](const QuorumNode& node) {
+    const auto is_voting_directory = [&](const QuorumNode& other) {
+      return other.id == node.id && quorum.votes(other);
+    };
+    const bool is_data_only = node.has_partitions && !node.metadata;
+    return quorum.voter(node.id) != nullptr && !is_data_only && std::ranges::none_of(quorum.nodes, is_voting_directory);
+  };
+  const bool can_elect = 2 * std::ranges::count_if(quorum.nodes, is_replaced) < std::ssize(quorum.voters);
   for (const QuorumNode& node : quorum.nodes) {
-    const QuorumVoter* const voter = quorum.voter(node.id);
-    const std::string directory = node.meta.value("directory.id");
-    if (voter == nullptr || voter->directory_id.empty() || directory.empty() || directory == voter->directory_id)
-      continue;
-    problems.push_back(cluster::new_disk(named(node), node.id, directory, voter->directory_id));
+    if (!is_replaced(node)) continue;
+    problems.push_back(can_elect ? cluster::new_disk(named(node), node.id, node.meta.value("directory.id"),
+                                                     quorum.voter(node.id)->directory_id)
+                                 : cluster::new_disk_without_majority(named(node), {}));
   }
 }
 
 void two_voters(const Quorum& quorum, Problems& problems) {
-  if (quorum.voters.size() != 2) return;
-  problems.push_back(cluster::two_voters());
+  if (quorum.voters.size() != 2 || quorum.voters_are_assumed) return;
+  problems.push_back(cluster::two_voters(quorum.dynamic));
 }
 
 /// The first active controller would write the bootstrap records into the empty log, gives up, and so does the next.
@@ -418,8 +462,7 @@ void bootstrap_too_large(const Quorum& quorum, Problems& problems) {
                      "takes {} records and {} bytes at most: no controller becomes active",
                      named(node), node.bootstrap->records, node.bootstrap->bytes, limits.max_records_per_batch,
                      limits.raft.max_batch_bytes),
-         "format the controllers anew with fewer --add-scram, and add the other users with kafka-configs when the "
-         "cluster runs"});
+         Advice(KafkaDocs::kProvisioning)});
   }
 }
 
@@ -439,9 +482,10 @@ void votes_were_split(const Quorum& quorum, Problems& problems) {
   if (votes.size() < 2 || std::ranges::any_of(counts, [&](const auto& count) { return count.second >= majority; }))
     return;
   problems.push_back(
-      {fmt::format("nobody was elected in epoch {}: node {}", latest.leader_epoch, fmt::join(votes, ", node ")),
-       "see whether the voters can reach each other at the addresses above; votes that are split by "
-       "chance mend themselves within seconds"});
+      {fmt::format("no leader was elected in epoch {}: node {}. A split vote resolves within seconds, unless the "
+                   "voters cannot reach each other",
+                   latest.leader_epoch, fmt::join(votes, ", node ")),
+       Advice(KafkaDocs::kDebugging)});
 }
 
 /// A voter that reaches nobody stands again and again; when it is back, its epoch deposes the leader.
@@ -456,28 +500,47 @@ void later_epoch_elsewhere(const Quorum& quorum, Problems& problems) {
   }
   if (ahead == nullptr || leader == nullptr || quorum.latest().leader_id >= 0) return;
   problems.push_back(
-      {fmt::format("{} is in epoch {}, and {}, which leads, in epoch {}: it has not heard of the later one",
+      {fmt::format("{} is in epoch {}, and {}, which leads, in epoch {}: it has not heard of the later one. "
+                   "The two cannot reach each other, or their files were copied at different times",
                    named(*ahead), ahead->quorum_state->leader_epoch, named(*leader),
                    leader->quorum_state->leader_epoch),
-       "see whether these two can reach each other at the addresses above; once they do, a new leader is elected in a "
-       "later epoch"});
+       Advice(KafkaDocs::kDebugging)});
 }
 
 }  // namespace
 
 std::string text(const Problem& problem) {
-  const std::string what = fmt::format("problem: {}\n", problem.what);
-  return problem.mend.empty() ? what : fmt::format("{}   mend: {}\n", what, problem.mend);
+  constexpr const char* kLabels[] = {"problem", "warning", "unknown"};
+  const std::string what = fmt::format("{}: {}\n", kLabels[static_cast<std::size_t>(problem.severity)], problem.what);
+  const Advice& advice = problem.advice;
+  if (advice.empty()) return what;
+  if (!advice.is_remedy()) return fmt::format("{}    see: {}\n", what, advice.action());
+  return fmt::format("{}only if: {}\n    fix: {} [{}]\n", what, advice.precondition(), advice.action(), advice.name());
 }
 
 std::vector<Problem> find_problems(const Quorum& quorum) {
   Problems problems;
-  for (const auto look :
-       {id_given_twice, another_node_id, another_cluster, not_formatted, log_cannot_be_read, configured_differently,
-        one_address_for_all, knows_no_controller, lost_its_voters, settings_are_refused, values_are_no_numbers,
-        listener_is_missing, another_listener, different_protocols,
-        another_port, settings_and_log_disagree, another_disk, two_voters, bootstrap_too_large, votes_were_split,
-        later_epoch_elsewhere}) {
+  for (const QuorumNode& node : quorum.nodes) {
+    const std::string newer = node.newer_format();
+    if (newer.empty()) continue;
+    problems.push_back({fmt::format("the state of {}: {}. This is not a fault of the node; only node and cluster ids "
+                                    "were checked",
+                                    named(node), newer),
+                        {},
+                        Problem::Severity::kUnknown});
+  }
+  if (!problems.empty()) {  // the other checks, and all remedies, are validated for known releases only
+    for (const auto look : {id_given_twice, another_node_id, another_cluster, not_formatted, log_cannot_be_read})
+      look(quorum, problems);
+    for (Problem& problem : problems) problem.advice = {};
+    return problems;
+  }
+  for (const auto look : {id_given_twice,      another_node_id,           another_cluster,      not_formatted,
+                          log_cannot_be_read,  configured_differently,    one_address_for_all,  knows_no_controller,
+                          lost_its_voters,     settings_are_refused,      find_refused_values,  find_overridden_min_isr,
+                          voters_were_edited,  listener_is_missing,       another_listener,     different_protocols,
+                          another_port,        settings_and_log_disagree, another_disk,         two_voters,
+                          bootstrap_too_large, votes_were_split,          later_epoch_elsewhere}) {
     look(quorum, problems);
   }
   return problems;

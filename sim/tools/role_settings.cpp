@@ -2,23 +2,18 @@
 #include "sim/tools/role_settings.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
 
 #include "sim/scenario/names.hpp"
+#include "sim/tools/config_values.hpp"
 #include "sim/tools/properties.hpp"
 
 namespace kraftsim::tools {
 
 std::optional<std::int64_t> number_in(std::string_view text) {
-  while (text.ends_with(' ')) text.remove_suffix(1);  // which Kafka leaves out, too
-  const auto is = [&](std::string_view word) {
-    return std::ranges::equal(text, word, {}, [](char c) { return std::tolower(static_cast<unsigned char>(c)); });
-  };
-  if (is("true")) return 1;
-  if (is("false")) return 0;
-  return to_number<std::int64_t>(text);
+  if (const auto flag = config_boolean(text)) return *flag ? 1 : 0;
+  return config_integer(text);
 }
 
 std::string RoleSettings::set(kraft::NodeId node, const std::string& key, const std::string& text) {
@@ -35,6 +30,13 @@ std::string RoleSettings::read(const std::string& key, const std::string& text, 
       continue;
     const auto number = number_in(text);
     if (!number || *number < known.key.min || *number > known.key.max) {
+      Properties alone;
+      alone[key] = text;
+      if (number && is_typed_key(key) && refused_values(alone).empty()) {
+        into[key] = std::clamp(*number, known.key.min, known.key.max);
+        return fmt::format("Kafka accepts {}={}; the nearest value that can be simulated, {}, is used", key, *number,
+                           into[key]);
+      }
       return fmt::format("{} is no value from {} to {}; the default is used", key, known.key.min, known.key.max);
     }
     into[key] = *number;

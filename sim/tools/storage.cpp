@@ -12,6 +12,8 @@
 #include "core/protocol/base64.hpp"
 #include "core/protocol/codec.hpp"
 #include "core/records/snapshot.hpp"
+#include "sim/cluster/remedy.hpp"
+#include "sim/scenario/newer_format.hpp"
 #include "sim/tools/bad_request.hpp"
 #include "sim/tools/log_file.hpp"
 #include "sim/tools/properties.hpp"
@@ -39,6 +41,14 @@ bool is_reserved(const kraft::Uuid& directory) { return directory.high == 0 && d
 
 // ---- features ----
 
+/// (4, 1) for "4.1" and "4.1-IV0"; a part that is not a number is 0.
+std::pair<int, int> major_and_minor(std::string_view release) {
+  release = release.substr(0, release.find('-'));
+  const std::size_t dot = release.find('.');
+  if (dot == std::string_view::npos) return {};
+  return {to_number<int>(release.substr(0, dot)).value_or(0), to_number<int>(release.substr(dot + 1)).value_or(0)};
+}
+
 /// "4.1" is the last stable one of that release, and so is "4.1.1" (MetadataVersion.fromVersionString).
 std::int16_t level_of(const std::string& release) {
   const std::string wanted = release.substr(0, release.find('.', release.find('.') + 1));
@@ -47,6 +57,10 @@ std::int16_t level_of(const std::string& release) {
        ++level) {
     const std::string_view name = metadata::metadata_version_name(level);
     if (name == wanted || (level <= metadata::kNewestMetadataVersion && name.starts_with(wanted + "-"))) found = level;
+  }
+  const std::string_view newest = metadata::metadata_version_name(metadata::kNewestMetadataVersion);
+  if (found == 0 && major_and_minor(wanted) > major_and_minor(newest)) {
+    refuse("--release-version: {}, which formats up to {}", scenario::newer_than_kraftsim(release), newest);
   }
   if (found == 0)
     refuse("--release-version: there is no '{}'; it is one from 3.3 to 4.1, or as exact as 4.0-IV2", release);
@@ -72,6 +86,8 @@ std::int16_t settle_release(metadata::FeatureLevels& levels, bool unstable) {
   std::int16_t newest = metadata::kNewestMetadataVersion;
   while (unstable && !metadata::metadata_version_name(static_cast<std::int16_t>(newest + 1)).empty()) ++newest;
   const std::int16_t level = levels.emplace(kRelease, newest).first->second;
+  if (const std::string newer = scenario::newer_feature(kRelease, level); !newer.empty())
+    refuse("--feature: {}", newer);
   if (level < metadata::kOldestMetadataVersion || level > newest) {
     refuse("{} cannot begin at {}: from {} ({}) to {} ({}) it is stable", kRelease, level,
            metadata::kOldestMetadataVersion, metadata::metadata_version_name(metadata::kOldestMetadataVersion), newest,
@@ -160,7 +176,8 @@ Voters first_voters(const NodeSettings& node, const FormatRequest& request) {
   if (node.is_controller && !node.has_static_voters && !request.no_initial_controllers) {
     refuse(
         "who are the first controllers? Say --standalone (this one alone), --initial-controllers "
-        "ID@HOST:PORT:DIRECTORY,... (the same for each of them), or --no-initial-controllers (it joins a cluster)");
+        "ID@HOST:PORT:DIRECTORY,... (the same for each of them), or --no-initial-controllers (it joins a cluster). "
+        "The first two create a new quorum: never use them for a node of an existing cluster");
   }
   return {};
 }
@@ -176,6 +193,7 @@ Properties read_meta(const fs::path& dir) {
   const Properties all = read_properties(path);
   const auto fail = [&](std::string_view what) { throw FileError(fmt::format("{}: {}", path.string(), what)); };
   const std::string version = all.contains("version") ? all.value("version") : "0";
+  if (to_number<int>(version) > 1) fail(scenario::newer_than_kraftsim("version " + version));
   if (version != "0" && version != "1") fail("version is neither 0 nor 1");
   Properties meta;
   meta["version"] = version;
@@ -224,10 +242,8 @@ void expect_ours(const Directories& found, const NodeSettings& node, const std::
     const auto fail = [&](const std::string& what) { throw FileError(fmt::format("{}: {}", dir, what)); };
     const std::string cluster = meta.value("cluster.id");
     if (!cluster.empty() && cluster != cluster_id) {
-      fail(
-          fmt::format("it belongs to cluster {}, not {}. Take its --cluster-id, or empty the directory if its data are "
-                      "no longer wanted",
-                      cluster, cluster_id));
+      fail(fmt::format("it belongs to cluster {}, not {}; {}", cluster, cluster_id,
+                       line(cluster::Advice(cluster::KafkaDocs::kProvisioning))));
     }
     if (!id_in(meta).empty() && id_in(meta) != line(node.id)) {
       fail(fmt::format("it belongs to node {}, and node.id is {} in {}", id_in(meta), line(node.id), node.path));

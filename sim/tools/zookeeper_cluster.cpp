@@ -58,6 +58,7 @@ class Cluster {
   Cluster(std::string file, const ZookeeperData& data, const std::string& connect) : file_(std::move(file)) {
     cluster_.chroot = find_chroot(data, connect);
     cluster_.last_zxid = data.last_zxid;
+    cluster_.incomplete = data.incomplete;
     const std::string& root = cluster_.chroot;
     const auto begin = data.znodes.lower_bound(root + "/");
     for (auto node = begin; node != data.znodes.end() && node->first.starts_with(root + "/"); ++node) {
@@ -84,6 +85,7 @@ class Cluster {
     for (const auto& [path, node] : data.znodes) {
       if (path.ends_with(kTopics)) roots.push_back(path.substr(0, path.size() - kTopics.size()));
     }
+    if (roots.empty() && !data.incomplete.empty()) throw FileError(data.incomplete);
     if (roots.empty()) throw FileError(file_ + ": no Kafka cluster is in it: there is no /brokers/topics");
     const std::size_t slash = connect.find('/');
     std::string wanted = slash == std::string::npos ? "" : connect.substr(slash);
@@ -191,6 +193,7 @@ class Cluster {
       record.topic_id = id;
       for (const NodeId replica : ids(&replicas, "partitions")) record.replicas.push_back(replica);
       record.isr = record.replicas;
+      record.leader = NodeId(-1);  // until its state znode is read
       for (const auto& [key, list] : {std::pair("removing_replicas", &record.removing_replicas),
                                       std::pair("adding_replicas", &record.adding_replicas)}) {
         const Document* const moved = member(said, key);
@@ -303,8 +306,9 @@ class Cluster {
 
 }  // namespace
 
-ZookeeperCluster read_zookeeper_cluster(const std::filesystem::path& path, const std::string& connect) {
-  return Cluster(path.string(), read_zookeeper_data(path), connect).take();
+ZookeeperCluster read_zookeeper_cluster(const std::vector<std::filesystem::path>& paths, const std::string& connect) {
+  const ZookeeperData data = read_zookeeper_data(paths);
+  return Cluster(data.source, data, connect).take();
 }
 
 }  // namespace kraftsim::tools

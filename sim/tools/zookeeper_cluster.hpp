@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "sim/tools/cluster_state.hpp"
 
@@ -19,15 +20,16 @@ struct ZookeeperCluster {
   std::size_t servers = 0;  // of the ensemble, without observers; 0: nothing says it
   std::size_t znodes = 0;   // of this cluster
   std::int64_t last_zxid = 0;
+  std::string incomplete{};          // see ZookeeperData
   bool knows_migration = false;      // /migration is there
   bool migration_is_empty = false;   // and says nothing, as zookeeper-security-migration.sh leaves it
   std::int64_t migrated_up_to = -1;  // the offset in it; -1: nothing was copied
   bool kraft_controls = false;       // /controller belongs to a KRaft controller
 };
 
-/// Reads a data directory (zookeeper_data.hpp). `connect`: a broker's zookeeper.connect, whose end says which cluster
+/// Reads data directories (zookeeper_data.hpp). `connect`: a broker's zookeeper.connect, whose end says which cluster
 /// is meant if the ensemble has several; it may be empty. Throws FileError.
-[[nodiscard]] ZookeeperCluster read_zookeeper_cluster(const std::filesystem::path& path,
+[[nodiscard]] ZookeeperCluster read_zookeeper_cluster(const std::vector<std::filesystem::path>& paths,
                                                       const std::string& connect = {});
 
 }  // namespace kraftsim::tools

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/protocol/codec.hpp"
+#include "sim/scenario/newer_format.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {
@@ -104,7 +105,8 @@ std::vector<fs::path> files_named(const fs::path& folder, std::string_view prefi
 
 class ServerReplay {
  public:
-  ZookeeperData run(const fs::path& folder) {
+  ZookeeperData run(const fs::path& folder, const fs::path& log_folder) {
+    data_.source = folder.string();
     const std::vector<fs::path> snapshots = files_named(folder, kSnapshot);
     for (auto newest = snapshots.rbegin(); newest != snapshots.rend() && !has_snapshot_; ++newest) {
       // One that was being written when the server ended lacks its end; there is an older one, and more of the log.
@@ -114,15 +116,22 @@ class ServerReplay {
       data_.last_zxid = zxid_of(*newest);
       has_snapshot_ = true;
     }
-    const std::vector<fs::path> logs = files_named(folder, kLog);
+    const std::vector<fs::path> logs = files_named(log_folder, kLog);
     if (!has_snapshot_ && (logs.empty() || zxid_of(logs.front()) > 1)) {
       throw FileError(
-          fmt::format("{}: no complete snapshot.* lies there, and the first transactions are gone", folder.string()));
+          fmt::format("{}: no complete snapshot.* lies there, and the first transactions are gone; if this is a "
+                      "dataLogDir, give the dataDir as well",
+                      folder.string()));
     }
     for (const fs::path& path : logs) {
       const std::string text = read_log_file(path);
       read(path, text, [&](Reader& in) { log(in); });
     }
+    if (last_logged_ < data_.last_zxid) {
+      data_.incomplete = fmt::format("{} has a snapshot at zxid {:#x} without the transaction logs that follow it",
+                                     folder.string(), data_.last_zxid);
+    }
+    if (!data_.incomplete.empty()) data_.incomplete += "; give both dataDir and dataLogDir of zoo.cfg, with all files";
     return std::move(data_);
   }
 
@@ -146,6 +155,7 @@ class ServerReplay {
     constexpr std::int32_t kVersion = 2;
     if (in.text(magic.size()) != magic) return in.fail(fmt::format("it does not begin with \"{}\"", magic));
     if (const auto version = in.number<std::int32_t>(); version != kVersion && !in.error()) {
+      if (version > kVersion) return in.fail(scenario::newer_than_kraftsim(fmt::format("file version {}", version)));
       return in.fail(fmt::format("version {}, and only {} is known", version, kVersion));
     }
     in.number<std::int64_t>();  // dbid
@@ -175,6 +185,13 @@ class ServerReplay {
     if (in.number<std::int64_t>() != right && !in.error()) in.fail("the checksum before this byte is wrong");
   }
 
+  /// A zxid is an epoch and a counter, which restarts at 1. Only a log shows where the previous epoch ended.
+  [[nodiscard]] bool is_next(std::int64_t zxid) const {
+    constexpr std::int64_t kZxidsPerEpoch = std::int64_t{1} << 32;
+    if (zxid - 1 == data_.last_zxid || (data_.last_zxid == 0 && zxid == kZxidsPerEpoch + 1)) return true;
+    return zxid % kZxidsPerEpoch == 1 && last_logged_ == data_.last_zxid;
+  }
+
   void log(Reader& in) {
     header(in, "ZKLG");
     while (!in.error() && in.left() > sizeof(std::int64_t) + sizeof(std::int32_t)) {
@@ -194,9 +211,14 @@ class ServerReplay {
       transaction.number<std::int64_t>();  // when
       const auto type = transaction.number<std::int32_t>();
       if (!transaction.error() && zxid > data_.last_zxid) {
+        if (!is_next(zxid)) {
+          data_.incomplete = fmt::format("{} lacks the transactions between zxid {:#x} and {:#x}", data_.source,
+                                         data_.last_zxid, zxid);
+        }
         data_.last_zxid = zxid;
         apply(type, session, transaction);
       }
+      last_logged_ = std::max(last_logged_, zxid);
       if (transaction.error()) {
         return in.fail(fmt::format("in the transaction before this byte: {}", transaction.error()->what));
       }
@@ -246,6 +268,7 @@ class ServerReplay {
   }
 
   ZookeeperData data_;
+  std::int64_t last_logged_ = -1;  // the highest zxid in the logs read so far
   bool has_snapshot_ = false;
 };
 
@@ -267,6 +290,26 @@ bool is_zookeeper_data(const fs::path& path) {
   });
 }
 
-ZookeeperData read_zookeeper_data(const fs::path& path) { return ServerReplay().run(folder_of(path)); }
+ZookeeperData read_zookeeper_data(const std::vector<fs::path>& paths) {
+  std::vector<fs::path> data_dirs;
+  std::vector<fs::path> log_dirs;
+  for (const fs::path& path : paths) {
+    const fs::path folder = folder_of(path);
+    (files_named(folder, kSnapshot).empty() ? log_dirs : data_dirs).push_back(folder);
+  }
+  if (data_dirs.empty()) data_dirs.swap(log_dirs);  // logs suffice if they begin with the first transaction
+  ZookeeperData best;
+  const auto consider = [&](const fs::path& snapshots, const fs::path& logs) {
+    const auto rank = [](const ZookeeperData& data) { return std::pair(data.last_zxid, data.incomplete.empty()); };
+    ZookeeperData candidate = ServerReplay().run(snapshots, logs);
+    if (best.source.empty() || rank(candidate) > rank(best)) best = std::move(candidate);
+  };
+  // All servers of an ensemble log the same transactions, so any server's logs can continue a snapshot.
+  for (const fs::path& data_dir : data_dirs) {
+    consider(data_dir, data_dir);
+    for (const fs::path& log_dir : log_dirs) consider(data_dir, log_dir);
+  }
+  return best;
+}
 
 }  // namespace kraftsim::tools

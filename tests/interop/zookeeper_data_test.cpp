@@ -87,7 +87,7 @@ void rename_in(const fs::path& snapshot, std::string_view from, std::string_view
 
 std::string said_of(const fs::path& path) {
   try {
-    static_cast<void>(read_zookeeper_cluster(path));
+    static_cast<void>(read_zookeeper_cluster({path}));
   } catch (const FileError& error) {
     return error.what();
   }
@@ -97,7 +97,7 @@ std::string said_of(const fs::path& path) {
 }  // namespace
 
 TEST_CASE("everything that Kafka keeps in ZooKeeper is found: in the snapshot, and in the log after it") {
-  const ZookeeperCluster cluster = read_zookeeper_cluster(kData);
+  const ZookeeperCluster cluster = read_zookeeper_cluster({kData});
   CHECK(cluster.cluster_id.size() == 22);
   CHECK(cluster.servers == 3);
   CHECK(!cluster.knows_migration);
@@ -152,7 +152,7 @@ TEST_CASE("import makes a scenario of it, and a plan knows what it can know") {
   CHECK(std::ranges::none_of(plan.checks, problem));
 }
 
-TEST_CASE("a /migration that says nothing would keep a migration from beginning") {
+TEST_CASE("whether a null /migration blocks the migration depends on the patch release") {
   const Copy copy;
   rename_in(copy.file("snapshot."), "/consumers", "/migration");  // Kafka creates it without a value
   const ClusterToMigrate cluster = read_cluster_to_migrate({copy.path()});
@@ -160,7 +160,7 @@ TEST_CASE("a /migration that says nothing would keep a migration from beginning"
   CHECK(cluster.zookeeper->knows_migration);
   const PlannedMigration plan = plan_migration(cluster, {});
   CHECK(std::ranges::any_of(plan.checks, [](const PlanCheck& check) {
-    return check.state == PlanCheck::State::kProblem && check.how.find("KAFKA-19480") != std::string::npos;
+    return check.state == PlanCheck::State::kUnknown && check.how.starts_with("/migration exists and is null");
   }));
 }
 
@@ -180,9 +180,9 @@ TEST_CASE("damage is named with its file and byte; what was being written at the
   change(snapshot, static_cast<std::streamoff>(fs::file_size(snapshot) / 2), 1);
 
   // The log goes on with zeros, which ZooKeeper lays out in advance. Cut off anywhere, it ends there.
-  const std::int64_t all = read_zookeeper_data(copy.path()).last_zxid;
+  const std::int64_t all = read_zookeeper_data({copy.path()}).last_zxid;
   fs::resize_file(log, kInTheFirst);
-  CHECK(read_zookeeper_data(copy.path()).last_zxid < all);
+  CHECK(read_zookeeper_data({copy.path()}).last_zxid < all);
 
   std::ofstream(log, std::ios::binary) << "no log at all, but long enough for one";
   CHECK(said_of(copy.path()).find("it does not begin with \"ZKLG\"") != std::string::npos);

@@ -83,7 +83,7 @@ TEST_CASE("each problem is found, and no other") {
          q.nodes[1].settings.erase("controller.quorum.voters");
          q.nodes[1].settings["controller.quorum.bootstrap.servers"] = "a:9093,b:9093";
        }},
-      {"'broker.session.timeout.ms=9s' is no number: Kafka does not start (node 2 (disk-2))",
+      {"controller-2.properties: broker.session.timeout.ms: expected an integer without a unit or comment, got '9s'",
        [](Quorum& q) { q.nodes[1].settings["broker.session.timeout.ms"] = "9s"; }},
       {"looks for the controllers' listener CTL, and in the log that of node 1 is CONTROLLER",
        [](Quorum& q) {
@@ -150,7 +150,7 @@ TEST_CASE("each problem is found, and no other") {
       {"there are two voters", [](Quorum& q) { q.voters.pop_back(); }},
       {"becomes a batch of 12000 records and 2400000 bytes, and the metadata log takes 10000 records",
        [](Quorum& q) { q.nodes[0].bootstrap = BootstrapFile{.records = 12'000, .bytes = 2'400'000}; }},
-      {"nobody was elected in epoch 9: node 1 for 1, node 2 for 2",
+      {"no leader was elected in epoch 9: node 1 for 1, node 2 for 2",
        [](Quorum& q) {
          for (const int id : {1, 2}) {
            q.nodes[static_cast<std::size_t>(id - 1)].quorum_state = QuorumStateFile{.leader_epoch = 9, .voted_id = id};
@@ -176,7 +176,7 @@ TEST_CASE("a mistyped id is told from a wrong disk, and no disk that holds somet
     const std::vector<Problem> problems = find_problems(quorum);
     std::string all;
     for (const Problem& problem : problems) all += problem.what + "\n";
-    return problems.size() == 1 ? problems.front().mend : all;
+    return problems.size() == 1 ? problems.front().advice.action() : all;
   };
   const auto read = [](const char* folder_of_2, const std::string& node_id) {
     std::vector<QuorumNode> disks{controller(1), controller(2), controller(3)};
@@ -194,26 +194,27 @@ TEST_CASE("a mistyped id is told from a wrong disk, and no disk that holds somet
   };
   CHECK(find_problems(read("c2/", "2")).empty());
   for (const char* const id : {"1", "3", ""}) {
-    CHECK(mend(read("c2/", id)).starts_with("the setting is wrong: write node.id=2 into c2/x.properties. The disk is"));
+    CHECK(mend(read("c2/", id)).starts_with("set node.id=2 in c2/x.properties"));
   }
   // Where all lie together, nobody knows which of the two is wrong.
   const std::string unsure = mend(read("c1/", "1"));
-  CHECK_MESSAGE(unsure.find("No disk needs to be formatted") != std::string::npos, unsure);
+  CHECK_MESSAGE(unsure.starts_with("Kafka's documentation"), unsure);
 
   Quorum copied = three();
   copied.nodes[2].id = NodeId(2);
   copied.nodes[2].meta["directory.id"] = "d2";
-  CHECK(mend(copied).starts_with("meta.properties of one is a copy"));
+  CHECK(mend(copied).starts_with("Kafka's documentation"));
 
   Quorum other_cluster = three();
   other_cluster.nodes[1].meta["cluster.id"] = "x";
-  CHECK(mend(other_cluster).find("do not format it before you know whose") != std::string::npos);
+  CHECK(mend(other_cluster).starts_with("Kafka's documentation"));
   for (QuorumNode& node : other_cluster.nodes) node.metadata->topics[kraft::Uuid{1, 2}].name = "orders";
   CHECK(mend(other_cluster) ==
-        "node 2 (disk-2) holds this cluster's metadata: write cluster.id=c into its meta.properties, and do not format "
-        "it");
+        "stop the node, set cluster.id=c in meta.properties of disk-2, and start it; do not format it");
   other_cluster.nodes[1].metadata.reset();
-  CHECK(mend(other_cluster).starts_with("format anew those that hold nothing yet"));
+  CHECK(mend(other_cluster).find("format --cluster-id=c ") != std::string::npos);
+  other_cluster.nodes[1].has_partitions = true;
+  CHECK(mend(other_cluster).starts_with("Kafka's documentation"));
 }
 
 TEST_CASE("a quorum-state file that Kafka would not start on is named, and nothing of it believed") {
