@@ -174,6 +174,20 @@ class Import {
                            Problem::Severity::kUnknown});
     }
     nodes.push_back({.path = folders.front().string(), .metadata = zookeeper_->state});
+    if (zookeeper_->state.brokers.empty()) infer_stopped_brokers(*nodes.back().metadata);
+  }
+
+  /// Registrations in ZooKeeper are ephemeral, so the data of a stopped cluster has none.
+  void infer_stopped_brokers(ClusterState& state) {
+    for (const auto& [id, topic] : state.topics) {
+      for (const auto& [index, partition] : topic.partitions) {
+        for (const NodeId replica : partition.replicas) {
+          state.brokers[replica].broker_id = replica;
+          state.brokers[replica].fenced = false;
+        }
+      }
+    }
+    note("no broker is registered in ZooKeeper: the brokers that have replicas are assumed");
   }
 
   /// An id that is missing or given twice, which is a problem of its own, becomes the next that is free.
@@ -316,9 +330,10 @@ class Import {
                                           "cluster.id",
                                           "log.dir",
                                           "log.dirs"};
-    const bool is_known =
-        std::ranges::find(kUsed, key) != std::end(kUsed) ||
-        std::ranges::any_of(scenario::known_keys(), [&](const auto& known) { return known.key.name == key; });
+    const bool is_known = std::ranges::find(kUsed, key) != std::end(kUsed) ||
+                          std::ranges::any_of(scenario::known_keys(), [&](const auto& known) {
+                            return known.key.name == key && known.key.role != KeyRole::kClient;
+                          });
     if (!is_known) ignored_.insert(key);
   }
 

@@ -1,4 +1,4 @@
-// The types and ranges that KafkaConfig.configDef() reports in Kafka 3.9.1 and 4.1.1. tests/interop/remedies.py
+// The types and ranges that KafkaConfig.configDef() reports in Kafka 3.9.1 and 4.1.1. tests/interop/kafka_host.py
 // compares them with both releases. node.id and broker.id are checked in node_settings.cpp.
 #include "sim/tools/kafka_keys.hpp"
 

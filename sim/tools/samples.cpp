@@ -120,8 +120,8 @@ Samples read_round_trips(const std::filesystem::path& path, const std::string& u
         throw FileError(fmt::format("{}:{}: no time such as 'time=0.25 ms' can be read here", path.string(), number));
       }
       samples.times.push_back(*time);
-      if (const auto number = line.find("icmp_seq="); number != std::string::npos) {
-        last = std::strtoll(line.c_str() + number + std::string_view("icmp_seq=").size(), nullptr, 10);
+      if (const auto sequence = line.find("icmp_seq="); sequence != std::string::npos) {
+        last = std::strtoll(line.c_str() + sequence + std::string_view("icmp_seq=").size(), nullptr, 10);
         first = std::min(first.value_or(last), last);
       }
       if (line[at + 4] == '<') ++below_1_ms;

@@ -379,7 +379,7 @@ class Migration:
             (cluster.folder / f"data/{node}").mkdir()
             file = cluster.folder / f"data/{node}.properties"
             file.write_text(controller_settings(node, True, self.zookeeper) + f"log.dirs={cluster.folder}/data/{node}\n")
-            subprocess.run(cluster.java("format", "kafka.tools.StorageTool", "format", "-t", cluster_id, "-c", file,
+            subprocess.run(cluster.java("format", "kafka.tools.StorageTool", "format", f"--cluster-id={cluster_id}", "-c", file,
                                         "--initial-controllers", voters), check=True, stdout=subprocess.DEVNULL)
         begin = time.time() * 1000
         for node in CONTROLLERS:
