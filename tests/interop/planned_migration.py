@@ -116,8 +116,9 @@ class Migration:
                           for node in CONTROLLERS)
         for node in CONTROLLERS:
             settings = self.write(f"{node}.properties", self.filled_in("controllers") | {
+                "advertised.listeners": f"CONTROLLER://{place(node)}",
                 "node.id": node, "listeners": f"CONTROLLER://{place(node)}", "log.dirs": self.folder / f"disk-{node}"})
-            self.kafka.run("kafka.tools.StorageTool", "format", "-t", cluster, "-c", settings, "--initial-controllers", voters)
+            self.kafka.run("kafka.tools.StorageTool", "format", f"--cluster-id={cluster}", "-c", settings, "--initial-controllers", voters)
             self.kafka.start(node, settings)
         return eventually("the controllers elect, and wait for the broker",
                           lambda: self.logs(CONTROLLERS, "to WAIT_FOR_BROKERS state"))
