@@ -37,10 +37,10 @@ std::optional<Problem> several_clusters(const NodesBy& cluster_id, Advice advice
 std::optional<Problem> voters_differ(const NodesBy& voters) {
   if (voters.size() < 2) return std::nullopt;
   return Problem{"controller.quorum.voters differs: " + listed(voters, " for ") +
-                     ". Each node uses its own list, so a controller that the voters do not list only observes. "
-                     "Editing the lists is not a supported way to add or remove a voter: two leaders can be elected, "
-                     "and up to Kafka 3.7 a node refuses to start if the ids differ from those in its quorum-state "
-                     "file. Membership changes need a dynamic quorum (new clusters from 3.9, existing ones from 4.1)",
+                     ". Each node uses its own list. Up to Kafka 3.7, a controller that the voters do not list only "
+                     "observes (INCONSISTENT_VOTER_SET), and a node refuses to start if its list differs from the ids "
+                     "in its quorum-state file. In any release, different lists can elect two leaders. Adding or "
+                     "removing a voter needs a dynamic quorum: from 3.9 for new clusters, from 4.1 for existing ones",
                  Advice(KafkaDocs::kMembership)};
 }
 

@@ -28,7 +28,10 @@ bool goes_on(std::string_view line) {
 }
 
 /// One line for each key, without comments.
-std::vector<std::string> entries(const std::string& text) {
+std::vector<std::string> entries(std::string text) {
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\r' && text[i + 1] != '\n') text[i] = '\n';  // a carriage return alone ends a line, too
+  }
   std::vector<std::string> lines;
   std::istringstream file(text);
   bool unfinished = false;

@@ -144,6 +144,10 @@ def test_settings_reach_the_controllers_unchanged(plan, line):
     assert line in plan(settings=AUTHORIZER + line).lines()
 
 
+def test_a_carriage_return_ends_a_line(plan):
+    assert "num.partitions=12" in plan(settings="# comment\rnum.partitions=12\r").lines()
+
+
 def test_placeholders_and_omitted_settings_are_named_without_secrets(plan):
     result = plan(
         settings="zookeeper.connect=${env:ZK}\nconfig.providers.v.param.auth=hunter2\nmy.policy.key=hunter2\n"
