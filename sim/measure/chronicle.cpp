@@ -11,6 +11,7 @@
 #include <numeric>
 #include <utility>
 
+#include "sim/cluster/remedy.hpp"
 #include "sim/measure/metrics.hpp"
 
 namespace kraftsim::measure {
@@ -308,13 +309,11 @@ class Teller {
         text =
             fmt::format("{} can do nothing more in ZooKeeper {}: {}", name(stuck.controller), how_long, stuck.what.why);
       }
-      // Both tried on a real cluster: tests/figures/data/kafka_migration_lost_answers.json.
       const std::vector<std::string>& topics = stuck.what.topics;
-      if (!stuck.to && topics.empty()) text += "; restart it, and another goes on";
+      if (!stuck.to && topics.empty()) text += "; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController));
       if (!stuck.to && !topics.empty()) {
-        text +=
-            fmt::format("; delete what ZooKeeper has of {}, and restart the controller: the next one writes {} anew",
-                        fmt::join(topics, " and "), topics.size() == 1 ? "it" : "them");
+        const cluster::Advice rewrite(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
+        text += fmt::format("; incomplete in ZooKeeper: {}; {}", fmt::join(topics, ", "), line(rewrite));
       }
       add({.at = stuck.from,
            .kind = Kind::kMoveStuck,
@@ -432,7 +431,7 @@ class Teller {
       const std::string why = fmt::format("{} {} without {}, and their log keeps that", names(seen_.without_flag),
                                           seen_.without_flag.size() == 1 ? "runs" : "run", cluster::kMigrationEnable);
       add_stand(from, {}, seen_.without_flag, why, {},
-                fmt::format("; format the controllers anew, and start them with {}=true", cluster::kMigrationEnable));
+                "; " + line(cluster::Advice(cluster::Remedy::kReformatMigrationControllers)));
     }
   }
 

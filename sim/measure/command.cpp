@@ -189,8 +189,11 @@ std::string Command::no_majority(const Presence& presence) const {
     add(pairs);
   }
   if (voters_ != first_voters_) add("the voters are " + cluster::names(voters_, naming_));
+  std::vector<NodeId> absent = down;  // starting a voter that has a new disk would not help
+  std::erase_if(absent, [&](NodeId voter) { return std::ranges::count(strangers_, voter) > 0; });
   for (const NodeId stranger : strangers_) {
-    add(line(cluster::new_disk(cluster::name(stranger, naming_), stranger, {}, {})));
+    add(line(cluster::new_disk_without_majority(cluster::name(stranger, naming_),
+                                                absent.empty() ? "" : cluster::names(absent, naming_))));
   }
   for (const cluster::Problem& mistake : mistakes_) add(line(mistake));
   if (voters_.size() == 2 && coordination_ == cluster::Coordination::kKraft) add(line(cluster::two_voters()));
