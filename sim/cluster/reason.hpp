@@ -1,4 +1,5 @@
 // Typed reasons: why a node waited, was refused or exited, in terms of Kafka's configuration keys and error codes.
+// The models emit them as observations; the event narrative attaches them to the entries that they explain.
 #pragma once
 
 #include <cstdint>

@@ -189,10 +189,22 @@ struct NotModelled {
   std::string text;
 };
 
+/// Waits that had not ended when the run did, with their length so far.
+struct Unfinished {
+  std::optional<Duration> shutdown{};           // the longest clean stop in progress
+  std::optional<Duration> ensemble_failover{};  // ZooKeeper has no serving leader, since the fault
+  std::optional<Duration> zookeeper_write{};    // since the last response, if writing ZooKeeper clients are overdue
+  std::vector<NodeId> brokers{};                // live brokers that have not found the controller of the last failover
+  bool established = false;                     // a reachable voter does not yet follow the leader of the last failover
+};
+
 struct Measures {
   cluster::Coordination coordination{};
   Time end{};  // of the observation; an interval without an end lasted at least until then
   std::vector<NotModelled> not_modelled;
+  Unfinished unfinished;
+  bool cut_short = false;  // ended early: by a violation, an interrupt, or a cluster that never became ready
+  std::vector<std::string> not_recorded;  // metrics that a result saved by an older release lacks
   std::vector<Failover> failovers;
   std::vector<Failover> ensemble;  // ZooKeeper's own
   CommitStages commit;

@@ -33,6 +33,12 @@ std::string line(Kind kind) {
     case Kind::kMoveEnded: return "move_ended";
     case Kind::kTopicsDeleted: return "topics_deleted";
     case Kind::kNeverStruck: return "never_struck";
+    case Kind::kMetadataLost: return "metadata_lost";
+    case Kind::kIsrShrunk: return "isr_shrunk";
+    case Kind::kIsrExpanded: return "isr_expanded";
+    case Kind::kPreferredElection: return "preferred_election";
+    case Kind::kUncleanElection: return "unclean_election";
+    case Kind::kRegistrationFailed: return "registration_failed";
   }
   return {};
 }
@@ -67,6 +73,12 @@ std::string title(Kind kind) {
     case Kind::kMoveEnded: return "the move to KRaft ended too early";
     case Kind::kTopicsDeleted: return "topics deleted that nobody had asked to delete";
     case Kind::kNeverStruck: return "fault that never struck";
+    case Kind::kMetadataLost: return "committed metadata lost";
+    case Kind::kIsrShrunk: return "ISR shrink";
+    case Kind::kIsrExpanded: return "ISR expansion";
+    case Kind::kPreferredElection: return "preferred leader election";
+    case Kind::kUncleanElection: return "unclean leader election";
+    case Kind::kRegistrationFailed: return "failed registration";
   }
   return {};
 }

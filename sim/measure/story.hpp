@@ -49,8 +49,14 @@ enum class Kind : std::uint8_t {
   kMoveEnded,       // by a controller, while brokers still needed ZooKeeper; lasted until all were restarted
   kTopicsDeleted,   // from ZooKeeper by a controller of KRaft, though nobody had asked for it
   kNeverStruck,     // a fault that waited for what never came
+  kMetadataLost,    // a coordinator became the leader without committed metadata
+  kIsrShrunk,       // brokers left the in-sync replicas of partitions
+  kIsrExpanded,     // brokers rejoined them
+  kPreferredElection,
+  kUncleanElection,
+  kRegistrationFailed,  // a running broker or controller could not register
 };
-inline constexpr int kKinds = 28;
+inline constexpr int kKinds = 34;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no controller that can act".
 [[nodiscard]] std::string title(Kind kind);
@@ -63,6 +69,10 @@ struct Entry {
   std::optional<std::size_t> cause;  // the entry that set it off, by its place in the list; none: nobody knows
   std::optional<Duration> duration;  // where it has one
   std::vector<cluster::Reason> reasons{};  // the timeouts and errors behind it, most significant first
+  bool open = false;                       // it had not ended when the run did: `duration` is a lower bound
+  std::optional<std::int32_t> client{};    // of a producer or consumer outage: index into Data::clients
+  std::optional<std::int64_t> count{};     // affected partitions, sessions, records or changes
+  std::optional<std::int64_t> total{};     // how many there were; never less than `count`
 };
 
 /// Somebody was the active controller.

@@ -270,6 +270,19 @@ Json difference_json(const Difference& difference) {
 
 }  // namespace
 
+Json reasons_json(const std::vector<cluster::Reason>& reasons, cluster::Coordination coordination) {
+  Json list = Json::array();
+  for (const cluster::Reason& reason : reasons) {
+    list.push_back(Json{{"kind", line(reason.kind)},
+                        {"request", text_or_null(reason.request)},
+                        {"key", text_or_null(reason.key)},
+                        {"error", text_or_null(reason.error)},
+                        {"timeout_ns", reason.timeout ? Json(reason.timeout->count()) : Json()},
+                        {"peer", name_json(reason.peer, coordination)}});
+  }
+  return list;
+}
+
 std::string run_json(const Build& build, const scenario::Scenario& scenario, const std::vector<RunResult>& runs) {
   ENSURE(!runs.empty());
   Json list = Json::array();

@@ -19,6 +19,10 @@ namespace kraftsim::report {
 [[nodiscard]] std::string run_json(const Build& build, const scenario::Scenario& scenario,
                                    const std::vector<scenario::RunResult>& runs);
 
+/// The "reasons" of an entry of the event narrative.
+[[nodiscard]] scenario::Document reasons_json(const std::vector<cluster::Reason>& reasons,
+                                              cluster::Coordination coordination);
+
 struct SweepFacts {
   scenario::SeedRange seeds;
   bool interrupted = false;

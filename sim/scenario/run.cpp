@@ -106,6 +106,7 @@ void Run::begin() {
 }
 
 bool Run::step_until(Time until) {
+  observations_.clear();
   if (is_over()) return false;
   try {
     for (Time due = next_sample(); due < until; due = next_sample()) {
@@ -258,7 +259,6 @@ void Run::observe() {
       recovery_.committed(*plane_, began_ && strokes_.over());
     }
   }
-  observations_.clear();
 }
 
 RunResult Run::result() const {
@@ -273,8 +273,11 @@ RunResult Run::result() const {
   result.digest = world.digest();
   result.events = world.events();
   result.simulated = world.now().time_since_epoch();
-  const bool cut_short = !broken_assumption_.empty() || (judge_.over() && !over_);
+  const bool cut_short =
+      interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short);
+  result.measures.end = world.now() - zero;
+  result.measures.cut_short = cut_short;
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
   result.liveness = healing_.result();
@@ -306,10 +309,12 @@ RunResult Run::result() const {
 
 RunResult Run::finish(const RunOptions& options) {
   std::uint64_t steps = 0;
+  interrupted_ = false;
   while (step()) {
     if (++steps % kAskEvery != 0 || !options.keep_going) continue;
     const world::World& world = plane_->world();
     if (options.keep_going(world.events(), world.now())) continue;
+    interrupted_ = true;
     RunResult result = this->result();
     end_inconclusive(result, "interrupted after " + kraft::line(result.simulated));
     return result;

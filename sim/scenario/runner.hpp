@@ -70,6 +70,8 @@ class Run {
   [[nodiscard]] RunResult result() const;
 
   [[nodiscard]] const cluster::ControlPlane& plane() const { return *plane_; }
+  /// The observations of the last step.
+  [[nodiscard]] const std::vector<cluster::Observation>& observations() const { return observations_; }
   /// The faults carried out so far, with what was settled by role and chance written out; those that struck nobody
   /// left out. A scenario with these in place of its own does the same again.
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return strokes_.executed(); }
@@ -121,6 +123,7 @@ class Run {
   Time ends_at_;
   std::uint64_t at_once_ = 0;  // events since the clock last went on
   bool over_ = false;
+  bool interrupted_ = false;
   std::string broken_assumption_;  // of the code that was run, which ended it
   std::vector<cluster::Observation> observations_;
   std::vector<measure::JmxSample> jmx_;
