@@ -12,8 +12,13 @@ bool ClientMetadata::hear(PartitionIndex partition, const Leadership& leadership
   return true;
 }
 
+bool ClientMetadata::take_hint(PartitionIndex partition, Error error, const Leadership& leadership) {
+  const bool carried = error == Error::kNotLeaderOrFollower || error == Error::kFencedLeaderEpoch;
+  return config_.leader_discovery && carried && hear(partition, leadership);
+}
+
 std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>& busy) {
-  if (!wanted_ || asked_ || now < due_ || brokers_.empty()) return std::nullopt;
+  if (asked_ || now < wake_at() || brokers_.empty()) return std::nullopt;
   const auto load = [&](std::size_t i) {
     const auto found = busy.find(brokers_[i]);
     return std::pair(gone_.contains(brokers_[i]), found == busy.end() ? 0 : found->second);
@@ -24,30 +29,49 @@ std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>&
     if (load(next) < load(best)) best = next;
   }
   asked_ = brokers_[best];
-  due_ = now + kClientRequestTimeout;
+  due_ = now + config_.request_timeout;
   return asked_;
 }
 
-void ClientMetadata::answered(Time now, const MetadataResponse& response) {
+void ClientMetadata::answered(Time now, const MetadataResponse& response, ClientEffects& fx) {
   if (!asked_) return;
+  const bool periodic = !wanted_;
   bool news = false;
-  for (std::size_t i = 0; i < response.partitions.size(); ++i) {
-    const bool heard = hear(PartitionIndex(static_cast<std::int32_t>(i)), response.partitions[i]);
-    news = news || heard;
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {  // the response also lists the partitions of other clients
+    const PartitionIndex index(static_cast<std::int32_t>(i));
+    const NodeId previous = partitions_[i].leader;
+    if (!hear(index, response.partitions[i])) continue;
+    news = true;
+    if (!periodic || partitions_[i].leader == previous) continue;
+    fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
+                                          .key = kMetadataMaxAgeKey,
+                                          .timeout = config_.metadata_max_age,
+                                          .client = client_,
+                                          .partition = index.value()});
   }
-  fruitless_ = news ? 0 : fruitless_ + 1;
+  fruitless_ = news || periodic ? 0 : fruitless_ + 1;
   asked_.reset();
-  due_ = now + backoff(fruitless_);
+  due_ = now + config_.backoff(fruitless_);
+  expires_at_ = now + config_.metadata_max_age;
   wanted_ = std::ranges::any_of(partitions_, [](const Leadership& known) { return known.leader == kNobody; });
 }
 
-void ClientMetadata::failed(Time now, NodeId broker) {
+void ClientMetadata::failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
   gone_.insert(broker);
+  wanted_ = true;
   if (asked_ != broker) return;
+  if (why == Disconnect::kRequestTimeout) {
+    fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
+                                          .key = kRequestTimeoutKey,
+                                          .error = line(Error::kRequestTimedOut),
+                                          .timeout = config_.request_timeout,
+                                          .peer = broker,
+                                          .client = client_});
+  }
   asked_.reset();
-  due_ = now + backoff(fruitless_++);
+  due_ = now + config_.backoff(fruitless_++);
 }
 
-Time ClientMetadata::wake_at() const { return wanted_ || asked_ ? due_ : kraft::kNever; }
+Time ClientMetadata::wake_at() const { return wanted_ || asked_ ? due_ : std::max(due_, expires_at_); }
 
 }  // namespace kraftsim::data

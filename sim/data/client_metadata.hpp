@@ -2,13 +2,15 @@
 // client class Metadata, with NetworkClient.leastLoadedNode).
 #pragma once
 
-#include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "sim/data/client_effects.hpp"
+#include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 
 namespace kraftsim::data {
@@ -16,46 +18,42 @@ namespace kraftsim::data {
 using kraft::Duration;
 using kraft::Time;
 
-inline constexpr Duration kClientRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
-inline constexpr Duration kRetryBackoff = std::chrono::milliseconds(100);    // retry.backoff.ms
-inline constexpr Duration kRetryBackoffMax = std::chrono::seconds(1);        // retry.backoff.max.ms
-
-/// Before the next try after so many failures (KIP-580, without its jitter).
-[[nodiscard]] constexpr Duration backoff(int failures) {
-  return std::min<Duration>(kRetryBackoffMax, kRetryBackoff * (1 << std::min(failures, 8)));
-}
-
 class ClientMetadata {
  public:
-  ClientMetadata(std::vector<NodeId> brokers, std::size_t partitions)
-      : brokers_(std::move(brokers)), partitions_(partitions) {}
+  ClientMetadata(std::int32_t client, const ClientConfig& config, std::vector<NodeId> brokers, std::size_t partitions)
+      : client_(client), config_(config), brokers_(std::move(brokers)), partitions_(partitions) {}
 
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const {
     return partitions_.at(static_cast<std::size_t>(partition.value()));
   }
-  /// A broker's answer says so (KIP-951). True if it is news.
-  bool hear(PartitionIndex partition, const Leadership& leadership);
+  /// Takes the current leader from an error response that can carry one (KIP-951). True if it is news.
+  bool take_hint(PartitionIndex partition, Error error, const Leadership& leadership);
 
   /// Something is wrong with what it knows: it asks as soon as it may.
   void want() { wanted_ = true; }
   /// Whom to ask now, if anybody: of the brokers that it is connected to, the one with the fewest requests under way
   /// (`busy`).
   [[nodiscard]] std::optional<NodeId> ask(Time now, const std::map<NodeId, int>& busy);
-  void answered(Time now, const MetadataResponse& response);
+  void answered(Time now, const MetadataResponse& response, ClientEffects& fx);
   /// The broker that was asked and has not answered in time (request.timeout.ms): its connection is to be closed.
   [[nodiscard]] std::optional<NodeId> silent(Time now) const { return now < due_ ? std::nullopt : asked_; }
-  /// The connection to that broker is gone, and with it whatever was asked there.
-  void failed(Time now, NodeId broker);
+  /// The connection to that broker is gone, and with it whatever was asked there. Any disconnect triggers a refresh.
+  void failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
   void heard_from(NodeId broker) { gone_.erase(broker); }
   [[nodiscard]] Time wake_at() const;
 
  private:
+  bool hear(PartitionIndex partition, const Leadership& leadership);
+
+  std::int32_t client_;
+  ClientConfig config_;
   std::vector<NodeId> brokers_;
   std::set<NodeId> gone_;               // whose connection was lost, and who has said nothing since
   std::vector<Leadership> partitions_;  // by index
   bool wanted_ = true;
   std::optional<NodeId> asked_;
   Time due_{};            // not asked before; of a request under way: until then an answer is waited for
+  Time expires_at_{};     // by metadata.max.age.ms
   int fruitless_ = 0;     // answers in a row that said nothing new, and requests that failed
   std::size_t turn_ = 0;  // of the brokers, to go round among those that are alike
 };

@@ -2,6 +2,7 @@
 #include "sim/data/data_plane.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/base/overloaded.hpp"
 #include "sim/data/config.hpp"
@@ -27,15 +28,32 @@ std::vector<DataPlane::Place> places(const cluster::ClusterSpec& spec) {
   return places;
 }
 
+/// A client that closes its connection must not interrupt clients with another timeout, so each kind of client has its
+/// own channel, as far as there are enough.
+std::vector<world::Channel> client_channels(const std::vector<cluster::DataClients>& clients) {
+  constexpr std::size_t kAvailable = 1 + world::kChannels - DataPlane::kMoreClients;
+  std::map<std::tuple<bool, Acks, Duration>, std::size_t> kinds;
+  std::vector<world::Channel> channels;
+  for (const cluster::DataClients& each : clients) {
+    const std::tuple kind(each.reads, each.reads ? Acks::kAll : each.acks, client_config(each.config).request_timeout);
+    const std::size_t number = kinds.try_emplace(kind, kinds.size()).first->second % kAvailable;
+    channels.push_back(number == 0 ? DataPlane::kClients
+                                   : static_cast<world::Channel>(DataPlane::kMoreClients + number - 1));
+  }
+  return channels;
+}
+
 }  // namespace
 
 void DataPlane::route(world::WorldOptions& options) {
-  options.served_by[kClients] = kThread;
-  options.served_by[kReplicas] = kThread;
+  for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
+    if (speaks_on(channel)) options.served_by[channel] = kThread;
+  }
 }
 
 DataPlane::DataPlane(const cluster::ClusterSpec& spec) : places_(places(spec)), latest_(places_.size()) {
   if (places_.empty()) return;
+  channels_ = client_channels(spec.workload.data_clients);
   std::vector<NodeId> brokers;
   for (const cluster::NodeSpec& broker : spec.brokers) {
     brokers.push_back(broker.id);
@@ -123,14 +141,27 @@ template <class Act>
 void DataPlane::at_client(world::World& world, std::size_t client, Act act) {
   ClientEffects fx;
   visit([&](auto& each) { act(each, world.now(), fx); }, clients_.at(client));
-  carry_out(world, std::move(fx));
+  carry_out(world, client, std::move(fx));
 }
 
-void DataPlane::lose_connection(world::World& world, NodeId broker) {
+void DataPlane::lose_connection(world::World& world, NodeId broker, world::Channel channel, Disconnect why,
+                                std::optional<std::size_t> closer) {
   for (std::size_t i = 0; i < clients_.size(); ++i) {
+    if (channels_[i] != channel || closer == i) continue;
     at_client(world, i,
-              [&](auto& client, Time now, ClientEffects& fx) { client.connection_lost(now, broker, fx); });
+              [&](auto& client, Time now, ClientEffects& fx) { client.connection_lost(now, broker, why, fx); });
   }
+}
+
+void DataPlane::confirm_appends(world::World& world, const Message& request,
+                                const std::vector<PartitionIndex>& partitions) {
+  if (partitions.empty()) return;
+  const auto client = static_cast<std::size_t>(request.client);
+  ClientEffects fx;
+  for (const PartitionIndex partition : partitions) {
+    get<Producers>(clients_[client]).appended(world.now(), request.id, partition, fx);
+  }
+  carry_out(world, client, std::move(fx));
 }
 
 bool DataPlane::handle(world::World& world, const world::Happening& happening) {
@@ -152,6 +183,7 @@ bool DataPlane::handle(world::World& world, const world::Happening& happening) {
               const Caller from{.node = a.from, .channel = a.channel, .generation = a.generation};
               at_broker(a.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
                 replicas.receive(now, from, message, fx);
+                confirm_appends(world, message, fx.appended);
               });
             }
             return true;
@@ -175,7 +207,7 @@ bool DataPlane::handle(world::World& world, const world::Happening& happening) {
             if (!speaks_on(c.channel)) return false;
             if (!c.as_client) return true;
             if (c.node == cluster::kClientNode) {
-              lose_connection(world, c.peer);
+              lose_connection(world, c.peer, c.channel, Disconnect::kReset);
             } else {
               at_broker(c.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
                 replicas.connection_lost(now, c.peer, fx);
@@ -216,10 +248,14 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     facts_.emplace_back(
         cluster::PartitionLed{.partition = partition.value(), .epoch = begun.epoch.value(), .broker = node});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
+    if (latest.leader == kNobody) {
+      for (Client& client : clients_) visit([&](auto& each) { each.created(world.now(), partition); }, client);
+    }
     latest = begun;
     lost(acknowledged_.begins(partition, replicas.log(partition)), partition, /*read=*/false);
     lost(read_.begins(partition, replicas.log(partition)), partition, /*read=*/true);
   }
+  for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
   for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, kReplicas);
   for (auto& [to, message] : fx.requests) {
     world.request(node, to, world::PayloadRef(new Payload(std::move(message))), kReplicas);
@@ -243,24 +279,25 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   world.set_timer({node, kThread}, replicas.wake_at());
 }
 
-void DataPlane::carry_out(world::World& world, ClientEffects&& fx) {
+void DataPlane::carry_out(world::World& world, std::size_t client, ClientEffects&& fx) {
   const auto note = [&](Ledger& ledger, const ClientEffects::Acknowledged& records, bool read) {
     const NodeId leader = latest_[static_cast<std::size_t>(records.partition.value())].leader;
     lost(ledger.acknowledged(records, brokers_.at(leader).replicas.log(records.partition)), records.partition, read);
   };
   for (const ClientEffects::Acknowledged& records : fx.acknowledged) note(acknowledged_, records, /*read=*/false);
   for (const ClientEffects::Acknowledged& records : fx.read) note(read_, records, /*read=*/true);
-  for (const NodeId silent : fx.hang_ups) {
-    world.disconnect(cluster::kClientNode, silent, kClients);
-    lose_connection(world, silent);  // which they all share
+  const world::Channel channel = channels_[client];
+  for (const auto& [broker, why] : fx.hang_ups) {
+    world.disconnect(cluster::kClientNode, broker, channel);
+    lose_connection(world, broker, channel, why, client);
   }
   for (auto& [to, message] : fx.requests) {
-    world.request(cluster::kClientNode, to, world::PayloadRef(new Payload(std::move(message))), kClients);
+    world.request(cluster::kClientNode, to, world::PayloadRef(new Payload(std::move(message))), channel);
   }
   for (cluster::Fact& fact : fx.facts) facts_.push_back(std::move(fact));
   Time wake = kraft::kNever;
-  for (const Client& client : clients_) {
-    wake = std::min(wake, visit([](const auto& each) { return each.wake_at(); }, client));
+  for (const Client& other : clients_) {
+    wake = std::min(wake, visit([](const auto& each) { return each.wake_at(); }, other));
   }
   world.set_timer({cluster::kClientNode, kThread}, wake);
 }

@@ -31,9 +31,10 @@ class DataPlane {
   static constexpr world::ThreadNumber kThread = 3;
   static constexpr world::Channel kClients = 6;    // on which clients ask brokers
   static constexpr world::Channel kReplicas = 7;   // on which followers ask leaders
+  static constexpr world::Channel kMoreClients = 10;  // this and all above: for clients that differ from the first
 
   [[nodiscard]] static constexpr bool speaks_on(world::Channel channel) {
-    return channel == kClients || channel == kReplicas;
+    return channel == kClients || channel == kReplicas || channel >= kMoreClients;
   }
   /// Says which thread its channels are for.
   static void route(world::WorldOptions& options);
@@ -88,15 +89,19 @@ class DataPlane {
 
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
-  void carry_out(world::World& world, ClientEffects&& fx);
+  void carry_out(world::World& world, std::size_t client, ClientEffects&& fx);
   template <class Act>
   void at_client(world::World& world, std::size_t client, Act act);
-  void lose_connection(world::World& world, NodeId broker);
+  /// Tells the clients on that channel, except the one that closed the connection.
+  void lose_connection(world::World& world, NodeId broker, world::Channel channel, Disconnect why,
+                       std::optional<std::size_t> closer = {});
+  void confirm_appends(world::World& world, const Message& request, const std::vector<PartitionIndex>& partitions);
   void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read);
 
   std::vector<Place> places_;
   std::map<NodeId, Broker> brokers_;
   std::vector<Client> clients_;
+  std::vector<world::Channel> channels_;  // by client
   Ledger acknowledged_;
   Ledger read_;
   bool disks_forgot_ = false;

@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
+#include "sim/data/client_effects.hpp"
 #include "sim/data/message.hpp"
 #include "sim/data/partition_log.hpp"
-#include "sim/data/producers.hpp"
 
 namespace kraftsim::data {
 

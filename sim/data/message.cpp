@@ -25,6 +25,8 @@ std::int64_t records_in(const FetchResponse& response) {
 std::string line(const Message& message) {
   const std::string what = visit(
       kraft::overloaded{
+          [](const ApiVersionsRequest&) { return std::string("ApiVersions"); },
+          [](const ApiVersionsResponse&) { return std::string("ApiVersions ok"); },
           [](const MetadataRequest&) { return std::string("Metadata"); },
           [](const MetadataResponse& m) { return fmt::format("Metadata ok partitions={}", m.partitions.size()); },
           [](const ProduceRequest& m) {
@@ -44,6 +46,7 @@ std::string line(const Message& message) {
                                m.partitions.size());
           },
           [](const FetchResponse& m) {
+            if (m.interim) return std::string("Fetch still waiting");
             std::string text = fmt::format("Fetch ok partitions={} records={}", m.partitions.size(), records_in(m));
             for (const Fetched& p : m.partitions) {
               if (p.error != Error::kNone) text += fmt::format(" {}:{}", line(p.partition), line(p.error));
@@ -56,10 +59,12 @@ std::string line(const Message& message) {
 }
 
 std::int64_t size_bytes(const Message& message) {
-  const std::size_t partitions = visit(kraft::overloaded{[](const MetadataRequest&) { return std::size_t{0}; },
-                                                              [](const ProduceRequest& m) { return m.records.size(); },
-                                                              [](const auto& m) { return m.partitions.size(); }},
-                                            message.body);
+  const auto listed = [](const auto& m) -> std::size_t {
+    if constexpr (requires { m.partitions; }) return m.partitions.size();
+    if constexpr (requires { m.records; }) return m.records.size();
+    return 0;
+  };
+  const std::size_t partitions = visit(listed, message.body);
   std::int64_t records = 0;
   if (const auto* produce = get_if<ProduceRequest>(&message.body)) {
     for (const auto& [partition, count] : produce->records) records += count;

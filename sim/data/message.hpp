@@ -3,6 +3,7 @@
 // cluster is coordinated, they are the same.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 #include "core/base/error.hpp"
 #include "core/base/ids.hpp"
 #include "core/base/strong.hpp"
+#include "core/base/time.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/data/partition_log.hpp"
@@ -35,6 +37,10 @@ struct Leadership {
   friend bool operator==(const Leadership&, const Leadership&) = default;
 };
 
+/// Sent after a disconnect by those that must know when the new connection is ready: followers and acks=0 producers.
+struct ApiVersionsRequest {};
+struct ApiVersionsResponse {};
+
 struct MetadataRequest {};
 struct MetadataResponse {
   std::vector<Leadership> partitions{};  // by their index
@@ -43,6 +49,7 @@ struct MetadataResponse {
 struct ProduceRequest {
   Acks acks{};
   std::vector<std::pair<PartitionIndex, std::int64_t>> records{};  // how many
+  kraft::Duration timeout{};                                       // of the wait for the ISR
 };
 struct Produced {
   PartitionIndex partition{};
@@ -50,6 +57,7 @@ struct Produced {
   Offset from{};     // where the records lie, unless there is an error
   Leadership now{};  // without an error: with the epoch in which they were written
 };
+/// With acks=0 it is sent only on an error, and represents the broker closing the connection.
 struct ProduceResponse {
   std::vector<Produced> partitions{};
 };
@@ -60,9 +68,14 @@ struct FetchFrom {
   Offset offset{};
   LeaderEpoch last_epoch{-1};  // of its last record (KIP-595's way of finding out where logs part)
 };
+/// The longest fetch wait while the initial topics are still being created. A waiting fetch cannot take on more
+/// partitions, so a long wait would carry the start of the cluster into the measured part of the run.
+inline constexpr kraft::Duration kStartupFetchWait = std::chrono::milliseconds(500);
 struct FetchRequest {
   NodeId follower = kNobody;  // none: a consumer
   std::vector<FetchFrom> partitions{};
+  kraft::Duration max_wait{};
+  kraft::Duration interim_every{};  // see FetchResponse::interim; zero: never
 };
 struct Fetched {
   PartitionIndex partition{};
@@ -72,13 +85,17 @@ struct Fetched {
   std::optional<EpochEnd> diverging{};  // whoever asks has read what is no longer there
   Leadership now{};
   bool holds_back = false;  // records wait to be committed; a real answer does not say so, only measures read it
+  bool under_min_isr = false;  // that is because the ISR is too small; likewise for measurement only
 };
 struct FetchResponse {
   std::vector<Fetched> partitions{};
+  /// The fetch is still waiting. Kafka has no such message: it lets the measurement tell an idle partition from an
+  /// unavailable one during a long fetch.max.wait.ms, and changes nothing in the consumer's behaviour.
+  bool interim = false;
 };
 
-using Body =
-    kraft::Variant<MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse, FetchRequest, FetchResponse>;
+using Body = kraft::Variant<MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse, FetchRequest,
+                            FetchResponse, ApiVersionsRequest, ApiVersionsResponse>;
 
 struct Message {
   std::int64_t id = 0;  // of the request; its answer has the same

@@ -2,47 +2,33 @@
 // simulate (Kafka's KafkaProducer with its RecordAccumulator and Sender).
 //
 // What they go through is told by partition: it stands from when the oldest record that nobody has acknowledged was
-// sent, until it is.
+// sent, until it is. With acks=0 the same is measured at the leader: until it appends a record again.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/observation.hpp"
 #include "sim/data/client_metadata.hpp"
+#include "sim/data/client_reasons.hpp"
 #include "sim/data/message.hpp"
 
 namespace kraftsim::data {
-
-/// What clients want of the world, and what became of their records.
-struct ClientEffects {
-  struct Acknowledged {
-    PartitionIndex partition;
-    LeaderEpoch epoch;
-    Offset from;
-    std::int64_t records = 0;
-    Acks acks{};
-  };
-  std::vector<std::pair<NodeId, Message>> requests{};
-  std::vector<NodeId> hang_ups{};  // brokers that have not answered in time
-  std::vector<Acknowledged> acknowledged{};
-  std::vector<Acknowledged> read{};  // by consumers
-  std::vector<cluster::Fact> facts{};
-};
-
-/// Longer without progress, and a partition stands.
-inline constexpr Duration kStands = std::chrono::milliseconds(200);
 
 class Producers {
  public:
   Producers(std::int32_t client, const cluster::DataClients& these, std::vector<NodeId> brokers);
 
+  /// The partition has its first leader.
+  void created(Time now, PartitionIndex index);
+  /// A leader has appended the records of an acks=0 request. For measurement only: a real producer is not told.
+  void appended(Time now, std::int64_t request, PartitionIndex index, ClientEffects& fx);
   void receive(Time now, NodeId broker, const Message& answer, ClientEffects& fx);
-  void connection_lost(Time now, NodeId broker, ClientEffects& fx);
+  void connection_lost(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
   void tick(Time now, ClientEffects& fx);
   [[nodiscard]] Time wake_at() const;
 
@@ -53,10 +39,16 @@ class Producers {
   };
   struct Partition {
     std::deque<Written> queue;
+    bool in_flight = false;
     std::size_t sent = 0;  // so many of the queue are in the request under way
     Time retry_at{};
     LeaderEpoch tried{-1};  // with the leader of that epoch; a newer one is tried at once (KIP-951)
     int failures = 0;
+    // ---- measurement ----
+    Time expected_at = kraft::kNever;     // from then on records are written even if no leader was ever known
+    std::optional<Time> waiting_since{};  // the first write that no success has followed
+    std::int64_t last_sent = 0;           // acks=0: request ids
+    std::int64_t last_appended = 0;
     bool stands = false;
   };
   struct Request {
@@ -65,22 +57,31 @@ class Producers {
     std::vector<PartitionIndex> partitions{};
   };
 
-  void write(Time now, ClientEffects& fx);
+  [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
+  void write(Time now);
+  void expire(Time now, PartitionIndex index, ClientEffects& fx);
+  void detect_stall(Time now, PartitionIndex index, ClientEffects& fx);
+  void send_to(Time now, NodeId leader, ProduceRequest request, ClientEffects& fx);
   void send(Time now, ClientEffects& fx);
-  void produced(Time now, const Produced& result, ClientEffects& fx);
+  void produced(Time now, NodeId broker, const Produced& result, ClientEffects& fx);
   void retry(Time now, PartitionIndex index);
   [[nodiscard]] Time sends_at(PartitionIndex index) const;
   [[nodiscard]] std::optional<NodeId> silent(Time now) const;
-  void fail(Time now, NodeId broker, const char* error, ClientEffects& fx);
-  void acknowledge(Time now, PartitionIndex index, ClientEffects& fx);
+  void fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
+  static void dequeue_sent(Partition& partition);
+  void succeeded(Time now, PartitionIndex index, ClientEffects& fx);
 
   std::int32_t client_;
   cluster::DataClients these_;
+  ClientConfig config_;
   ClientMetadata metadata_;
+  ClientReasons reasons_;
   std::vector<Partition> partitions_;  // by index
   std::map<std::int64_t, Request> requests_;
+  std::set<NodeId> disconnected_;  // acks=0: records for these brokers stay queued until a connection is ready
   std::int64_t last_id_ = 0;
   Time next_write_{};
+  Time next_probe_{};
 };
 
 }  // namespace kraftsim::data

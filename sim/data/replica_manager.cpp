@@ -11,8 +11,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kRequestTimeout = 30s;  // request.timeout.ms of producers; replica.socket.timeout.ms
-constexpr Duration kFetchBackoff = 1s;     // replica.fetch.backoff.ms
+constexpr Duration kIsrRetry = 500ms;      // between two requests to expand the same ISR
+constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
+constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
 constexpr Duration kWrittenBack = 30s;     // Linux, vm.dirty_expire_centisecs
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
@@ -37,6 +38,7 @@ void ReplicaManager::end(std::optional<Time> lost_since) {
       partition.written = {{kLongAgo, partition.log.end()}};  // what is left is on the disk
     }
     partition.state = {};
+    partition.fetch_error = Error::kNone;
     partition.followers.clear();
     partition.joining.clear();
   }
@@ -98,13 +100,18 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
   });
   if (state.now.leader == self_) {
     if (new_epoch) {
-      // Nobody is known to have anything: the high watermark stands until all of the ISR have fetched.
+      // A new leader knows no follower's offset: the high watermark stays until all of the ISR have fetched. A broker
+      // that also led the previous epoch keeps the offsets (Replica.resetReplicaState).
+      const bool continues = before.now.leader == self_ && state.now.epoch.value() == before.now.epoch.value() + 1;
       partition.epoch_start = partition.log.end();
-      partition.followers.clear();
+      partition.was_replicated = true;
+      const std::map<NodeId, Follower> previous = std::exchange(partition.followers, {});
       for (const NodeId replica : state.replicas) {
         if (replica == self_) continue;
         Follower& follower = partition.followers[replica];
-        if (contains(state.isr, replica)) follower.caught_up = now;
+        if (!contains(state.isr, replica)) continue;
+        follower.caught_up = now;
+        if (continues && previous.contains(replica)) follower.end = previous.at(replica).end;
       }
       fx.begun.push_back(index);
     }
@@ -122,7 +129,12 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
 
 std::size_t ReplicaManager::min_insync(const Partition& partition) const {
   const std::int64_t least = partition.state.min_insync > 0 ? partition.state.min_insync : config_.min_insync;
-  return std::min(static_cast<std::size_t>(least), partition.state.replicas.size());
+  const auto configured = static_cast<std::size_t>(least);
+  return config_.strict_min_isr ? std::min(configured, partition.state.replicas.size()) : configured;
+}
+
+bool ReplicaManager::is_held_by_min_isr(const Partition& partition) const {
+  return config_.strict_min_isr && partition.state.isr.size() < min_insync(partition);
 }
 
 bool ReplicaManager::is_caught_up(const Partition& partition, const Follower& follower, Time now) const {
@@ -132,7 +144,7 @@ bool ReplicaManager::is_caught_up(const Partition& partition, const Follower& fo
 /// Partition.maybeIncrementLeaderHW: all of the ISR have it, and those that are about to join; and the ISR is no
 /// smaller than it must be.
 void ReplicaManager::advance(Time now, Partition& partition) {
-  if (partition.state.isr.size() < min_insync(partition)) return;
+  if (is_held_by_min_isr(partition)) return;
   Offset committed = partition.log.end();
   for (const auto& [node, follower] : partition.followers) {
     if (follower.end >= committed) continue;
@@ -142,12 +154,13 @@ void ReplicaManager::advance(Time now, Partition& partition) {
   partition.log.commit(committed);
 }
 
-void ReplicaManager::produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request) {
+void ReplicaManager::produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request,
+                             Effects& fx) {
   DelayedProduce delayed{.from = from,
                          .id = message.id,
                          .client = message.client,
                          .parts = {},
-                         .deadline = now + kRequestTimeout};
+                         .deadline = now + request.timeout};
   for (const auto& [index, records] : request.records) {
     Partition& partition = at(index);
     DelayedProduce::Part& part = delayed.parts.emplace_back();
@@ -162,10 +175,12 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
       append(now, partition, part.epoch, records);
       part.required = partition.log.end();
       if (request.acks != Acks::kAll) part.result = Error::kNone;
+      if (request.acks == Acks::kNone) fx.appended.push_back(index);
       advance(now, partition);
     }
   }
-  if (request.acks != Acks::kNone) produces_.push_back(std::move(delayed));
+  const auto failed = [](const DelayedProduce::Part& part) { return part.result != Error::kNone; };
+  if (request.acks != Acks::kNone || std::ranges::any_of(delayed.parts, failed)) produces_.push_back(std::move(delayed));
 }
 
 /// DelayedProduce: an answer goes when all partitions of its request are settled, so that one partition whose follower
@@ -173,7 +188,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
 void ReplicaManager::serve_produces(Time now, Effects& fx) {
   const auto settle = [&](DelayedProduce::Part& part) {
     const Partition& partition = at(part.partition);
-    if (!leads(part.partition) || partition.state.now.epoch != part.epoch) {
+    if (!leads(part.partition)) {
       part.result = absent(part.partition);
     } else if (partition.log.high_watermark() >= part.required) {
       const bool enough = partition.state.isr.size() >= min_insync(partition);
@@ -211,7 +226,13 @@ void ReplicaManager::check_isrs(Time now, Effects& fx) {
     if (partition.state.now.leader != self_) continue;
     std::vector<NodeId> isr = partition.state.isr;
     std::erase_if(isr, [&](NodeId member) {
-      return member != self_ && !is_caught_up(partition, partition.followers.at(member), now);
+      if (member == self_ || is_caught_up(partition, partition.followers.at(member), now)) return false;
+      fx.reasons.push_back({.request = "Fetch",
+                            .key = kReplicaLagKey,
+                            .timeout = config_.lag_time_max,
+                            .peer = member,
+                            .partition = static_cast<std::int32_t>(i)});
+      return true;
     });
     if (isr.size() < partition.state.isr.size()) {
       fx.isrs.emplace_back(PartitionIndex(static_cast<std::int32_t>(i)), std::move(isr));
@@ -247,7 +268,7 @@ void ReplicaManager::note_fetch(Time now, NodeId from, const FetchFrom& fetch, E
   const std::vector<NodeId>& isr = partition.state.isr;
   if (!contains(isr, from) && contains(partition.state.active, from) &&
       follower.end >= partition.log.high_watermark() &&
-      follower.end >= partition.epoch_start && now >= partition.asked_at + config_.fetch_wait_max) {
+      follower.end >= partition.epoch_start && now >= partition.asked_at + kIsrRetry) {
     partition.asked_at = now;
     std::vector<NodeId> wanted = isr;
     wanted.push_back(from);
@@ -279,6 +300,7 @@ Fetched ReplicaManager::read(const FetchFrom& fetch, bool follower) const {
     if (fetch.offset > log.end()) fetched.diverging = EpochEnd{.epoch = log.last_epoch(), .end = log.end()};
     fetched.records = log.read(fetch.offset, log.high_watermark());
     fetched.holds_back = log.high_watermark() < log.end();
+    fetched.under_min_isr = is_held_by_min_isr(partition);
     return fetched;
   }
   fetched.diverging = diverges(fetch);
@@ -294,17 +316,19 @@ bool ReplicaManager::has_news(const FetchFrom& fetch, bool follower) const {
 
 /// DelayedFetch: until there is something to say, or it has waited for long enough.
 void ReplicaManager::serve_fetches(Time now, Effects& fx) {
-  std::erase_if(fetches_, [&](const DelayedFetch& delayed) {
+  std::erase_if(fetches_, [&](DelayedFetch& delayed) {
     const auto& request = get<FetchRequest>(delayed.request.body);
     const bool follower = request.follower != kNobody;
     const auto is_news = [&](const FetchFrom& fetch) { return has_news(fetch, follower); };
-    if (now < delayed.deadline && std::ranges::none_of(request.partitions, is_news)) return false;
-    FetchResponse response;
+    const bool waits = now < delayed.deadline && std::ranges::none_of(request.partitions, is_news);
+    if (waits && now < delayed.interim_at) return false;
+    delayed.interim_at = now + request.interim_every;
+    FetchResponse response{.interim = waits};
     for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, follower));
     fx.answers.emplace_back(delayed.from, Message{.id = delayed.request.id,
                                                   .client = delayed.request.client,
                                                   .body = std::move(response)});
-    return true;
+    return !waits;
   });
 }
 
@@ -316,12 +340,20 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                    fx.answers.emplace_back(
                        from, Message{.id = message.id, .client = message.client, .body = std::move(response)});
                  },
-                 [&](const ProduceRequest& request) { produce(now, from, message, request); },
+                 [&](const ProduceRequest& request) { produce(now, from, message, request, fx); },
+                 [&](const ApiVersionsRequest&) {
+                   fx.answers.emplace_back(
+                       from, Message{.id = message.id, .client = message.client, .body = ApiVersionsResponse{}});
+                 },
+                 [&](const ApiVersionsResponse&) { reconnected(now, from.node, message, fx); },
                  [&](const FetchRequest& request) {
                    if (request.follower != kNobody) {
                      for (const FetchFrom& fetch : request.partitions) note_fetch(now, request.follower, fetch, fx);
                    }
-                   fetches_.push_back({.from = from, .request = message, .deadline = now + config_.fetch_wait_max});
+                   fetches_.push_back({.from = from,
+                                       .request = message,
+                                       .deadline = now + std::max(request.max_wait, kLeastFetchWait),
+                                       .interim_at = request.interim_every > Duration{} ? now : kraft::kNever});
                  },
                  [&](const FetchResponse& response) { fetched(now, from.node, message, response, fx); },
                  [](const MetadataResponse&) {},
@@ -334,11 +366,19 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
 
 // ---- a follower ----
 
+Duration ReplicaManager::fetch_wait() const {
+  const auto is_starting = [&](const Partition& partition) {
+    return partition.state.version < 0 || (follows(partition) && !partition.was_replicated);
+  };
+  const bool shortened = config_.fetch_wait_max > kStartupFetchWait && std::ranges::any_of(partitions_, is_starting);
+  return shortened ? kStartupFetchWait : config_.fetch_wait_max;
+}
+
 /// One request at a time for all partitions that it follows there (ReplicaFetcherThread, num.replica.fetchers=1).
 void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
   Fetcher& fetcher = fetchers_[leader];
   if (fetcher.id != 0 || (now < fetcher.due && fetcher.due != kraft::kNever)) return;
-  FetchRequest request{.follower = self_, .partitions = {}};
+  FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait()};
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const Partition& partition = partitions_[i];
     const PartitionIndex index(static_cast<std::int32_t>(i));
@@ -352,8 +392,43 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
     fetcher.due = kraft::kNever;  // until it follows there again
     return;
   }
-  fetcher = {.id = ++last_id_, .asked = request.partitions, .due = now + kRequestTimeout};
-  fx.requests.emplace_back(leader, Message{.id = fetcher.id, .client = 0, .body = std::move(request)});
+  // BrokerBlockingSender: replica.socket.timeout.ms limits the wait for the connection, request.timeout.ms the fetch.
+  fetcher.id = ++last_id_;
+  fetcher.asked = request.partitions;
+  fetcher.due = now + (fetcher.reconnects ? config_.socket_timeout : config_.request_timeout);
+  Body body = fetcher.reconnects ? Body(ApiVersionsRequest{}) : Body(std::move(request));
+  fx.requests.emplace_back(leader, Message{.id = fetcher.id, .client = 0, .body = std::move(body)});
+}
+
+void ReplicaManager::reconnected(Time now, NodeId leader, const Message& message, Effects& fx) {
+  Fetcher& fetcher = fetchers_[leader];
+  if (fetcher.id != message.id) return;
+  fetcher = {.due = now};
+  fetch(now, leader, fx);
+}
+
+/// An error that repeats is reported once.
+void ReplicaManager::report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx) {
+  if (std::exchange(at(index).fetch_error, error) == error || error == Error::kNone) return;
+  using Kind = cluster::Reason::Kind;
+  fx.reasons.push_back({.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
+                        .request = "Fetch",
+                        .key = kReplicaFetchBackoffKey,
+                        .error = line(error),
+                        .timeout = config_.fetch_backoff,
+                        .peer = leader,
+                        .partition = index.value()});
+}
+
+void ReplicaManager::report_timeout(NodeId leader, const Fetcher& fetcher, Effects& fx) const {
+  for (const FetchFrom& asked : fetcher.asked) {
+    if (leadership(asked.partition).leader != leader) continue;  // it no longer waits for this fetch
+    fx.reasons.push_back({.request = "Fetch",
+                          .key = fetcher.reconnects ? kReplicaSocketTimeoutKey : kRequestTimeoutKey,
+                          .timeout = fetcher.reconnects ? config_.socket_timeout : config_.request_timeout,
+                          .peer = leader,
+                          .partition = asked.partition.value()});
+  }
 }
 
 void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, const FetchResponse& response,
@@ -366,8 +441,11 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     Partition& partition = at(result.partition);
     // It may have got another leader meanwhile.
     if (!follows(partition) || partition.state.now.epoch != asked.leader_epoch) continue;
+    report_backoff(result.partition, leader, result.error, fx);
     if (result.error != Error::kNone) {
-      delayed_[result.partition] = now + kFetchBackoff;
+      // A long backoff must not carry the creation of the initial topics into the measured part of the run.
+      const Duration most = partition.was_replicated ? config_.fetch_backoff : kStartupBackoff;
+      delayed_[result.partition] = now + std::min(config_.fetch_backoff, most);
     } else if (result.diverging) {
       const EpochEnd own = partition.log.end_of(result.diverging->epoch);
       partition.log.truncate(std::min(own.end, result.diverging->end));
@@ -375,6 +453,7 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     } else {
       for (const Run& run : result.records) append(now, partition, run.epoch, run.records);
       partition.log.commit(result.high_watermark);
+      partition.was_replicated = true;
     }
   }
   fetcher = {.id = 0, .asked = {}, .due = now};
@@ -384,7 +463,11 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
 void ReplicaManager::connection_lost(Time now, NodeId leader, Effects& fx) {
   const auto fetcher = fetchers_.find(leader);
   if (fetcher == fetchers_.end() || fetcher->second.id == 0) return;
-  fetcher->second = {.id = 0, .asked = {}, .due = now + kFetchBackoff};
+  for (const FetchFrom& asked : fetcher->second.asked) {
+    if (leadership(asked.partition).leader != leader) continue;
+    report_backoff(asked.partition, leader, Error::kNetworkException, fx);
+  }
+  fetcher->second = {.due = now + config_.fetch_backoff, .reconnects = true};
   fetch(now, leader, fx);
 }
 
@@ -397,7 +480,8 @@ void ReplicaManager::tick(Time now, Effects& fx) {
   for (auto& [leader, fetcher] : fetchers_) {
     if (fetcher.id != 0 && now >= fetcher.due) {
       fx.hang_ups.push_back(leader);
-      fetcher = {.id = 0, .asked = {}, .due = now + kFetchBackoff};
+      report_timeout(leader, fetcher, fx);
+      fetcher = {.due = now + config_.fetch_backoff, .reconnects = true};
     }
     fetch(now, leader, fx);
   }
@@ -411,7 +495,7 @@ Time ReplicaManager::wake_at() const {
     if (fetcher.due != kraft::kNever) wake = std::min(wake, fetcher.due);
   }
   for (const auto& [partition, at] : delayed_) wake = std::min(wake, at);
-  for (const DelayedFetch& delayed : fetches_) wake = std::min(wake, delayed.deadline);
+  for (const DelayedFetch& delayed : fetches_) wake = std::min({wake, delayed.deadline, delayed.interim_at});
   for (const DelayedProduce& delayed : produces_) wake = std::min(wake, delayed.deadline);
   return wake;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "sim/cluster/reason.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 #include "sim/data/partition_log.hpp"
@@ -49,6 +50,8 @@ class ReplicaManager {
     /// The broker, which leads the partition, wants it to have this ISR.
     std::vector<std::pair<PartitionIndex, std::vector<NodeId>>> isrs{};
     std::vector<PartitionIndex> begun{};  // it begins to lead these in a new epoch
+    std::vector<PartitionIndex> appended{};  // by the acks=0 request that was received
+    std::vector<cluster::Reason> reasons{};
   };
 
   ReplicaManager(NodeId self, const ReplicaConfig& config, std::size_t partitions)
@@ -87,22 +90,26 @@ class ReplicaManager {
     PartitionLog log;
     bool is_offline = false;  // nobody can read it
     std::deque<std::pair<Time, Offset>> written{};  // when each end was reached, as far back as a power failure reaches
+    bool was_replicated = false;  // it has led the partition, or fetched it successfully
     // ---- of the process ----
     PartitionState state{};
     Offset epoch_start{0};
     std::map<NodeId, Follower> followers{};  // of a leader
     std::vector<NodeId> joining{};           // the controller may have added them to the ISR already (KIP-497)
     Time asked_at{};                         // for another ISR
+    Error fetch_error = Error::kNone;        // of a follower's last fetch
   };
   struct Fetcher {  // one for each leader that it follows
     std::int64_t id = 0;  // of the request under way; 0: none
     std::vector<FetchFrom> asked{};
     Time due{};  // when it has taken too long, or the next one may go
+    bool reconnects = false;  // the connection was lost: the request is, or will be, ApiVersions
   };
   struct DelayedFetch {
     Caller from;
     Message request;
     Time deadline{};
+    Time interim_at = kraft::kNever;
   };
   struct DelayedProduce {
     struct Part {
@@ -131,10 +138,12 @@ class ReplicaManager {
     return at(partition).is_offline ? Error::kKafkaStorageError : Error::kNotLeaderOrFollower;
   }
   [[nodiscard]] std::size_t min_insync(const Partition& partition) const;
+  /// The high watermark cannot advance.
+  [[nodiscard]] bool is_held_by_min_isr(const Partition& partition) const;
   [[nodiscard]] bool is_caught_up(const Partition& partition, const Follower& follower, Time now) const;
   void append(Time now, Partition& partition, LeaderEpoch epoch, std::int64_t records);
 
-  void produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request);
+  void produce(Time now, const Caller& from, const Message& message, const ProduceRequest& request, Effects& fx);
   void advance(Time now, Partition& partition);
   void check_isrs(Time now, Effects& fx);
   void serve_produces(Time now, Effects& fx);
@@ -147,6 +156,10 @@ class ReplicaManager {
   [[nodiscard]] bool has_news(const FetchFrom& fetch, bool follower) const;
   void serve_fetches(Time now, Effects& fx);
 
+  [[nodiscard]] Duration fetch_wait() const;
+  void reconnected(Time now, NodeId leader, const Message& message, Effects& fx);
+  void report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx);
+  void report_timeout(NodeId leader, const Fetcher& fetcher, Effects& fx) const;
   void fetch(Time now, NodeId leader, Effects& fx);
   void fetched(Time now, NodeId leader, const Message& message, const FetchResponse& response, Effects& fx);
 

@@ -55,7 +55,7 @@ class Trio {
     });
   }
   void produce(NodeId node, std::int64_t records, Acks acks = Acks::kAll) {
-    ProduceRequest request{.acks = acks, .records = {{kOnly, records}}};
+    ProduceRequest request{.acks = acks, .records = {{kOnly, records}}, .timeout = 30s};
     send(kClient, node, {.id = ++last_id_, .client = 0, .body = std::move(request)});
     sent_[last_id_] = {records, acks};
   }

@@ -1,0 +1,78 @@
+// Every request timeout is reported, because each adds its full length to the outage. Other causes are reported once.
+#include "sim/data/client_reasons.hpp"
+
+#include <algorithm>
+
+namespace kraftsim::data {
+
+using cluster::Reason;
+
+ClientReasons::ClientReasons(std::int32_t client, const cluster::DataClients& clients)
+    : client_(client),
+      request_(clients.reads ? "Fetch" : "Produce"),
+      config_(client_config(clients.config)),
+      reported_(static_cast<std::size_t>(clients.partitions)) {}
+
+bool ClientReasons::is_new(PartitionIndex partition, const Cause& cause) {
+  std::vector<Cause>& causes = reported(partition);
+  if (std::ranges::find(causes, cause) != causes.end()) return false;
+  causes.push_back(cause);
+  return true;
+}
+
+Reason& ClientReasons::report(PartitionIndex partition, const Cause& cause, ClientEffects& fx) const {
+  Reason reason{.kind = cause.kind, .request = request_, .client = client_, .partition = partition.value()};
+  if (cause.error != Error::kNone) reason.error = line(cause.error);
+  if (cause.broker != kNobody) reason.peer = cause.broker;
+  return get<Reason>(fx.facts.emplace_back(std::move(reason)));
+}
+
+void ClientReasons::disconnected(const std::vector<PartitionIndex>& partitions, NodeId broker, Disconnect why,
+                                 ClientEffects& fx) {
+  const bool timed_out = why == Disconnect::kRequestTimeout;
+  const Cause cause = timed_out ? Cause{Reason::Kind::kTimeout, Error::kRequestTimedOut, broker}
+                                : Cause{Reason::Kind::kUnreachable, Error::kNetworkException, broker};
+  fx.facts.emplace_back(cluster::ClientError{line(cause.error)});
+  for (const PartitionIndex partition : partitions) {
+    if (timed_out) {
+      Reason& reason = report(partition, cause, fx);
+      reason.key = kRequestTimeoutKey;
+      reason.timeout = config_.request_timeout;
+    } else if (is_new(partition, cause)) {
+      report(partition, cause, fx);
+    }
+  }
+}
+
+void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error error, ClientEffects& fx) {
+  fx.facts.emplace_back(cluster::ClientError{line(error)});
+  const Cause cause{Reason::Kind::kRejection, error, broker};
+  if (!is_new(partition, cause)) return;
+  Reason& reason = report(partition, cause, fx);
+  if (error == Error::kNotEnoughReplicas || error == Error::kNotEnoughReplicasAfterAppend) {
+    reason.key = cluster::kMinInsync;
+  } else if (error == Error::kRequestTimedOut) {  // the broker's timer for the same limit expired first
+    reason.key = kRequestTimeoutKey;
+    reason.timeout = config_.request_timeout;
+  }
+}
+
+void ClientReasons::leaderless(PartitionIndex partition, ClientEffects& fx) {
+  const Cause cause{.kind = Reason::Kind::kRejection, .error = Error::kLeaderNotAvailable};
+  if (is_new(partition, cause)) report(partition, cause, fx).request = "Metadata";
+}
+
+void ClientReasons::under_min_isr(PartitionIndex partition, NodeId broker, ClientEffects& fx) {
+  const Cause cause{.kind = Reason::Kind::kRejection, .broker = broker};
+  if (is_new(partition, cause)) report(partition, cause, fx).key = cluster::kMinInsync;
+}
+
+void ClientReasons::delivery_timed_out(PartitionIndex partition, ClientEffects& fx) {
+  const Cause cause{.kind = Reason::Kind::kTimeout};
+  if (!is_new(partition, cause)) return;
+  Reason& reason = report(partition, cause, fx);
+  reason.key = kDeliveryTimeoutKey;
+  reason.timeout = config_.delivery_timeout;
+}
+
+}  // namespace kraftsim::data
