@@ -81,11 +81,12 @@ Command shrink_command() {
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Takes away faults, nodes, load and settings, and shortens what is left, as long as the same invariant\n"
-              "breaks, or the same expectation is missed for the same cause: a split vote stays one. Once the file's\n"
-              "own seed allows no more, what can be taken away is also tried with seeds 1 to 16. Ends when nothing\n"
-              "more can be, or after --for. Ctrl-C keeps the smallest so far. Exit code 1: it fails still, and the\n"
-              "smaller file is written; 4: its run is inconclusive, or was not decided in time; 0: it holds.\n\n"
+      .help = "For a violated invariant, removes faults, nodes, load and settings while the same invariant is\n"
+              "violated. For a failed expectation, keeps the cluster and reduces only faults and load, while the same\n"
+              "expectation fails for the same cause; an outage that ended must still end. Removals are also tried\n"
+              "with seeds 1 to 16. Ends when nothing more can be removed, or after --for. Ctrl-C keeps the smallest\n"
+              "scenario so far. Exit code 1: it still fails, and the smaller file is written; 4: its run is\n"
+              "inconclusive, or was not decided in time; 0: it passes.\n\n"
               "  kraftsim shrink build/swarm/seed_17.json\n"
               "  kraftsim shrink failing.json --seed 7 --for 5m --out small.json",
       .options = shrink_options,

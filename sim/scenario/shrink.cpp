@@ -12,8 +12,8 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/target.hpp"
-#include "sim/measure/chronicle.hpp"
 #include "sim/scenario/duration_text.hpp"
+#include "sim/scenario/expectation_failure.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/swarm.hpp"
@@ -36,26 +36,10 @@ std::int64_t count_of(const Document& document, const char* role) {
   return document.value(Pointer(fmt::format("/cluster/{}/count", role)), std::int64_t{3});
 }
 
-/// A failed ENSURE is another failure when it stands elsewhere, and an expectation when it expects something else: what
-/// was broken is told by its text up to the values.
+/// A failed ENSURE is identified by its text up to the values.
 std::string identity(const std::string& invariant, const std::string& detail) {
   if (invariant == "Assertion") return invariant + " " + detail.substr(0, detail.find(" failed"));
-  if (invariant == "Expectation") return invariant + " " + detail.substr(0, detail.find(';'));
   return invariant;
-}
-
-/// What kept everybody from committing for longest; none: nobody noticed.
-measure::Missed::Why cause_of(const RunResult& run) {
-  const Time end = Time{} + run.simulated - run.began.value_or(Time{}).time_since_epoch();
-  Duration longest = measure::kNoticed;
-  auto cause = measure::Missed::Why::kNone;
-  for (const measure::Missed& missed : run.measures.missed) {
-    const Duration length = missed.to.value_or(end) - missed.from;
-    if (missed.what != measure::Missed::What::kController || length < longest) continue;
-    longest = length;
-    cause = missed.why;
-  }
-  return cause;
 }
 
 /// What becomes of the number of a node when nodes are taken away; none: it is one of them.
@@ -103,10 +87,22 @@ bool renumber_targets(Document& value, bool brokers, std::int64_t count, const R
   return true;
 }
 
+/// Whether removing this part leaves the cluster as it is, and makes no fault longer and no topic or client different.
+bool only_reduces(const Pointer& pointer) {
+  const std::string text = pointer.to_string();
+  const std::string& name = pointer.back();
+  if (text.starts_with("/faults/")) return name != "restart_after" && name != "times" && name != "until";
+  if (text.starts_with("/workload/")) {
+    return pointer.parent_pointer() == Pointer("/workload") || name == "producers" || name == "consumers" ||
+           name == "zookeeper_sessions" || name == "zookeeper_writes_every" || name == "rivals";
+  }
+  return text.starts_with("/expect/") || text == "/sometimes";
+}
+
 class Shrinker {
  public:
   Shrinker(const Document& document, const std::string& path, const ShrinkOptions& options)
-      : path_(path), options_(options), best_(document) {
+      : path_(path), options_(options), best_(without_foreign_expectations(document)) {
     if (!best_.contains("cluster")) best_["cluster"] = Document::object();
     if (!best_.contains("replay")) best_["replay"] = {{"seed", "1"}};
     if (!best_.contains("faults")) best_["faults"] = Document::array();
@@ -120,8 +116,8 @@ class Shrinker {
     result.decided = !cut_short_;
     if (best_run_.verdict == Verdict::kViolated) {
       wanted_ = identity(best_run_.invariant.value_or(""), best_run_.detail);
-      cause_ = cause_of(best_run_);
-      if (best_run_.invariant != "Expectation") best_.erase("expect");
+      expectation_ = ExpectationFailure::of(read_text(text_of(best_), path_), best_run_);
+      if (!expectation_) best_.erase("expect");
       minimal_ = true;
       write_out_times();
       Document calm = best_;
@@ -161,8 +157,7 @@ class Shrinker {
       RunResult result = run(document);
       if (result.verdict != Verdict::kViolated) return false;
       if (identity(result.invariant.value_or(""), result.detail) != wanted_) return false;
-      const auto cause = cause_of(result);
-      if (result.invariant == "Expectation" && cause != measure::Missed::Why::kNone && cause != cause_) return false;
+      if (expectation_ && !expectation_->recurs_in(result)) return false;
       best_run_ = std::move(result);
       best_ = document;
       if (options_.on_smaller) options_.on_smaller(size_of(best_));
@@ -201,7 +196,7 @@ class Shrinker {
     bool smaller = shorten();
     smaller |= lighten_load();
     smaller |= drop_faults();
-    smaller |= fewer_nodes();
+    if (!expectation_) smaller |= fewer_nodes();
     smaller |= drop_settings();
     smaller |= simplify();
     return smaller;
@@ -223,6 +218,7 @@ class Shrinker {
 
   bool shorten() {
     using std::chrono::milliseconds;
+    if (expectation_ && expectation_->needs_whole_run()) return false;
     const auto stated = parse_duration(best_["duration"].get<std::string>());
     if (!stated.value) return false;
     const auto shorter = [&](Duration wanted) {
@@ -246,6 +242,13 @@ class Shrinker {
         if (!stated.value || *stated.value * factor > std::chrono::seconds(1)) continue;
         Document candidate = best_;
         candidate[every] = duration_value(*stated.value * factor);
+        lighter |= fails(candidate);
+      }
+      for (const char* kind : {"producers", "consumers"}) {
+        const Pointer count(fmt::format("/workload/{}/clients/{}", i, kind));
+        if (!best_.contains(count) || best_[count] <= 1) continue;
+        Document candidate = best_;
+        candidate[count] = 1;
         lighter |= fails(candidate);
       }
     }
@@ -435,7 +438,7 @@ class Shrinker {
   bool drop_settings() {
     bool smaller = false;
     for (const Pointer& pointer : dispensable()) {
-      if (!best_.contains(pointer)) continue;
+      if (!best_.contains(pointer) || (expectation_ && !only_reduces(pointer))) continue;
       Document candidate = best_;
       Document& parent = candidate.at(pointer.parent_pointer());
       if (parent.is_array()) {
@@ -468,6 +471,7 @@ class Shrinker {
         }
       }
     }
+    if (expectation_) return simpler;
     for (const char* pointer : {"/warm_up", "/cluster/topics/0/count", "/cluster/topics/0/partitions"}) {
       const Pointer at(pointer);
       if (!best_.contains(at)) continue;
@@ -514,7 +518,7 @@ class Shrinker {
   Document best_;
   RunResult best_run_;
   std::string wanted_;
-  measure::Missed::Why cause_{};
+  std::optional<ExpectationFailure> expectation_;  // none: an invariant is violated
   std::set<std::uint64_t> refused_;  // digests of candidates
   bool minimal_ = false;  // nothing was left out so far
   bool cut_short_ = false;  // the last run

@@ -1,9 +1,8 @@
 // Shrink: a failing scenario made as small as it can be while it still fails in the same way: it breaks the same
 // invariant, or misses the same expectation for the same cause.
 //
-// The cause of a missed expectation is what kept everybody from committing in the longest time without a controller
-// (measure::Missed::Why). A split vote must not turn into the only controller being down. Where the expectation is
-// missed without any such time, no controller was to blame, and the faults that struck one go.
+// An expectation is a statement about one cluster, so only faults and load are reduced for it; expectation_failure.hpp
+// defines the same cause. An invariant must hold for every cluster, so nodes and settings are removed too.
 //
 // Delta debugging (Zeller and Hildebrandt, 2002) over the document: lengths and load first, which makes the other runs
 // short, then faults, nodes, settings. Whatever is tried is read by the ordinary reader and run; nothing is assumed of
@@ -39,7 +38,7 @@ struct ShrinkResult {
   RunResult run;         // of it
   ScenarioSize before;
   ScenarioSize after;
-  bool minimal = false;  // without any one fault, node, entry of the load or setting it failed with none of the seeds
+  bool minimal = false;  // after any one further removal it failed with none of the seeds
   bool decided = false;  // the first run was not cut short by keep_going
   std::uint64_t runs = 0;
 };

@@ -30,7 +30,7 @@ Document failing() {
 
 }  // namespace
 
-TEST_CASE("what has nothing to do with the failure goes: one fault on two nodes is left") {
+TEST_CASE("what has nothing to do with the failure goes: one fault on the same cluster is left") {
   const ShrinkResult result = shrink(failing(), "failing.json", {});
   REQUIRE(result.run.verdict == Verdict::kViolated);
   CHECK(result.minimal);
@@ -38,11 +38,11 @@ TEST_CASE("what has nothing to do with the failure goes: one fault on two nodes 
   CHECK(result.before.nodes == 7);
   CHECK(result.before.load == 2);
   CHECK(result.after.faults == 1);
-  CHECK(result.after.nodes <= 3);
-  CHECK(result.after.load == 0);
+  CHECK(result.document["cluster"] == failing()["cluster"]);
+  CHECK_FALSE(result.document.contains("workload"));
   const Document& fault = result.document["faults"][0];
   CHECK((fault.contains("crash") || fault.contains("pause") || fault.contains("partition")));
-  CHECK_FALSE(result.document.contains("network"));
+  CHECK(result.document["network"] == failing()["network"]);
   // What is written is what was run.
   const RunResult again = run_document(result.document, "shrunk.json", {});
   CHECK(again.invariant == "Expectation");
@@ -81,6 +81,9 @@ TEST_CASE("a fault whose time is drawn is written with the time that it had, and
 
 TEST_CASE("changes of the voters go with the controllers that they are about") {
   Document document = failing();
+  document["faults"][2]["at"] = "19s";
+  document["expect"].clear();
+  document["liveness"] = Document::parse(R"({"bound": "1ms"})");  // only a violated invariant loses nodes
   document["cluster"]["controllers"]["observers"] = 2;
   document["cluster"]["controllers"]["kraft_version"] = 1;
   document["workload"].push_back(Document::parse(R"({"add_voter": {"at": "6s", "controller": 7}})"));
@@ -98,7 +101,7 @@ TEST_CASE("a load that is needed becomes lighter") {
   document["workload"][0]["create_topics"]["every"] = "20ms";
   const ShrinkResult result = shrink(document, "loaded.json", {});
   REQUIRE(result.run.verdict == Verdict::kViolated);
-  REQUIRE(result.after.load == 1);
+  REQUIRE(result.document["workload"].size() == 1);
   CHECK(result.document["workload"][0]["create_topics"]["every"] == "640ms");
   CHECK(result.after.faults == 0);
 }
@@ -147,7 +150,7 @@ TEST_CASE("a split vote stays one: the only controller being down for longer is 
     REQUIRE(result.run.verdict == Verdict::kViolated);
     CHECK(result.run.measures.missed[0].why == kraftsim::measure::Missed::Why::kSplitVote);
     CHECK(result.after.faults == 1);
-    CHECK(result.after.nodes <= 4);
+    CHECK(result.after.nodes == 6);
   }
 }
 
@@ -160,5 +163,6 @@ TEST_CASE("a lost majority stays one") {
   const ShrinkResult result = shrink(document, "lost.json", {});
   REQUIRE(result.run.verdict == Verdict::kViolated);
   CHECK(result.run.measures.missed[0].why == kraftsim::measure::Missed::Why::kNoMajority);
-  CHECK(result.after.nodes == 2);
+  CHECK(result.after.nodes == 7);
+  CHECK(result.after.faults == 3);
 }
