@@ -124,12 +124,12 @@ Listing targets(const std::optional<std::string>&) {
 }
 
 Listing config(const std::optional<std::string>&) {
-  Listing listing{{"key", "coordination", "of", "default", "least", "most", "what"}, {}};
+  Listing listing{{"key", "coordination", "of", "type", "default", "least", "most", "what"}, {}};
   for (const scenario::KnownKey& known : scenario::known_keys()) {
     const cluster::ConfigKey& key = known.key;
     listing.rows.push_back({std::string(key.name), line(known.coordination), std::string(scenario::plural(key.role)),
-                            fmt::to_string(key.default_value), fmt::to_string(key.min), fmt::to_string(key.max),
-                            std::string(key.what)});
+                            key.is_boolean() ? "boolean" : "integer", fmt::to_string(key.default_value),
+                            fmt::to_string(key.min), fmt::to_string(key.max), std::string(key.what)});
   }
   return listing;
 }

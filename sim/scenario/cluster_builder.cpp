@@ -190,12 +190,6 @@ NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, Ke
 void ClusterBuilder::exceptions(ClusterSpec& spec) const {
   const Value* nodes = cluster_.find("nodes");
   if (nodes == nullptr) return;
-  const auto role_of = [&](NodeId node) {
-    if (cluster::is_broker(node)) return KeyRole::kBroker;
-    const bool controller = spec.coordination == Coordination::kKraft ||
-                            (spec.coordination == Coordination::kMigration && !cluster::is_of_ensemble(node));
-    return controller ? KeyRole::kController : KeyRole::kZookeeperServer;
-  };
   for (const Member& member : nodes->members) {
     const auto target = cluster::parse_target(member.name);
     if (!target) continue;
@@ -211,7 +205,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
       node.clock_skew = clock.duration("ahead");
       node.clock_drift_ppm = clock.count("drift_ppm");
     }
-    overlay(view, spec.coordination, role_of(node.id), node);
+    overlay(view, spec.coordination, key_role(node.id, spec.coordination), node);
     if (spec.coordination != Coordination::kKraft) continue;
     if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
     if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");

@@ -47,6 +47,13 @@ const std::vector<KnownService>& known_services() {
   return kServices;
 }
 
+KeyRole key_role(kraft::NodeId node, Coordination coordination) {
+  if (cluster::is_broker(node)) return KeyRole::kBroker;
+  const bool controller = coordination == Coordination::kKraft ||
+                          (coordination == Coordination::kMigration && !cluster::is_of_ensemble(node));
+  return controller ? KeyRole::kController : KeyRole::kZookeeperServer;
+}
+
 std::string_view plural(KeyRole role) {
   switch (role) {
     case KeyRole::kController: return "controllers";

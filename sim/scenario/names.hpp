@@ -26,6 +26,7 @@ struct KnownService {
 /// Kinds of work that earlier versions of kraftsim had. They are accepted with a warning and have no effect.
 inline constexpr std::array<std::string_view, 2> kRetiredServices{"client.response", "controller.partition"};
 
+[[nodiscard]] cluster::KeyRole key_role(kraft::NodeId node, cluster::Coordination coordination);
 /// "controllers", "brokers", "ZooKeeper servers".
 [[nodiscard]] std::string_view plural(cluster::KeyRole role);
 /// The target that was probably meant, or empty.

@@ -11,11 +11,14 @@
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/checker.hpp"
 #include "sim/scenario/checkpoint.hpp"
+#include "sim/scenario/config_warnings.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/overrides.hpp"
 #include "sim/scenario/profiles.hpp"
+#include "sim/scenario/release_warnings.hpp"
 #include "sim/scenario/shell_word.hpp"
+#include "sim/scenario/usage_warnings.hpp"
 #include "sim/scenario/warnings.hpp"
 
 namespace kraftsim::scenario {
@@ -71,6 +74,14 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   add_checkpoint(*root, file.parent_path(), scenario, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
+  if (options.simulation_warnings) {
+    const ObjectView view(object_type("scenario"), &*root, {}, root->place);
+    warn_of_config(view, scenario, problems);
+    warn_of_release(view, scenario, problems);
+    warn_of_usage(view, scenario, problems);
+    warn_of_retired_services(*root, problems);
+    if (surroundings) warn_of_retired_services(*surroundings, problems);
+  }
   scenario.warnings = problems.diagnostics();
   for (Diagnostic& warning : scenario.warnings) warning.is_warning = true;
 

@@ -43,6 +43,7 @@ struct Override {
 struct ReadOptions {
   std::vector<Override> overrides;
   std::optional<Coordination> only;  // of the coordinations that the scenario names, or instead of them
+  bool simulation_warnings = true;   // false: only the warnings that also apply to the real cluster
 };
 
 /// What lets faults strike at random moments of the nodes' timers, the same ones for every design under the same seed:

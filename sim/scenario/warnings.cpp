@@ -115,7 +115,7 @@ Wrong fetch_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration needed = silence + cluster.round_trip(node);
   if (timeout > needed) return {};
   return {fmt::format("{} gives up on its leader after {}, but a leader without news answers a Fetch only after {}: it "
-                      "waits {} for news, and the round trip takes {}; set controller.quorum.fetch.timeout.ms to more "
+                      "waits {} for news, and the round trip takes {}; controller.quorum.fetch.timeout.ms needs more "
                       "than {}",
                       cluster.name(node), line(timeout), line(needed), line(silence), line(needed - silence),
                       in_ms(needed)),
@@ -134,7 +134,7 @@ Wrong election_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration timeout = cluster.ms(node, "controller.quorum.election.timeout.ms");
   if (timeout >= 3 * round_trip) return {};
   return {fmt::format("{} waits {} for votes whose round trip takes {}: elections take several tries, or always fail; "
-                      "set controller.quorum.election.timeout.ms to {} or more",
+                      "controller.quorum.election.timeout.ms needs {} or more",
                       cluster.name(node), line(timeout), line(round_trip), in_ms(3 * round_trip)),
           in_ms(3 * round_trip)};
 }
@@ -145,8 +145,8 @@ Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration connecting = connection.handshake ? answer + connection.negotiation.quantile(kMedian) : Duration{};
   const Duration timeout = cluster.ms(node, "controller.quorum.request.timeout.ms");
   if (timeout > connecting + answer) return {};
-  return {fmt::format("{} gives up on a request after {}, but connecting takes {} and an answer {} more; set "
-                      "controller.quorum.request.timeout.ms to more than {}",
+  return {fmt::format("{} gives up on a request after {}, but connecting takes {} and an answer {} more; "
+                      "controller.quorum.request.timeout.ms needs more than {}",
                       cluster.name(node), line(timeout), line(connecting), line(answer), in_ms(connecting + answer)),
           in_ms(connecting + answer) + 1};
 }
@@ -159,8 +159,8 @@ Wrong heartbeats(const Cluster& cluster, const NodeSpec& node) {
   const Duration interval = cluster.ms(node, "broker.heartbeat.interval.ms");
   const Duration session = cluster.ms(cluster.spec().coordinators.front(), kSession);
   if (2 * interval <= session) return {};
-  return {fmt::format("one lost heartbeat is enough to fence {}: two intervals are {}, the session is {}; set "
-                      "broker.heartbeat.interval.ms to {} or less",
+  return {fmt::format("one lost heartbeat is enough to fence {}: two intervals are {}, the session is {}; "
+                      "broker.heartbeat.interval.ms needs {} or less",
                       cluster.name(node), line(2 * interval), line(session), session.count() / 2'000'000),
           session.count() / 2'000'000};
 }
@@ -170,8 +170,8 @@ Wrong heartbeat_answer(const Cluster& cluster, const NodeSpec& node) {
   const Duration answer = cluster.round_trip(node);
   const Duration interval = cluster.ms(node, "broker.heartbeat.interval.ms");
   if (!cluster::is_broker(node.id) || interval > answer) return {};
-  return {fmt::format("{} gives up on a heartbeat after {}, but an answer takes {}; set broker.heartbeat.interval.ms "
-                      "to more than {}",
+  return {fmt::format("{} gives up on a heartbeat after {}, but an answer takes {}; broker.heartbeat.interval.ms "
+                      "needs more than {}",
                       cluster.name(node), line(interval), line(answer), in_ms(answer)),
           in_ms(answer) + 1};
 }
@@ -182,8 +182,7 @@ Wrong session(const Cluster& cluster, const NodeSpec& node) {
   for (const NodeSpec& controller : cluster.spec().coordinators) {
     const Duration decides = cluster.ms(controller, kSession);
     if (own == decides) continue;
-    return {fmt::format("{} has {}, {} has {}: the controllers' value decides when a broker is fenced; write the same "
-                        "for both",
+    return {fmt::format("{} has {}, {} has {}: the controllers' value decides when a broker is fenced",
                         cluster.name(node), line(own), cluster.name(controller), line(decides)),
             in_ms(decides)};
   }
@@ -213,28 +212,35 @@ Wrong init_limit(const Cluster& cluster, const NodeSpec& node) {
   const zookeeper::ServerConfig config = zookeeper::server_config(node.config);
   if (needed < config.init_limit * config.tick) return {};
   return {fmt::format("the ensemble will not get a leader: {} needs {} to write {} znodes to disk, and the other "
-                      "servers give it up after {} (initLimit times tickTime); set initLimit to {} or more",
+                      "servers give it up after {} (initLimit times tickTime); initLimit needs {} or more",
                       cluster.name(node), line(std::chrono::ceil<std::chrono::seconds>(needed)), znodes,
                       line(config.init_limit * config.tick), 2 * (needed / config.tick + 1)),
           2 * (needed / config.tick + 1)};
+}
+
+/// A lower limit is computed from median latencies, and half of all messages take longer, so it is doubled.
+std::int64_t recommended_value(const Cluster& cluster, const NodeSpec& node, std::string_view key, const Wrong& wrong) {
+  const std::int64_t usual = cluster.value({}, key);
+  return wrong.right > cluster.value(node, key) ? std::max(usual, 2 * wrong.right) : std::min(usual, wrong.right);
 }
 
 struct Setting {
   std::string_view key;
   Wrong (*wrong)(const Cluster&, const NodeSpec&);
   std::string_view other;  // the place of what it contradicts, where the file does not state the key
+  bool has_remedy = false;  // tests/sim/tools/test_remedies.py applies the recommended value
 };
 constexpr std::string_view kNetwork = "/network";
 constexpr std::array kKraftSettings{
-    Setting{"controller.quorum.fetch.timeout.ms", fetch_timeout, kNetwork},
-    Setting{"controller.quorum.election.timeout.ms", election_timeout, kNetwork},
-    Setting{"controller.quorum.request.timeout.ms", request_timeout, kNetwork},
-    Setting{"broker.heartbeat.interval.ms", heartbeats, "/cluster/controllers/config/broker.session.timeout.ms"},
-    Setting{"broker.heartbeat.interval.ms", heartbeat_answer, kNetwork},
+    Setting{"controller.quorum.fetch.timeout.ms", fetch_timeout, kNetwork, true},
+    Setting{"controller.quorum.election.timeout.ms", election_timeout, kNetwork, true},
+    Setting{"controller.quorum.request.timeout.ms", request_timeout, kNetwork, true},
+    Setting{"broker.heartbeat.interval.ms", heartbeats, "/cluster/controllers/config/broker.session.timeout.ms", true},
+    Setting{"broker.heartbeat.interval.ms", heartbeat_answer, kNetwork, true},
     Setting{kSession, session, "/cluster/controllers/config/broker.session.timeout.ms"}};
 constexpr std::array kZookeeperSettings{
     Setting{"zookeeper.session.timeout.ms", zookeeper_session, "/cluster/zookeeper/config/tickTime"},
-    Setting{"initLimit", init_limit, "/cluster/topics"}};
+    Setting{"initLimit", init_limit, "/cluster/topics", true}};
 
 // ---- expectations of a metric: why there will be no sample; empty: there may be ----
 
@@ -283,8 +289,13 @@ class Warner {
       for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
         for (const NodeSpec& node : *nodes) {
           if (!cluster.has(node, setting.key)) continue;
-          const std::string what = setting.wrong(cluster, node).what;
-          if (!what.empty()) say(place(cluster, node, setting), setting.key, what);
+          const Wrong wrong = setting.wrong(cluster, node);
+          if (wrong.what.empty()) continue;
+          const std::string value = std::to_string(recommended_value(cluster, node, setting.key, wrong));
+          const cluster::Advice fix(cluster::Remedy::kSetTimeout,
+                                    {std::string(setting.key), value, std::string(cluster.role(node))});
+          say(place(cluster, node, setting), setting.key,
+              setting.has_remedy ? line(cluster::Problem{wrong.what, fix}) : wrong.what);
         }
       }
     }
@@ -297,7 +308,8 @@ class Warner {
     }
     if (Cluster(spec).voters().size() != 2) return;
     const std::string count = "/cluster/controllers/count";
-    say({find(count) != nullptr ? find(count) : &root_, count}, count, line(cluster::two_voters()));
+    say({find(count) != nullptr ? find(count) : &root_, count}, count,
+        line(cluster::two_voters(spec.kraft_version > 0)));
   }
 
   /// What administrators ask for at once must fit into one batch of the log.
@@ -314,21 +326,6 @@ class Warner {
       if (bytes <= most) continue;
       const std::string what = line(cluster::batch_too_large(topics, bytes, most));
       say({stated->find("throttle_bytes"), fmt::format("/workload/{}/administration/throttle_bytes", i)}, what, what);
-    }
-  }
-
-  /// Nobody who writes to a broker waits for its disk (log.flush.interval.messages is never by default).
-  void disks() {
-    const Value* faults = root_.find("faults");
-    for (std::size_t i = 0; faults != nullptr && i < faults->items.size(); ++i) {
-      for (const std::string_view kind : {"slow_disk", "stall_disk"}) {
-        const Value* fault = faults->items[i].find(kind);
-        const Value* node = fault == nullptr ? nullptr : fault->find("node");
-        if (node == nullptr || !node->text.starts_with("broker")) continue;
-        say({node, fmt::format("/faults/{}/{}/node", i, kind)}, kind,
-            "clients will not notice: a broker leaves records to the page cache, and this delays only its own copy of "
-            "the metadata; \"fail_disk\" or \"fail_log_dir\" takes a broker's disk away");
-      }
     }
   }
 
@@ -408,9 +405,7 @@ std::vector<Mend> mends(const ClusterSpec& spec) {
     if (wrong.what.empty()) return;
     Mend mend{.role = std::string(cluster.role(node)), .key = std::string(setting.key)};
     mend.stated = cluster.value(node, setting.key);
-    // Where the nearest right value is a lower limit, it holds for medians, and half of all messages take longer.
-    const std::int64_t usual = cluster.value({}, setting.key);
-    mend.right = wrong.right > mend.stated ? std::max(usual, 2 * wrong.right) : std::min(usual, wrong.right);
+    mend.right = recommended_value(cluster, node, setting.key, wrong);
     const auto same = [&](const Mend& other) { return other.role == mend.role && other.key == mend.key; };
     if (std::ranges::none_of(found, same)) found.push_back(std::move(mend));
   };
@@ -434,7 +429,6 @@ void warn(const Value& root, const Scenario& scenario, Problems& problems) {
       warner.settings(spec, kKraftSettings);
       warner.files(spec);
       warner.requests(spec);
-      warner.disks();
     }
     warner.expectations(scenario, spec);
   }

@@ -26,7 +26,8 @@ def test_a_dead_disk_costs_only_what_lay_there():
 
 
 def test_where_one_replica_in_sync_is_enough_nobody_notices():
-    assert len(story("--set", "/cluster/brokers/config/min.insync.replicas=1")) == 1
+    settings = [f"--set=/cluster/{role}/config/min.insync.replicas=1" for role in ("controllers", "brokers")]
+    assert len(story(*settings)) == 1
 
 
 def test_a_broker_ends_with_its_only_disk():

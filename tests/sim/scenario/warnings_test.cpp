@@ -17,8 +17,11 @@ namespace {
 std::string said(std::string_view body) {
   const std::string text = R"({"version": 1, "description": "d", "duration": "60s",)" "\n" + std::string(body) + "}";
   std::string all;
-  for (const Diagnostic& warning : read_text(text, "scenarios/x.json").warnings) {
+  ReadOptions options;
+  options.simulation_warnings = false;  // test_scenario_warnings.py covers those
+  for (const Diagnostic& warning : read_text(text, "scenarios/x.json", options).warnings) {
     all += (all.empty() ? "" : "\n") + line(warning).substr(std::string("scenarios/x.json:").size());
+    all = all.substr(0, all.find(" (fix ["));  // remedies have tests of their own
   }
   return all;
 }
@@ -36,7 +39,7 @@ TEST_CASE("a fetch time-out that a quiet leader cannot keep to") {
   CHECK(said(controllers(R"("controller.quorum.fetch.timeout.ms": 500)")) ==
         "2:78: warning: /cluster/controllers/config/controller.quorum.fetch.timeout.ms: controller:1 gives up on its "
         "leader after 500ms, but a leader without news answers a Fetch only after 500.27ms: it waits 500ms for news, "
-        "and the round trip takes 270us; set controller.quorum.fetch.timeout.ms to more than 501");
+        "and the round trip takes 270us; controller.quorum.fetch.timeout.ms needs more than 501");
   CHECK(said(controllers(R"("controller.quorum.fetch.timeout.ms": 501)")).empty());
   // A leader that writes more often than that is never quiet for so long.
   const std::string busy = R"("controller.quorum.fetch.timeout.ms": 300, "metadata.max.idle.interval.ms": 100)";
@@ -51,7 +54,7 @@ TEST_CASE("a tree that a new ZooKeeper leader cannot write in time") {
     "topics": [{"count": 20000, "partitions": 150}], "zookeeper": {"config": {"initLimit": )";
   CHECK(said(many + "10}}}").ends_with(
       "/cluster/zookeeper/config/initLimit: the ensemble will not get a leader: zookeeper:1 needs 37s to write 6060007 "
-      "znodes to disk, and the other servers give it up after 30s (initLimit times tickTime); set initLimit to 26 or "
+      "znodes to disk, and the other servers give it up after 30s (initLimit times tickTime); initLimit needs 26 or "
       "more"));
   CHECK(said(many + "13}}}").empty());
 }
@@ -61,8 +64,8 @@ TEST_CASE("an election time-out of less than three round trips to a majority") {
     "latency": "70ms"}]}, "cluster": {"nodes": {)";
   CHECK(said(far + R"("controller:3": {"config": {"controller.quorum.election.timeout.ms": 419}}}})") ==
         "3:118: warning: /cluster/nodes/controller:3/config/controller.quorum.election.timeout.ms: controller:3 waits "
-        "419ms for votes whose round trip takes 140ms: elections take several tries, or always fail; set "
-        "controller.quorum.election.timeout.ms to 420 or more");
+        "419ms for votes whose round trip takes 140ms: elections take several tries, or always fail; "
+        "controller.quorum.election.timeout.ms needs 420 or more");
   CHECK(said(far + R"("coordinator:3": {"config": {"controller.quorum.election.timeout.ms": 420}}}})").empty());
   CHECK(said(far + R"("controller:2": {"config": {"controller.quorum.election.timeout.ms": 100}}}})").empty());
 }
@@ -70,7 +73,7 @@ TEST_CASE("an election time-out of less than three round trips to a majority") {
 TEST_CASE("a request time-out below the time that a connection and an answer take") {
   const std::string slow = R"("network": {"connection": {"negotiation": "2s"}})";
   CHECK(said(slow) == "2:12: warning: /network: controller:1 gives up on a request after 2s, but connecting takes "
-                      "2.00027s and an answer 270us more; set controller.quorum.request.timeout.ms to more than 2001");
+                      "2.00027s and an answer 270us more; controller.quorum.request.timeout.ms needs more than 2001");
   CHECK(said(slow + "," + R"("cluster": {"controllers": {"config": {"controller.quorum.request.timeout.ms": 2001}},
     "brokers": {"config": {"controller.quorum.request.timeout.ms": 2001}}})").empty());
 }
@@ -78,7 +81,7 @@ TEST_CASE("a request time-out below the time that a connection and an answer tak
 TEST_CASE("two heartbeats longer than a session") {
   CHECK(said(brokers(R"("broker.heartbeat.interval.ms": 4501)")) ==
         "2:68: warning: /cluster/brokers/config/broker.heartbeat.interval.ms: one lost heartbeat is enough to fence "
-        "broker:1: two intervals are 9.002s, the session is 9s; set broker.heartbeat.interval.ms to 4500 or less");
+        "broker:1: two intervals are 9.002s, the session is 9s; broker.heartbeat.interval.ms needs 4500 or less");
   CHECK(said(brokers(R"("broker.heartbeat.interval.ms": 4500)")).empty());
 }
 
@@ -87,14 +90,14 @@ TEST_CASE("a heartbeat that is given up before it can be answered") {
       R"("network": {"links": [{"from": "broker:2", "to": "*", "both": true, "latency": "50ms"}]}, )";
   CHECK(said(far + brokers(R"("broker.heartbeat.interval.ms": 100)")) ==
         "2:158: warning: /cluster/brokers/config/broker.heartbeat.interval.ms: broker:2 gives up on a heartbeat after "
-        "100ms, but an answer takes 100ms; set broker.heartbeat.interval.ms to more than 100");
+        "100ms, but an answer takes 100ms; broker.heartbeat.interval.ms needs more than 100");
   CHECK(said(far + brokers(R"("broker.heartbeat.interval.ms": 101)")).empty());
 }
 
 TEST_CASE("a session time-out that differs between brokers and controllers") {
   CHECK(said(brokers(R"("broker.session.timeout.ms": 18000)")) ==
         "2:65: warning: /cluster/brokers/config/broker.session.timeout.ms: broker:1 has 18s, controller:1 has 9s: "
-        "the controllers' value decides when a broker is fenced; write the same for both");
+        "the controllers' value decides when a broker is fenced");
   CHECK(said(controllers(R"("broker.session.timeout.ms": 18000)")).starts_with(
       "2:69: warning: /cluster/controllers/config/broker.session.timeout.ms: broker:1 has 9s"));
   CHECK(said(R"("cluster": {"controllers": {"config": {"broker.session.timeout.ms": 18000}},
@@ -115,16 +118,16 @@ TEST_CASE("a ZooKeeper session that is not granted as it was asked for") {
 TEST_CASE("expectations that no run can meet") {
   const std::string fault = R"("faults": [{"at": "1s", "crash": {"node": "active_controller"}}], )";
   const std::string both = R"("coordination": ["kraft", "zookeeper"], )";
-  CHECK(said(fault + both + R"("expect": [{"metric": "pre_vote", "p50": {"below": "9s"}}])") ==
+  CHECK(said(fault + both + R"("expect": [{"metric": "pre_vote", "max": {"below": "9s"}}])") ==
         "2:118: warning: /expect/0: there is no 'pre_vote' under coordination \"zookeeper\"; write \"coordination\": "
         "\"kraft\" beside it");
-  CHECK(said(fault + both + R"("expect": [{"metric": "elected", "p50": {"below": "9s"}}])").empty());
-  CHECK(said(fault + both + R"("expect": [{"metric": "ensemble_failover", "p50": {"below": "9s"}}])") ==
+  CHECK(said(fault + both + R"("expect": [{"metric": "elected", "max": {"below": "9s"}}])").empty());
+  CHECK(said(fault + both + R"("expect": [{"metric": "ensemble_failover", "max": {"below": "9s"}}])") ==
         "2:118: warning: /expect/0: there is no 'ensemble_failover' under coordination \"kraft\"; write "
         "\"coordination\": \"zookeeper\" beside it");
-  CHECK(said(both + R"("expect": [{"metric": "elected", "p50": {"below": "9s"}}])") ==
+  CHECK(said(both + R"("expect": [{"metric": "elected", "max": {"below": "9s"}}])") ==
         "2:52: warning: /expect/0: 'elected' is measured when a controller fails, and no fault here makes one fail");
-  CHECK(said(R"("expect": [{"metric": "operation_latency", "p50": {"below": "9s"}}])") ==
+  CHECK(said(R"("expect": [{"metric": "operation_latency", "max": {"below": "9s"}}])") ==
         "2:12: warning: /expect/0: 'operation_latency' is measured on what clients ask for, and they ask for nothing; "
         "add a workload with \"create_topics\"");
   const std::string live =
@@ -139,8 +142,7 @@ TEST_CASE("files that keep the controllers from working together") {
   CHECK(said(R"("cluster": {"nodes": {"controller:3": {"cluster_id": "b"}}})") ==
         "2:54: warning: /cluster/nodes/controller:3/cluster_id: the nodes belong to different clusters (b: controller "
         "3; kraftsim-AAAAAAAAAAAAA: controllers 1 and 2 and brokers 1 to 3): they refuse each other's requests "
-        "(INCONSISTENT_CLUSTER_ID) (mend: format anew those that hold nothing yet, with the cluster.id of the others: "
-        "kafka-storage format --cluster-id ID)");
+        "(INCONSISTENT_CLUSTER_ID)");
   CHECK(said(R"("cluster": {"controllers": {"kraft_version": 1}, "nodes": {"broker:1": {"voters": "1@a:9093"}}})")
             .find("names 1, but the log says that 1, 2, 3 vote, and the log counts") != std::string::npos);
   CHECK(said(R"("cluster": {"controllers": {"count": 2}})").starts_with(

@@ -1,0 +1,177 @@
+// Each "config" object is resolved to the nodes or clients that it configures, in every mode that runs. A key is
+// reported as having no effect only if it has none on any of them, so that one file can serve several modes.
+#include "sim/scenario/config_warnings.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "sim/data/config.hpp"
+#include "sim/scenario/key_effects.hpp"
+#include "sim/scenario/names.hpp"
+#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/release_warnings.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using cluster::KeyRole;
+
+/// Whether the target can resolve to the node at some point of a run.
+bool may_name(const cluster::Target& target, kraft::NodeId node, const cluster::ClusterSpec& spec) {
+  if (const auto fixed = fixed_nodes(target, spec)) return std::ranges::binary_search(*fixed, node);
+  const bool broker = cluster::is_broker(node);
+  if (target.kind != cluster::Target::Kind::kActiveController) {
+    return broker == (target.kind == cluster::Target::Kind::kAnyBroker);
+  }
+  return spec.coordination == Coordination::kMigration || broker == (spec.coordination == Coordination::kZookeeper);
+}
+
+std::string broker_conflict(const Configured& broker, std::string_view key) {
+  for (const char* limit : {data::kReplicaLagKey, data::kReplicaSocketTimeoutKey}) {
+    if (key != limit && key != data::kReplicaFetchWaitKey) continue;
+    if (broker.value(data::kReplicaFetchWaitKey) <= broker.value(limit)) continue;
+    return fmt::format("a Kafka broker refuses to start: expected {} to be at most {} ({}), got {}",
+                       data::kReplicaFetchWaitKey, limit, broker.value(limit),
+                       broker.value(data::kReplicaFetchWaitKey));
+  }
+  const cluster::ClusterSpec& spec = *broker.spec;
+  if (key == cluster::kMinInsync && broker.value(key) > 1 && !spec.combined && has_eligible_leader_replicas(spec) &&
+      !spec.coordinators.front().config.contains(key)) {
+    return "simulated as the cluster-wide value. With eligible leader replicas (new clusters since Kafka 4.1), Kafka "
+           "takes that from the controllers, not from the brokers' files; state it in /cluster/controllers/config too";
+  }
+  return {};
+}
+
+std::string client_conflict(const Configured& clients, std::string_view key) {
+  const std::int64_t request = clients.value(data::kRequestTimeoutKey);
+  if (key == data::kDeliveryTimeoutKey && clients.value(key) < request) {
+    return fmt::format("a Kafka producer refuses to start: expected {} to be at least {} ({}) plus linger.ms, got {}",
+                       key, data::kRequestTimeoutKey, request, clients.value(key));
+  }
+  const std::int64_t wait = clients.value(data::kFetchMaxWaitKey);
+  if ((key == data::kFetchMaxWaitKey || key == data::kRequestTimeoutKey) && clients.has_consumers && wait >= request) {
+    return fmt::format("fetches of idle partitions time out: expected {} to be less than {} ({}), got {}",
+                       data::kFetchMaxWaitKey, data::kRequestTimeoutKey, request, wait);
+  }
+  return {};
+}
+
+class ConfigWarner {
+ public:
+  ConfigWarner(const ObjectView& root, const Scenario& scenario, Problems& problems)
+      : root_(root), scenario_(scenario), problems_(problems) {}
+
+  void of_role(const ObjectView& view, KeyRole role) {
+    of_nodes(view, [&](kraft::NodeId node, const cluster::ClusterSpec& spec) {
+      return key_role(node, spec.coordination) == role;
+    });
+  }
+
+  void of_targets(const ObjectView& view, const std::vector<std::string>& names) {
+    of_nodes(view, [&](kraft::NodeId node, const cluster::ClusterSpec& spec) {
+      return std::ranges::any_of(names, [&](const std::string& name) {
+        const auto target = cluster::parse_target(name);
+        return target && may_name(*target, node, spec);
+      });
+    });
+  }
+
+  void of_clients(const ObjectView& view) {
+    if (!view.has("config")) return;
+    std::vector<Configured> all;
+    for (const cluster::ClusterSpec& spec : scenario_.clusters) {
+      all.push_back({.spec = &spec,
+                     .role = KeyRole::kClient,
+                     .has_producers = view.count("producers") > 0,
+                     .has_consumers = view.count("consumers") > 0});
+    }
+    report(view, std::move(all));
+  }
+
+ private:
+  template <class Selects> void of_nodes(const ObjectView& view, Selects selects) {
+    if (!view.has("config")) return;
+    std::vector<Configured> all;
+    for (const cluster::ClusterSpec& spec : scenario_.clusters) {
+      for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+        for (const cluster::NodeSpec& node : *nodes) {
+          if (!selects(node.id, spec)) continue;
+          Configured next{.spec = &spec, .role = key_role(node.id, spec.coordination), .values = node.config};
+          if (all.empty() || all.back() != next) all.push_back(std::move(next));
+        }
+      }
+    }
+    report(view, std::move(all));
+  }
+
+  void report(const ObjectView& view, std::vector<Configured> all) {
+    const std::vector<Member>& stated = view.find("config")->members;
+    for (Configured& each : all) {
+      for (const Member& member : stated) {
+        const cluster::ConfigKey* key = each.find(member.name);
+        const auto value = key == nullptr ? std::nullopt : ValueReader(nullptr).config(member.value, {}, *key);
+        if (value) each.values[member.name] = *value;
+      }
+    }
+    for (const Member& member : stated) {
+      for (const std::string& message : {no_effect(all, member.name), unlike_kafka(all, member.name)}) {
+        if (!message.empty())
+          problems_.add(member.value.place, pointer_to(view.pointer("config"), member.name), message);
+      }
+    }
+  }
+
+  static std::string no_effect(const std::vector<Configured>& all, std::string_view key) {
+    std::string why = "the simulated cluster has no such nodes";
+    for (const Configured& each : all) {
+      std::string own = why_no_effect(each, key);
+      if (own.empty()) return {};
+      if (&each == &all.front() || each.find(key) != nullptr) why = std::move(own);
+    }
+    return fmt::format("{} has no effect: {}", key, why);
+  }
+
+  [[nodiscard]] std::string unlike_kafka(const std::vector<Configured>& all, std::string_view key) const {
+    for (const Configured& each : all) {
+      if (each.find(key) == nullptr) continue;
+      std::string message = key_missing_in_release(root_, each, key);
+      if (message.empty() && each.role == KeyRole::kBroker) message = broker_conflict(each, key);
+      if (message.empty() && each.role == KeyRole::kClient) message = client_conflict(each, key);
+      if (!message.empty()) return message;
+    }
+    return {};
+  }
+
+  const ObjectView& root_;
+  const Scenario& scenario_;
+  Problems& problems_;
+};
+
+}  // namespace
+
+void warn_of_config(const ObjectView& root, const Scenario& scenario, Problems& problems) {
+  ConfigWarner warner(root, scenario, problems);
+  const ObjectView nodes = root.object("cluster");
+  warner.of_role(nodes.object("controllers"), KeyRole::kController);
+  warner.of_role(nodes.object("zookeeper"), KeyRole::kZookeeperServer);
+  warner.of_role(nodes.object("brokers"), KeyRole::kBroker);
+  if (const Value* exceptions = nodes.find("nodes")) {
+    for (const Member& node : exceptions->members) {
+      const std::string pointer = pointer_to(nodes.pointer("nodes"), node.name);
+      warner.of_targets(ObjectView(object_type("node"), &node.value, pointer, node.value.place), {node.name});
+    }
+  }
+  for (const ObjectView& load : root.objects("workload")) warner.of_clients(load.object("clients"));
+  for (const ObjectView& fault : root.objects("faults")) {
+    const ObjectView restart = fault.object("restart");
+    std::vector<std::string> names;
+    for (const ObjectView::Item& item : restart.items("node")) names.push_back(item.value->text);
+    warner.of_targets(restart, names);
+  }
+}
+
+}  // namespace kraftsim::scenario

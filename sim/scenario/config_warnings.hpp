@@ -1,0 +1,14 @@
+// Warnings about the configuration keys that a scenario states, wherever it states them: for a role, for a node, for
+// clients or in a restart. `root` is the valid document from which `scenario` was built.
+#pragma once
+
+#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/problems.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace kraftsim::scenario {
+
+/// Reports keys without effect in the modes that run, and combinations of values that Kafka rejects.
+void warn_of_config(const ObjectView& root, const Scenario& scenario, Problems& problems);
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,132 @@
+// One function per role. A key that only another role reads is not reported if that role has the same value, because
+// nodes often share one properties file. tests/sim/scenario/test_key_effects.py checks every key against these rules.
+#include "sim/scenario/key_effects.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include <fmt/format.h>
+
+#include "core/base/check.hpp"
+#include "sim/data/config.hpp"
+#include "sim/scenario/names.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using cluster::Coordination;
+using cluster::KeyRole;
+
+bool is_any_key(std::string_view key, std::initializer_list<std::string_view> keys) {
+  return std::ranges::find(keys, key) != keys.end();
+}
+
+Configured first_node_of(const cluster::ClusterSpec& spec, KeyRole role) {
+  const auto& nodes = role == KeyRole::kBroker ? spec.brokers : spec.coordinators;
+  return {.spec = &spec, .role = role, .values = nodes.empty() ? cluster::ConfigValues() : nodes.front().config};
+}
+
+/// Keys that another setting switches off.
+std::string why_disabled(const Configured& node, std::string_view key) {
+  const auto is = [&](std::string_view other, bool on) {
+    return node.find(other) != nullptr && (node.value(other) != 0) == on;
+  };
+  if (key.starts_with("leader.imbalance.") && is("auto.leader.rebalance.enable", false)) {
+    return "auto.leader.rebalance.enable is false";
+  }
+  if (key.starts_with("unclean.leader.election.") && is("controller.heeds.unclean.election", false)) {
+    return "KRaft controllers hold no automatic unclean elections before Kafka 3.9";
+  }
+  if (key == "zookeeper.max.in.flight.requests" && is("controller.sequential", true)) {
+    return "brokers send one ZooKeeper request at a time before Kafka 1.1";
+  }
+  if (node.spec->raft_paper &&
+      is_any_key(key, {"controller.quorum.election.timeout.ms", "controller.quorum.fetch.max.wait.ms",
+                       "controller.quorum.pre.vote", "controller.quorum.check.quorum",
+                       "controller.quorum.candidate.backoff"})) {
+    return "\"raft_paper\" replaces it";
+  }
+  return {};
+}
+
+std::string why_not_on_controller(const Configured& controller, std::string_view key) {
+  const cluster::ClusterSpec& spec = *controller.spec;
+  if (key == "controller.quorum.auto.join.enable" && spec.kraft_version == 0 && spec.workload.quorum_changes.empty()) {
+    return "the quorum is static (kraft.version 0)";
+  }
+  if (key == cluster::kMinInsync && !has_eligible_leader_replicas(spec) &&
+      controller.value(key) != first_node_of(spec, KeyRole::kBroker).value(key)) {
+    return "without eligible leader replicas, the brokers' value applies";
+  }
+  return {};
+}
+
+std::string why_not_on_broker(const Configured& broker, std::string_view key) {
+  const cluster::ClusterSpec& spec = *broker.spec;
+  const Configured controller = first_node_of(spec, KeyRole::kController);
+  if (key == cluster::kMinInsync) {
+    if (spec.coordination != Coordination::kKraft || !has_eligible_leader_replicas(spec)) return {};
+    const std::int64_t applies =
+        controller.values.contains(key) ? controller.value(key) : first_node_of(spec, KeyRole::kBroker).value(key);
+    if (broker.value(key) == applies) return {};
+    return fmt::format("with eligible leader replicas, the cluster-wide value of {} overrides it", applies);
+  }
+  if (spec.workload.data_clients.empty() &&
+      std::ranges::count(data::config_keys(), key, &cluster::ConfigKey::name) > 0) {
+    return "replication is simulated only when the workload has producers or consumers";
+  }
+  const bool of_controllers =
+      is_any_key(key, {"controller.quorum.election.timeout.ms", "controller.quorum.election.backoff.max.ms",
+                       "controller.quorum.append.linger.ms", "controller.quorum.fetch.max.bytes"}) ||
+      (key == "broker.session.timeout.ms" && broker.value("broker.heartbeat.timeout.ms") >= 0);
+  if (!of_controllers || broker.value(key) == controller.value(key)) return {};
+  return fmt::format("the simulation uses the controllers' value, which is {}", controller.value(key));
+}
+
+std::string why_not_on_clients(const Configured& clients, std::string_view key) {
+  if (clients.spec->workload.data_clients.empty() || (!clients.has_producers && !clients.has_consumers)) {
+    return "it applies to producers and consumers of the initial topics, and there are none";
+  }
+  if (key == data::kDeliveryTimeoutKey && !clients.has_producers) return "these clients include no producers";
+  if (key == data::kFetchMaxWaitKey && !clients.has_consumers) return "these clients include no consumers";
+  return {};
+}
+
+}  // namespace
+
+const cluster::ConfigKey* Configured::find(std::string_view key) const {
+  for (const KnownKey& known : known_keys()) {
+    const bool in_mode = known.coordination == spec->coordination || spec->coordination == Coordination::kMigration;
+    if (in_mode && known.key.role == role && known.key.name == key) return &known.key;
+  }
+  return nullptr;
+}
+
+std::int64_t Configured::value(std::string_view key) const {
+  if (const auto stated = values.find(key); stated != values.end()) return stated->second;
+  const cluster::ConfigKey* definition = find(key);
+  ENSURE(definition != nullptr, key);
+  return definition->default_value;
+}
+
+bool has_eligible_leader_replicas(const cluster::ClusterSpec& spec) {
+  return spec.coordination != Coordination::kZookeeper &&
+         first_node_of(spec, KeyRole::kController).value("eligible.leader.replicas.version") != 0;
+}
+
+std::string why_no_effect(const Configured& configured, std::string_view key) {
+  if (configured.find(key) == nullptr) {
+    return fmt::format("simulated {} do not use it in \"{}\" mode", plural(configured.role),
+                       line(configured.spec->coordination));
+  }
+  if (std::string why = why_disabled(configured, key); !why.empty()) return why;
+  switch (configured.role) {
+    case KeyRole::kController: return why_not_on_controller(configured, key);
+    case KeyRole::kBroker: return why_not_on_broker(configured, key);
+    case KeyRole::kClient: return why_not_on_clients(configured, key);
+    case KeyRole::kZookeeperServer: return {};
+  }
+  return {};
+}
+
+}  // namespace kraftsim::scenario

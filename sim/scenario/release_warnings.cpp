@@ -1,0 +1,67 @@
+// The first release of each feature that a scenario has to ask for. Changes of default behaviour are in versions.cpp.
+#include "sim/scenario/release_warnings.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/versions.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+constexpr std::pair<std::string_view, std::string_view> kFirstReleaseOfKey[] = {
+    {"delivery.timeout.ms", "2.1"},
+    {"socket.connection.setup.timeout.ms", "2.7"},
+    {"metadata.log.max.snapshot.interval.ms", "3.4"},
+    {"retry.backoff.max.ms", "3.7"},
+    {"log.dir.failure.timeout.ms", "3.8"},
+    {"unclean.leader.election.interval.ms", "3.9"},
+    {"eligible.leader.replicas.version", "4.0"},
+    {"controller.quorum.auto.join.enable", "4.2"},
+};
+
+/// The stated release, or the newest one that supports the mode.
+std::string simulated_release(const ObjectView& root, Coordination mode) {
+  if (root.has("kafka")) return root.text("kafka");
+  const auto supports = [&](std::string_view release) { return has(release, mode); };
+  return std::string(*std::find_if(kafka_versions().rbegin(), kafka_versions().rend(), supports));
+}
+
+std::string missing_in(std::string_view release, std::string_view feature, std::string_view since) {
+  if (version_number(release) >= version_number(since)) return {};
+  return fmt::format("{} requires Kafka {} or later, but the release is {}; the results do not apply to that release",
+                     feature, since, release);
+}
+
+}  // namespace
+
+std::string key_missing_in_release(const ObjectView& root, const Configured& configured, std::string_view key) {
+  for (const auto& [name, since] : kFirstReleaseOfKey) {
+    if (name != key || configured.value(key) == 0) continue;  // 0 disables the feature
+    return missing_in(simulated_release(root, configured.spec->coordination), key, since);
+  }
+  return {};
+}
+
+void warn_of_release(const ObjectView& root, const Scenario& scenario, Problems& problems) {
+  if (std::ranges::count(scenario.coordination, Coordination::kKraft) == 0) return;
+  const std::string release = simulated_release(root, Coordination::kKraft);
+  const auto uses = [&](const ObjectView& view, const char* field, std::string_view feature, std::string_view since) {
+    std::string message = missing_in(release, feature, since);
+    if (view.has(field) && !message.empty()) view.wrong(problems, field, std::move(message));
+  };
+  const ObjectView controllers = root.object("cluster").object("controllers");
+  for (const char* field : {"kraft_version", "observers"}) {
+    if (controllers.count(field) > 0) uses(controllers, field, "a dynamic quorum (KIP-853)", "3.9");
+  }
+  const ObjectView brokers = root.object("cluster").object("brokers");
+  if (brokers.count("log_dirs") > 1) uses(brokers, "log_dirs", "JBOD with KRaft (KIP-858)", "3.7");
+  for (const ObjectView& load : root.objects("workload")) {
+    for (const char* field : {"add_voter", "remove_voter"}) uses(load, field, "changing the voters (KIP-853)", "3.9");
+    uses(load, "finalize", "upgrading a static quorum to kraft.version 1", "4.1");
+  }
+}
+
+}  // namespace kraftsim::scenario

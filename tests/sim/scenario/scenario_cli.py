@@ -1,0 +1,38 @@
+"""Runs the command on scenarios that tests build as dictionaries."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
+ENDED_WITH_A_VERDICT = (0, 1, 4)
+
+
+def kraftsim(*arguments: str) -> str:
+    done = subprocess.run([BIN, *arguments], capture_output=True, text=True, timeout=600)
+    assert done.returncode in ENDED_WITH_A_VERDICT, done.stderr + done.stdout[-2000:]
+    return done.stdout
+
+
+def on_scenario(command: str, scenario: dict, *options: str) -> str:
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / "test.json"
+        path.write_text(json.dumps({"version": 1, "description": "test", "duration": "60s"} | scenario))
+        return kraftsim(command, str(path), *options)
+
+
+def run(scenario: dict) -> dict:
+    return json.loads(on_scenario("run", scenario, "--format", "json"))["runs"][0]
+
+
+def warnings(scenario: dict) -> dict[str, str]:
+    """The messages by JSON pointer."""
+    found: dict[str, str] = {}
+    for warning in json.loads(on_scenario("check", scenario, "--format", "json")):
+        found[warning["pointer"]] = found.get(warning["pointer"], "") + warning["message"] + "\n"
+    return found

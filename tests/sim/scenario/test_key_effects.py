@@ -1,0 +1,212 @@
+"""In each mode, every configuration key changes the results of some run, or the reader warns that it has no effect.
+
+The keys come from `kraftsim list config`, so a new key fails here until it has a row in CASES. Runs are compared by
+their reported results. The digest would not do: it changes with a timer that never fires.
+"""
+
+from __future__ import annotations
+
+import copy
+import functools
+import json
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).parent))
+from scenario_cli import kraftsim, run, warnings  # noqa: E402
+
+MODES = ("kraft", "zookeeper", "migration")
+KEYS = json.loads(kraftsim("list", "config", "--format", "json"))
+PLACES = {
+    "controllers": "/cluster/controllers/config",
+    "brokers": "/cluster/brokers/config",
+    "ZooKeeper servers": "/cluster/zookeeper/config",
+    "clients": "/workload/0/clients/config",
+}
+BASE = {
+    "cluster": {"topics": [{"partitions": 3, "replication": 3}]},
+    "workload": [
+        {"clients": {"producers": 1, "consumers": 1, "every": "1s"}},
+        {"create_topics": {"every": "2s", "replication": 3, "keep": 2}},
+    ],
+}
+BROKERS_USE_KRAFT_AT = 80  # seconds into a migration
+
+
+def fault(at: int, kind: str, node: str | list[str] | None = None, seconds: int | None = None, **keys) -> dict:
+    if node:
+        keys["node"] = node
+    if seconds:
+        keys["restart_after" if kind in ("crash", "stop") else "for"] = f"{seconds}s"
+    return {"at": at, kind: keys}
+
+
+def setting(key: str, value: int, *roles: str) -> dict:
+    return {f"{PLACES[role]}/{key}": value for role in roles or ("controllers", "brokers")}
+
+
+SNAPSHOTS = setting("metadata.log.max.record.bytes.between.snapshots", 500)
+CLEANING = setting("metadata.log.clean.interval.ms", 1000)
+NO_RETENTION = setting("metadata.max.retention.bytes", 1)
+CATCH_UP = [fault(1, "crash", ["follower:any", "broker:1"], 20)]
+LAST_REPLICA = [fault(1, "stop", "broker:1", 22), fault(6, "stop", "broker:2", 20), fault(11, "crash", "broker:3")]
+BROKER_RESTART = [fault(1, "stop", "broker:1", 4)]
+
+# Faults, and values by JSON pointer.
+SITUATIONS = {
+    "steady": ([], {}),
+    "broker restart": (BROKER_RESTART, {}),
+    "broker crash": ([fault(1, "crash", "broker:1", 25)], {}),
+    "broker pause": ([fault(1, "pause", "broker:1", 35)], {}),
+    "controller crash": ([fault(1, "crash", "active_controller", 25)], {}),
+    "controller stop": ([fault(1, "stop", "active_controller", 10)], {}),
+    "controller pause": ([fault(1, "pause", "active_controller", 30), fault(2, "stop", ["broker:1", "broker:2"])], {}),
+    "controller isolated": ([fault(1, "partition", isolate="active_controller", seconds=30)], {}),
+    "failover during restart": ([fault(1, "stop", "broker:1", 9), fault(5, "stop", "active_controller")], {}),
+    "slow controller": ([fault(1, "slow_cpu", "active_controller", 30, percent=100000)], {}),
+    "no quorum": ([fault(1, "crash", "coordinators", 15), fault(2, "crash", "broker:1", 1)], {}),
+    "voters isolated": ([fault(1, "cut", seconds=15, to="coordinators", **{"from": "coordinators"})], {}),
+    "ensemble leader crash": ([fault(1, "crash", "zookeeper:leader", 10)], {}),
+    "ensemble leader pause": ([fault(1, "pause", "zookeeper:leader", 25)], {}),
+    "ensemble split": ([fault(1, "partition", groups=[[f"zookeeper:{i}"] for i in (1, 2, 3)], seconds=30)], {}),
+    "slow ensemble sync": ([fault(1, "stall_disk", "coordinators", 10), fault(2, "crash", "zookeeper:leader")], {}),
+    "replication cut": ([fault(1, "partition", groups=[["broker:1"], ["broker:2"]], seconds=20)], {}),
+    "reconnect": (
+        [fault(1, "partition", groups=[["broker:1"], ["broker:2"]], seconds=9)],
+        setting("request.timeout.ms", 2000, "brokers"),
+    ),
+    "last replica": (LAST_REPLICA, {}),
+    "min ISR": (LAST_REPLICA, {"/cluster/topics/0/min_insync_replicas": 2, "/workload/0/clients/acks": 1}),
+    "unclean election": (LAST_REPLICA, setting("unclean.leader.election.enable", True, "controllers")),
+    "rebalance": (BROKER_RESTART, setting("leader.imbalance.check.interval.seconds", 7, "controllers")),
+    "log directory": (
+        [fault(1, "pause", "coordinators", 8), fault(2, "fail_log_dir", "broker:1")],
+        {"/cluster/brokers/log_dirs": 2, "/cluster/topics/0/count": 4},
+    ),
+    "observer": ([], {"/cluster/controllers/kraft_version": 1, "/cluster/controllers/observers": 1}),
+    "retention": (CATCH_UP, SNAPSHOTS | CLEANING),
+    "cleaning": (CATCH_UP, SNAPSHOTS | NO_RETENTION),
+    "snapshot fetch": (CATCH_UP, SNAPSHOTS | CLEANING | NO_RETENTION),
+}
+
+BOTH = None  # false and true, for a default that depends on the release
+# By key, or by key and role: a value, and situations of which at least one shows its effect.
+CASES = {
+    "controller.quorum.election.timeout.ms": (3000, "controller crash"),
+    "controller.quorum.fetch.timeout.ms": (5000, "controller crash"),
+    "controller.quorum.election.backoff.max.ms": (0, "controller stop"),
+    "controller.quorum.request.timeout.ms": (700, "controller pause"),
+    "controller.quorum.retry.backoff.ms": (900, "controller crash"),
+    "controller.quorum.append.linger.ms": (5, "steady"),
+    "controller.quorum.fetch.max.bytes": (1, "broker crash"),
+    "controller.quorum.fetch.snapshot.max.bytes": (50, "snapshot fetch"),
+    "controller.quorum.fetch.max.wait.ms": (100, "controller crash"),
+    "controller.quorum.fetch.high.watermark": (BOTH, "broker restart"),
+    "controller.quorum.auto.join.enable": (True, "observer"),
+    "controller.quorum.check.quorum": (False, "controller isolated"),
+    "controller.quorum.pre.vote": (BOTH, "controller crash"),
+    "controller.quorum.candidate.backoff": (BOTH, "voters isolated"),
+    "metadata.log.max.record.bytes.between.snapshots": (500, "broker restart"),
+    "metadata.log.max.snapshot.interval.ms": (2000, "broker restart"),
+    "metadata.max.retention.bytes": (1, "retention"),
+    "metadata.max.retention.ms": (1, "retention"),
+    "metadata.log.clean.interval.ms": (1000, "cleaning"),
+    "metadata.max.idle.interval.ms": (100, "steady"),
+    "broker.session.timeout.ms": (5000, "broker crash", "controller pause"),
+    "broker.heartbeat.interval.ms": (500, "broker crash"),
+    "broker.heartbeat.timeout.ms": (9000, "controller pause"),
+    "initial.broker.registration.timeout.ms": (4000, "no quorum"),
+    "log.dir.failure.timeout.ms": (1000, "log directory"),
+    "min.insync.replicas": (3, "broker crash"),
+    "eligible.leader.replicas.version": (BOTH, "min ISR"),
+    "unclean.leader.election.enable": (True, "last replica"),
+    "auto.leader.rebalance.enable": (False, "rebalance"),
+    "leader.imbalance.check.interval.seconds": (7, "broker restart"),
+    "controller.sessions.outlive.fencing": (BOTH, "broker restart"),
+    "controller.sessions.prolonged.by.late.heartbeats": (False, "slow controller"),
+    "controller.sessions.begin.for.fenced": (BOTH, "failover during restart"),
+    "controller.heeds.unclean.election": (False, "unclean election"),
+    "replica.lag.time.max.ms": (3000, "replication cut"),
+    "replica.fetch.wait.max.ms": (100, "broker restart"),
+    "replica.fetch.backoff.ms": (5000, "reconnect"),
+    "replica.socket.timeout.ms": (1000, "reconnect"),
+    "replica.strict.min.isr": (False, "min ISR"),
+    "request.timeout.ms": (3000, "replication cut"),
+    "delivery.timeout.ms": (3000, "broker crash"),
+    "metadata.max.age.ms": (1000, "broker pause"),
+    "fetch.max.wait.ms": (5000, "broker restart"),
+    "retry.backoff.max.ms": (100, "broker crash"),
+    "client.leader.discovery": (False, "broker restart"),
+    "tickTime": (1000, "ensemble leader pause"),
+    "initLimit": (1, "slow ensemble sync"),
+    "syncLimit": (2, "ensemble leader pause"),
+    "minSessionTimeout": (24000, "broker crash"),
+    "maxSessionTimeout": (8000, "broker crash"),
+    "zookeeper.fastleader.finalizeWait": (1000, "ensemble leader crash"),
+    "zookeeper.fastleader.minNotificationInterval": (10, "ensemble leader pause"),
+    "zookeeper.fastleader.maxNotificationInterval": (200, "ensemble split"),
+    "zookeeper.leaderConnectDelayDuringRetryMs": (1000, "ensemble leader crash"),
+    "zookeeper.session.timeout.ms": (8000, "broker crash"),
+    "zookeeper.connection.timeout.ms": (4000, "no quorum"),
+    "zookeeper.max.in.flight.requests": (1, "controller crash"),
+    "zookeeper.metadata.migration.enable": (False, "steady"),
+    "controller.socket.timeout.ms": (2000, "controller pause"),
+    "controller.sequential": (True, "controller crash"),
+    ("broker.heartbeat.interval.ms", "controllers"): (2, "slow controller"),
+}
+
+
+def put(scenario: dict, pointer: str, value) -> None:
+    *path, last = pointer.split("/")[1:]
+    for token in path:
+        scenario = scenario[int(token)] if token.isdigit() else scenario.setdefault(token, {})
+    scenario[last] = value
+
+
+def build(mode: str, situation: str, with_kraft: bool) -> dict:
+    """In a migration, the faults are injected while the brokers use the metadata mode that the key belongs to."""
+    faults, values = SITUATIONS[situation]
+    start = BROKERS_USE_KRAFT_AT if mode == "migration" and with_kraft else 0
+    scenario = copy.deepcopy(BASE) | {"coordination": mode, "duration": f"{start + 45}s"}
+    scenario["faults"] = [each | {"at": f"{start + each['at']}s"} for each in faults]
+    if mode == "migration":
+        scenario["migration"] = {"last_step": "kraft_brokers"} if with_kraft else {"brokers": "30s"}
+    for pointer, value in values.items():
+        put(scenario, pointer, value)
+    return scenario
+
+
+@functools.cache
+def results(scenario: str) -> dict:
+    return {key: value for key, value in run(json.loads(scenario)).items() if key not in ("digest", "events", "wall_ns")}
+
+
+def attempt(mode: str, role: str, key: str, value: int, situation: str) -> tuple[bool, bool]:
+    """Whether the value changes the results, and whether the key is reported as having no effect."""
+    listed_for = {each["coordination"] for each in KEYS if (each["of"], each["key"]) == (role, key)}
+    if mode != "migration" and mode not in listed_for:
+        situation = "broker restart"  # its own may need nodes that this mode lacks
+    scenario = build(mode, situation, with_kraft=listed_for != {"zookeeper"})
+    before = results(json.dumps(scenario))
+    pointer = f"{PLACES[role]}/{key}"
+    put(scenario, pointer, value)
+    return results(json.dumps(scenario)) != before, "has no effect" in warnings(scenario).get(pointer, "")
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("role, key", sorted({(each["of"], each["key"]) for each in KEYS}))
+def test_a_key_has_an_effect_or_is_reported(mode, role, key):
+    value, *situations = CASES.get((key, role)) or CASES[key]
+    for situation in situations:
+        for each in (False, True) if value is BOTH else (value,):
+            changed, reported = attempt(mode, role, key, each, situation)
+            assert not (changed and reported), f"reported as having no effect, but changes '{situation}'"
+            if changed:
+                return
+    assert reported, "neither an effect nor a warning"
+
+
+def test_every_case_is_of_a_known_key():
+    assert {case if isinstance(case, str) else case[0] for case in CASES} == {each["key"] for each in KEYS}
