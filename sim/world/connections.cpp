@@ -90,12 +90,16 @@ void World::disconnect(std::uint32_t index) {
 
 // ---- making a connection --------------------------------------------------------------------------------------------
 
+Duration World::setup_timeout(ConnectionRef ref) const {
+  return at(network_[ref.index].client).setup_timeout.value_or(network_.profile().setup_timeout);
+}
+
 void World::connect(ConnectionRef ref, Time departs) {
   const ConnectionProfile& profile = network_.profile();
   attempt_handshake({.connection = ref,
                      .sent = departs,
                      .retry_after = profile.syn_retransmission_timeout,
-                     .deadline = departs + profile.setup_timeout});
+                     .deadline = departs + setup_timeout(ref)});
 }
 
 void World::attempt_handshake(Handshake attempt) {
@@ -149,7 +153,7 @@ bool World::handle(ConnectDone& done) {
   if (connection.server_generation != done.connection.generation) {
     // The server died meanwhile. If it left a kernel behind, a reset is under way; otherwise nobody will ever answer.
     remark("no answer");
-    push(now_ + network_.profile().setup_timeout, ConnectTimedOut{done.connection});
+    push(now_ + setup_timeout(done.connection), ConnectTimedOut{done.connection});
     return false;
   }
   if (server.state == ProcessState::kPaused) {
@@ -161,7 +165,7 @@ bool World::handle(ConnectDone& done) {
 }
 
 bool World::handle(ConnectTimedOut& attempt) {
-  return is_connecting(attempt.connection) && lose_client(attempt.connection);
+  return is_connecting(attempt.connection) && lose_client(attempt.connection, setup_timeout(attempt.connection));
 }
 
 bool World::handle(BackoffEnd& end) { return is_connecting(end.connection) && tell_lost(end.connection); }
@@ -308,18 +312,19 @@ bool World::handle(Reset& reset) {
                 .what = ConnectionLost{connection.server, connection.client, /*as_client=*/false, connection.channel}});
 }
 
-bool World::lose_client(ConnectionRef ref) {
+bool World::lose_client(ConnectionRef ref, std::optional<Duration> timed_out) {
   network_.back_off(network_[ref.index], now_);
-  return tell_lost(ref);
+  return tell_lost(ref, timed_out);
 }
 
-bool World::tell_lost(ConnectionRef ref) {
+bool World::tell_lost(ConnectionRef ref, std::optional<Duration> timed_out) {
   Connection& connection = network_[ref.index];
   connection.close_client(Connection::Client::kLost);
   Process& client = at(connection.client);
   return offer(client, serving(client, connection.channel),
                {.event = current_,
-                .what = ConnectionLost{connection.client, connection.server, /*as_client=*/true, connection.channel},
+                .what = ConnectionLost{connection.client, connection.server, /*as_client=*/true, connection.channel,
+                                       timed_out},
                 .connection = ref});
 }
 

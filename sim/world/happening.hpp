@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/base/ids.hpp"
@@ -23,7 +24,7 @@ using kraft::Time;
 
 /// A process may keep several connections to one peer; each is a channel of its own.
 using Channel = std::uint8_t;
-inline constexpr Channel kChannels = 10;
+inline constexpr Channel kChannels = 16;
 
 /// The threads of a process, by number. What each is for, its host knows. Each takes one thing at a time.
 using ThreadNumber = std::uint8_t;
@@ -63,6 +64,7 @@ struct ConnectionLost {
   NodeId peer;
   bool as_client = true;
   Channel channel = 0;
+  std::optional<Duration> timed_out{};  // the connection setup timeout, if it expired
 };
 /// Another thread of the process has left something for this one (`World::take_over`); the host knows what.
 struct HandedOver {

@@ -126,10 +126,10 @@ std::uint32_t Network::connection(NodeId client, NodeId server, Channel channel)
   if (found != PairTable<Connection>::kNone) return found;
   const std::uint32_t to_server = link(client, server);
   const std::uint32_t to_client = link(server, client);
-  static constexpr std::array<const char*, kChannels> kStreams{"net.connect",   "net.connect.1", "net.connect.2",
-                                                               "net.connect.3", "net.connect.4", "net.connect.5",
-                                                               "net.connect.6", "net.connect.7", "net.connect.8",
-                                                               "net.connect.9"};
+  static constexpr std::array<const char*, kChannels> kStreams{
+      "net.connect", "net.connect.1", "net.connect.2", "net.connect.3", "net.connect.4", "net.connect.5",
+      "net.connect.6", "net.connect.7", "net.connect.8", "net.connect.9", "net.connect.10", "net.connect.11",
+      "net.connect.12", "net.connect.13", "net.connect.14", "net.connect.15"};
   return connections_.add(client, column(server, channel),
                           Connection{.client = client,
                                      .server = server,

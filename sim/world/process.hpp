@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/engine/queue.hpp"
@@ -58,6 +59,7 @@ struct Thread {
   engine::Handle timer_entry;
   std::uint32_t timer = 0;  // counts settings
   EventId timer_set_by = 0;
+  bool timer_first = false;  // see World::check_timer_first
 
   /// Something could be dealt with, were the processor free.
   [[nodiscard]] bool has_work() const {
@@ -72,6 +74,17 @@ struct Thread {
     last_promised = Time{};
     timer_at = kraft::kNever;
     ++timer;
+    timer_first = false;
+  }
+  void move_timers_to_front() {
+    Fifo<Waiting> timers;
+    Fifo<Waiting> others;
+    while (!inbox.empty()) {
+      Waiting item = inbox.pop();
+      (holds_alternative<TimerFired>(item.what) ? timers : others).push(std::move(item));
+    }
+    while (!timers.empty()) inbox.push(timers.pop());
+    while (!others.empty()) inbox.push(others.pop());
   }
 };
 
@@ -88,6 +101,7 @@ struct Process {
   bool lacks_disk = false;  // down because its disk refused it
   bool crash_untold = false;  // a start waits until the host has been told
   std::int32_t cpu_percent = 100;  // of the time that work takes by itself
+  std::optional<Duration> setup_timeout{};  // of its connections; none: that of the connection profile
   Time paused_until{};
   Time resumed{};  // after the last pause: what came before, the process has seen only then
   std::array<Thread, kThreads> threads;

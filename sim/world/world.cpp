@@ -438,6 +438,9 @@ bool World::handle(PauseEnd& end) {
   process.state = ProcessState::kUp;
   note_state(process);
   process.resumed = now_;
+  for (Thread& thread : process.threads) {
+    if (thread.timer_first) thread.move_timers_to_front();
+  }
   arm_cpus(process);
   return false;
 }

@@ -110,6 +110,10 @@ class World {
   void write(ThreadOf thread, std::int64_t bytes, bool sync);
   /// `TimerFired` as soon as the node's clock reads `at`; replaces the one before; kNever: none.
   void set_timer(ThreadOf thread, Time at);
+  /// Until the process ends, this thread handles a timer that expired during a pause before any queued message.
+  void check_timer_first(ThreadOf thread) { running(thread.node).threads[thread.thread].timer_first = true; }
+  /// Replaces `ConnectionProfile::setup_timeout` for the connections that this node opens.
+  void set_setup_timeout(NodeId node, Duration timeout) { at(node).setup_timeout = timeout; }
 
   // ---- faults: of a process, whichever of its nodes is named; of disks and links, of that node alone ----
   /// Starts a process that is down: `Started` is told now or as soon as it can be, for each of its nodes. For none of
@@ -243,8 +247,9 @@ class World {
   void connect(ConnectionRef ref, Time departs);
   void attempt_handshake(Handshake attempt);
   bool connected(ConnectionRef ref);
-  bool lose_client(ConnectionRef ref);
-  bool tell_lost(ConnectionRef ref);
+  bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});
+  bool tell_lost(ConnectionRef ref, std::optional<Duration> timed_out = {});
+  [[nodiscard]] Duration setup_timeout(ConnectionRef ref) const;
   void disconnect(std::uint32_t connection);
   void send_reset(ConnectionRef ref, Direction direction, Time departs);
   void close_connections(NodeId node, bool silently, Time departs);
