@@ -127,6 +127,31 @@ class CowMap {
     return true;
   }
 
+  /// Calls `changed(mine, theirs)` in key order for each key whose values differ; a missing value is nullptr. Subtrees
+  /// that the two maps share are skipped.
+  template <class Changed>
+  void diff(const CowMap& other, Changed changed) const {
+    if (root_ == other.root_) return;
+    Level mine(root_ ? 1 : 0, root_.get());
+    Level theirs(other.root_ ? 1 : 0, other.root_.get());
+    for (bool deeper = true; deeper;) {
+      const Level all_mine = mine;
+      drop_shared(mine, theirs);
+      drop_shared(theirs, all_mine);
+      deeper = descend(mine);
+      deeper = descend(theirs) || deeper;
+    }
+    const std::vector<const Entry*> left = entries_of(mine);
+    const std::vector<const Entry*> right = entries_of(theirs);
+    for (auto a = left.begin(), b = right.begin(); a != left.end() || b != right.end();) {
+      const bool only_a = b == right.end() || (a != left.end() && Less{}((*a)->key, (*b)->key));
+      const bool only_b = !only_a && (a == left.end() || Less{}((*b)->key, (*a)->key));
+      const V* const before = only_b ? nullptr : &(*a++)->value;
+      const V* const after = only_a ? nullptr : &(*b++)->value;
+      if (only_a || only_b || *before != *after) changed(before, after);
+    }
+  }
+
   friend bool operator==(const CowMap& a, const CowMap& b) {
     return a.root_ == b.root_ || (a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin()));
   }
@@ -135,6 +160,30 @@ class CowMap {
   /// Copying a leaf of plain values costs a memcpy; a child costs a count up, and one down when the copy goes.
   static constexpr std::size_t kMostEntries = std::is_trivially_copyable_v<Entry> ? 64 : 16;
   static constexpr std::size_t kMostChildren = 16;
+
+  using Level = std::vector<const Node*>;  // nodes of the same depth, in key order
+
+  static void drop_shared(Level& level, Level other) {
+    std::ranges::sort(other);  // by address, which affects no result
+    std::erase_if(level, [&](const Node* node) { return std::ranges::binary_search(other, node); });
+  }
+
+  /// Replaces the nodes with their children. False if they have none.
+  static bool descend(Level& level) {
+    if (level.empty() || level.front()->is_leaf()) return false;
+    for (const Node* node : std::exchange(level, {})) {
+      for (const Child& child : node->children) level.push_back(child.node.get());
+    }
+    return true;
+  }
+
+  static std::vector<const Entry*> entries_of(const Level& leaves) {
+    std::vector<const Entry*> entries;
+    for (const Node* leaf : leaves) {
+      for (const Entry& entry : leaf->entries) entries.push_back(&entry);
+    }
+    return entries;
+  }
 
   static Node& own(Link& link) {
     if (!link) {

@@ -9,6 +9,7 @@ namespace {
 
 constexpr const char* kMetadataVersionName = "metadata.version";
 constexpr const char* kEligibleLeaderReplicas = "eligible.leader.replicas.version";
+constexpr const char* kMinIsrConfig = "min.insync.replicas";
 
 constexpr std::int16_t kElrSince[] = {26};
 constexpr std::int16_t kGroupSince[] = {22};
@@ -32,6 +33,14 @@ constexpr std::int16_t kNewRecords[] = {8, 11, 13, 14, 15, 17, 23};
 std::int16_t level_of(const Image& image, const std::string& feature) {
   const std::int16_t* const level = image.features.find(feature);
   return level == nullptr ? std::int16_t{0} : *level;
+}
+
+/// ELR needs one min.insync.replicas for the cluster. The controller's own value becomes the dynamic default, which
+/// overrides the brokers' files (ActivationRecordsGenerator).
+records::ConfigRecord cluster_min_isr(const ElectionRules& rules) {
+  return {.resource_type = static_cast<std::int8_t>(ResourceType::kBroker),
+          .name = kMinIsrConfig,
+          .value = std::to_string(rules.min_isr)};
 }
 
 using FeatureUpdate = UpdateFeaturesRequest::FeatureUpdateKey;
@@ -93,6 +102,7 @@ records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rule
   if (!rules.eligible_leader_replicas) levels[kEligibleLeaderReplicas] = 0;
   records::MetadataRecords records{records::BeginTransactionRecord{.name = "Bootstrap records"}};
   std::ranges::move(feature_records(levels), std::back_inserter(records));
+  if (rules.eligible_leader_replicas) records.push_back(cluster_min_isr(rules));
   records.push_back(records::EndTransactionRecord{});
   return records;
 }
@@ -107,12 +117,9 @@ Decision<UpdateFeaturesResponse> decide(const Image& image, const UpdateFeatures
     const std::int16_t level = update.max_version_level;
     // From now on it must not depend on the settings of whoever is the active controller (KIP-966).
     const ConfigResource all_brokers{ResourceType::kBroker, ""};
-    const std::string min_isr = "min.insync.replicas";
     if (update.feature == kEligibleLeaderReplicas && level > 0 &&
-        image.settings.config(all_brokers, min_isr) == nullptr) {
-      decision.records.push_back(records::ConfigRecord{.resource_type = static_cast<std::int8_t>(all_brokers.type),
-                                                       .name = min_isr,
-                                                       .value = std::to_string(rules.min_isr)});
+        image.settings.config(all_brokers, kMinIsrConfig) == nullptr) {
+      decision.records.push_back(cluster_min_isr(rules));
     }
     decision.records.push_back(records::FeatureLevelRecord{.name = update.feature, .feature_level = level});
   }

@@ -68,6 +68,14 @@ std::optional<NodeId> HeartbeatTracker::expired(Time now) const {
   return found;
 }
 
+Time HeartbeatTracker::next_expiry(Time now) const {
+  Time oldest = now;
+  for (const auto& [id, contact] : contacts_) {
+    if (!contact.fenced) oldest = std::min(oldest, contact.last);
+  }
+  return oldest + session_timeout_ + Duration(1);
+}
+
 BrokerControlState HeartbeatTracker::state(NodeId broker) const {
   const Contact& known = contact(broker);
   if (known.controlled_shutdown_offset) return BrokerControlState::kControlledShutdown;

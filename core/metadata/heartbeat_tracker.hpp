@@ -53,6 +53,8 @@ class HeartbeatTracker {
   [[nodiscard]] bool has_session(NodeId broker, Time now) const;
   /// The broker longest silent among those whose session is over.
   [[nodiscard]] std::optional<NodeId> expired(Time now) const;
+  /// The first time at which `expired` can return a broker, given the contacts up to `now`.
+  [[nodiscard]] Time next_expiry(Time now) const;
   [[nodiscard]] BrokerControlState state(NodeId broker) const;
   [[nodiscard]] std::optional<Offset> controlled_shutdown_offset(NodeId broker) const;
   /// The least offset reported by a broker that is neither fenced nor shutting down; none if there is no such broker.

@@ -84,6 +84,8 @@ void elect(const Image& image, const Partition& partition, Target& target, Elect
       target.isr = {outsider};
       target.is_recovering = target.is_recovering || !clean;
       target.eligible = eligible(partition, target, shift, rules);
+      // The former members have not followed an unclean leader (PartitionChangeBuilder.maybeUpdateRecordElr).
+      if (!clean) target.eligible = {};
     }
   }
   if (!rules.eligible_leader_replicas) {

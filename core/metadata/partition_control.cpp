@@ -169,4 +169,13 @@ MetadataRecords balance_leaders(const Image& image, const ElectionRules& rules) 
   return records;
 }
 
+MetadataRecords elect_unclean_leaders(const Image& image, const ElectionRules& rules) {
+  MetadataRecords records;
+  for (const auto& [id, unit] : image.leaderless) {
+    if (records.size() == kElectionsAtATime) break;
+    if (rules.heeds_unclean && rules_of(image, id.topic_id, rules).unclean) elect(image, id, true, rules, records);
+  }
+  return records;
+}
+
 }  // namespace kraft::metadata

@@ -32,5 +32,7 @@ inline constexpr std::size_t kElectionsAtATime = 1000;
 /// Moves partitions to their preferred leaders, those that may lead (auto.leader.rebalance.enable). Kafka's KRaft
 /// controllers do not look at leader.imbalance.per.broker.percentage.
 [[nodiscard]] records::MetadataRecords balance_leaders(const Image& image, const ElectionRules& rules = {});
+/// Elects leaders for offline partitions whose topics have unclean.leader.election.enable, as many at a time.
+[[nodiscard]] records::MetadataRecords elect_unclean_leaders(const Image& image, const ElectionRules& rules);
 
 }  // namespace kraft::metadata

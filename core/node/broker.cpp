@@ -13,7 +13,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kForwardAttempt = 30s;  // the default of controller.socket.timeout.ms
 constexpr Duration kAssignTimeout = 60s;  // that of the directory assignments
 // DefaultAlterPartitionManager's never gives up.
 constexpr Duration kForEver = std::chrono::hours(24 * 365 * 100);
@@ -26,10 +25,12 @@ Broker::Broker(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Tim
       lifecycle_(config, self, incarnation_id, now, previous),
       // A request stuck at a dead controller must not cost the session (KAFKA-19294).
       heartbeats_(self, Channel::kHeartbeat, config.heartbeat_timeout.value_or(config.heartbeat_interval),
-                  config.heartbeat_timeout.value_or(config.heartbeat_interval)),
-      forwarding_(self, Channel::kForwarding, config.forwarding_timeout, kForwardAttempt),
-      altering_(self, Channel::kAlterPartition, kForEver, kForwardAttempt),
-      assigning_(self, Channel::kDirectories, kAssignTimeout, kForwardAttempt),
+                  config.controller_socket_timeout,
+                  config.heartbeat_timeout ? RequestFailed::Cause::kRetryTimeout
+                                           : RequestFailed::Cause::kHeartbeatInterval),
+      forwarding_(self, Channel::kForwarding, config.forwarding_timeout, config.controller_socket_timeout),
+      altering_(self, Channel::kAlterPartition, kForEver, config.controller_socket_timeout),
+      assigning_(self, Channel::kDirectories, kAssignTimeout, config.controller_socket_timeout),
       isrs_(self),
       directories_(config, self),
       // As the replica's (RequestManager): a controller may owe an earlier life of this broker an answer, and it is not
@@ -112,7 +113,7 @@ void Broker::answer(const ControllerChannel::Result& result, Effects& effects) c
 
 /// Everything that time has made due: what took too long ends, what waits is sent.
 void Broker::converse(Time now, const Surroundings& known, Effects& effects) {
-  lifecycle_.expire(now);
+  if (const auto expired = lifecycle_.expire(now)) effects.notices.emplace_back(*expired);
   if (state() == BrokerState::kShuttingDown) return;  // with the process goes whatever waits
   std::vector<ControllerChannel::Result> failed;
   heartbeats_.expire(now, effects, failed);

@@ -114,7 +114,7 @@ void BrokerLifecycle::failed_log_dir(Time now, const DirectoryId& directory) {
 }
 
 void BrokerLifecycle::shut_down(Time now) {
-  if (state_ == BrokerState::kRunning) {
+  if (state_ == BrokerState::kRunning && config_.controlled_shutdown) {
     state_ = BrokerState::kPendingControlledShutdown;
     shutdown_deadline_ = now + config_.controlled_shutdown_timeout;
     schedule_now(now);
@@ -123,12 +123,18 @@ void BrokerLifecycle::shut_down(Time now) {
   }
 }
 
-void BrokerLifecycle::expire(Time now) {
-  if (tell_by_ <= now) {
-    tell_by_ = kNever;
-    shut_down(now);
+std::optional<LifecycleTimedOut> BrokerLifecycle::expire(Time now) {
+  using Wait = LifecycleTimedOut::Wait;
+  if (state_ == BrokerState::kShuttingDown) return std::nullopt;
+  if (std::min(registration_deadline_, shutdown_deadline_) <= now) {
+    state_ = BrokerState::kShuttingDown;
+    return broker_epoch_ ? LifecycleTimedOut{Wait::kControlledShutdown, config_.controlled_shutdown_timeout}
+                         : LifecycleTimedOut{Wait::kRegistration, config_.initial_registration_timeout};
   }
-  if (std::min(registration_deadline_, shutdown_deadline_) <= now) state_ = BrokerState::kShuttingDown;
+  if (now < tell_by_) return std::nullopt;
+  tell_by_ = kNever;
+  shut_down(now);
+  return LifecycleTimedOut{Wait::kLogDirFailure, config_.log_dir_failure_timeout};
 }
 
 Time BrokerLifecycle::wake_at() const {

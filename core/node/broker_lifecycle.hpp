@@ -32,7 +32,7 @@ class BrokerLifecycle {
   /// Asks for a controlled shutdown; a broker that does not run just stops.
   void shut_down(Time now);
   /// Gives up what has lasted too long: the first registration, the controlled shutdown, news of a failed directory.
-  void expire(Time now);
+  std::optional<LifecycleTimedOut> expire(Time now);
 
   [[nodiscard]] BrokerState state() const { return state_; }
   /// None before the registration was accepted.

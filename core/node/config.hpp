@@ -29,6 +29,9 @@ struct ControllerConfig {
   metadata::ElectionRules elections;
   /// leader.imbalance.check.interval.seconds; 0: auto.leader.rebalance.enable is false.
   Duration leader_imbalance_check_interval = std::chrono::seconds(300);
+  Duration unclean_election_interval = std::chrono::minutes(5);  // unclean.leader.election.interval.ms
+  /// Since Kafka 4.0, fencing and leader elections run at fixed periods. False: each is scheduled when it is needed.
+  bool periodic_tasks = true;
   metadata::TokenLifetimes tokens;
   Duration token_expiry_check_interval = std::chrono::hours(1);  // delegation.token.expiry.check.interval.ms
   Duration max_idle_interval = std::chrono::milliseconds(500);   // metadata.max.idle.interval.ms; 0: no no-ops
@@ -54,6 +57,8 @@ struct BrokerConfig {
   /// one that failed is also repeated after so long, before after 100 ms at first.
   std::optional<Duration> heartbeat_timeout{};
   Duration forwarding_timeout = std::chrono::seconds(60);  // of clients' requests, hard-coded in BrokerServer
+  Duration controller_socket_timeout = std::chrono::seconds(30);  // controller.socket.timeout.ms
+  bool controlled_shutdown = true;                                // controlled.shutdown.enable
   Duration initial_registration_timeout = std::chrono::milliseconds(60'000);  // initial.broker.registration.timeout.ms
   Duration controlled_shutdown_timeout = std::chrono::minutes(5);             // hard-coded in KafkaBroker.shutdown
   bool is_migrating = false;  // zookeeper.metadata.migration.enable: it still runs with ZooKeeper

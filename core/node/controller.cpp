@@ -25,10 +25,11 @@ using records::MetadataRecords;
 
 constexpr Duration kRegistrationPause = std::chrono::seconds(1);  // until it asks again (ControllerRegistrationManager)
 constexpr Duration kImmediatePeriod = std::chrono::milliseconds(10);  // PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS
+constexpr Duration kShortestFenceCheck = std::chrono::milliseconds(1);
 
 /// QuorumController.maybeFenceStaleBrokerPeriodNs.
 Duration fence_check_period(const ControllerConfig& config) {
-  return std::max<Duration>(std::chrono::milliseconds(1), config.broker_session_timeout / 8);
+  return std::max<Duration>(kShortestFenceCheck, config.broker_session_timeout / 8);
 }
 
 /// Before ZooKeeper's metadata are here nothing may be decided (ControllerOperationFlag.RUNS_IN_PREMIGRATION).
@@ -58,7 +59,7 @@ void Controller::step(Time now, Input&& input, metadata::ApplyCache& cache, Effe
 Time Controller::wake_at() const {
   if (!active_) return register_at_;
   return std::min({active_->next_no_op, active_->next_fence_check, active_->next_balance, active_->next_token_check,
-                   register_at_});
+                   active_->next_unclean_election, register_at_});
 }
 
 /// As far as the input tells, which waited its turn: what came before it has been dealt with, what came later may still
@@ -346,7 +347,12 @@ void Controller::run_timers(const Step& step) {
     write(step, {records::NoOpRecord{}});
   }
   if (active_ && active_->next_fence_check <= step.heard_until) fence_one_stale_broker(step);
-  if (active_ && !waits_for_zookeeper(*active_->ahead)) balance_leaders(step);
+  if (active_ && !waits_for_zookeeper(*active_->ahead)) {
+    run_election(step, metadata::balance_leaders, config_.leader_imbalance_check_interval, active_->next_balance,
+                 !active_->ahead->displaced.empty());
+    run_election(step, metadata::elect_unclean_leaders, config_.unclean_election_interval,
+                 active_->next_unclean_election, !active_->ahead->leaderless.empty());
+  }
   if (active_ && active_->next_token_check <= step.now) {
     active_->next_token_check = step.now + config_.token_expiry_check_interval;
     MetadataRecords ended = metadata::sweep_tokens(active_->ahead->settings, millis(step.now));
@@ -354,19 +360,18 @@ void Controller::run_timers(const Step& step) {
   }
 }
 
-/// So long after some partition was first led by another than its preferred leader, all that can be are moved back; a
-/// thousand at a time (QuorumController.maybeScheduleNextBalancePartitionLeaders).
-void Controller::balance_leaders(const Step& step) {
-  const Duration interval = config_.leader_imbalance_check_interval;
-  Time& next = active_->next_balance;
+/// A periodic task runs every `interval` from the activation on (PeriodicTaskControlManager). Up to Kafka 3.9 the
+/// interval starts when an election is `needed` (QuorumController.maybeScheduleNextBalancePartitionLeaders).
+void Controller::run_election(const Step& step, Election elect, Duration interval, Time& next, bool needed) {
   if (next <= step.now) {
-    MetadataRecords moves = metadata::balance_leaders(*active_->ahead, config_.elections);
-    const bool more = moves.size() == metadata::kElectionsAtATime;
-    if (!moves.empty()) write(step, std::move(moves));
-    next = more ? step.now + kImmediatePeriod : kNever;
+    MetadataRecords changes = elect(*active_->ahead, config_.elections);
+    next = changes.size() == metadata::kElectionsAtATime ? step.now + kImmediatePeriod : kNever;
+    if (!changes.empty()) {
+      write(step, std::move(changes));
+      needed = false;  // the step that commits them evaluates it again
+    }
   }
-  const bool displaced = !active_->ahead->displaced.empty();
-  if (displaced && next == kNever && interval > Duration::zero()) next = step.now + interval;
+  if ((config_.periodic_tasks || needed) && next == kNever && interval > Duration::zero()) next = step.now + interval;
 }
 
 /// One broker per event, each in a batch of its own (ReplicationControlManager.maybeFenceStaleBroker). Judged as of
@@ -377,8 +382,13 @@ void Controller::fence_one_stale_broker(const Step& step) {
     active_->next_fence_check = step.now + fence_check_period(config_);
     return;
   }
-  const std::optional<NodeId> stale = active_->heartbeats.expired(active_->next_fence_check);
-  active_->next_fence_check = step.now + (stale ? kImmediatePeriod : fence_check_period(config_));
+  const Time due = active_->next_fence_check;
+  const std::optional<NodeId> stale = active_->heartbeats.expired(due);
+  if (config_.periodic_tasks) {
+    active_->next_fence_check = step.now + (stale ? kImmediatePeriod : fence_check_period(config_));
+  } else {  // QuorumController.rescheduleMaybeFenceStaleBrokers
+    active_->next_fence_check = std::max(active_->heartbeats.next_expiry(due), step.now + kShortestFenceCheck);
+  }
   if (!stale) return;
   active_->heartbeats.fence(*stale);
   write(step, metadata::fence(*active_->ahead, *stale, config_.elections));

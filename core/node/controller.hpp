@@ -40,6 +40,7 @@ class Controller {
   [[nodiscard]] const Ref<metadata::Image>& committed_image() const { return loader_.image(); }
   /// What decisions are made on: ahead of the committed image while active, the committed image otherwise.
   [[nodiscard]] const Ref<metadata::Image>& latest_image() const { return active_ ? active_->ahead : loader_.image(); }
+  [[nodiscard]] const ControllerConfig& config() const { return config_; }
   [[nodiscard]] bool is_active() const { return active_.has_value(); }
   /// The epoch in which it is active.
   [[nodiscard]] std::optional<Epoch> active_epoch() const {
@@ -68,7 +69,8 @@ class Controller {
     metadata::HeartbeatTracker heartbeats;
     Time next_no_op = kNever;
     Time next_fence_check = kNever;
-    Time next_balance = kNever;  // of leaders; never while all are where they should be
+    Time next_balance = kNever;  // preferred leader election
+    Time next_unclean_election = kNever;
     Time next_token_check = kNever;
     std::vector<Parked> parked;  // by offset
     std::optional<Offset> migrating{};  // the end of what was last moved from ZooKeeper, until it is committed
@@ -100,7 +102,8 @@ class Controller {
   void write(const Step& step, records::MetadataRecords&& records);
   void run_timers(const Step& step);
   void fence_one_stale_broker(const Step& step);
-  void balance_leaders(const Step& step);
+  using Election = records::MetadataRecords (*)(const metadata::Image&, const metadata::ElectionRules&);
+  void run_election(const Step& step, Election elect, Duration interval, Time& next, bool needed);
   [[nodiscard]] Rpc reply_to(const Rpc& rpc, Body&& body) const;
 
   ControllerConfig config_;

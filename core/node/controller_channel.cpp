@@ -37,9 +37,15 @@ void ControllerChannel::disconnected(Time now, const Disconnected& connection) {
 void ControllerChannel::expire(Time now, Effects& effects, std::vector<Result>& failed) {
   if (in_flight_ && in_flight_->deadline <= now) {
     effects.hang_ups.push_back({in_flight_->to, channel_, request_timeout_});
+    effects.notices.emplace_back(
+        RequestFailed{attempt_expiry_, api_name(in_flight_->request.body), request_timeout_, in_flight_->to});
+    in_flight_->request.timed_out_at = now;
     retry(now);
   }
   while (!queue_.empty() && queue_.front().created + give_up_after_ <= now) {
+    if (queue_.front().timed_out_at != now) {
+      effects.notices.emplace_back(RequestFailed{expiry_, api_name(queue_.front().body), give_up_after_});
+    }
     failed.push_back({.request = std::move(queue_.front()), .response = std::nullopt});
     queue_.pop_front();
   }
@@ -48,6 +54,9 @@ void ControllerChannel::expire(Time now, Effects& effects, std::vector<Result>& 
 void ControllerChannel::send(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id,
                              Effects& effects) {
   if (!controller_ && look_up_at_ <= now) look_up(now, leader);
+  if (!controller_ && !leader && !queue_.empty()) {
+    effects.notices.emplace_back(RequestFailed{RequestFailed::Cause::kNoController, api_name(queue_.front().body)});
+  }
   if (in_flight_ || queue_.empty() || !controller_ || now < connect_at()) return;
   in_flight_ = InFlight{.request = std::move(queue_.front()),
                         .to = *controller_,

@@ -7,6 +7,7 @@
 // it is answered or too old.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <vector>
@@ -29,15 +30,23 @@ class ControllerChannel {
     Body body;
     Time created{};
     std::optional<Client> client;
+    Time timed_out_at = kNever;  // its last attempt
   };
   struct Result {
     Request request;
     std::optional<Body> response;  // none: it grew too old
   };
 
-  /// `give_up_after`: the age at which a request has failed. `request_timeout`: how long one attempt waits.
-  ControllerChannel(NodeId self, Channel channel, Duration give_up_after, Duration request_timeout)
-      : self_(self), channel_(channel), give_up_after_(give_up_after), request_timeout_(request_timeout) {}
+  /// `give_up_after`: the age at which a request has failed, reported as `expiry`. One attempt waits for at most that
+  /// long, and at most for `socket_timeout`.
+  ControllerChannel(NodeId self, Channel channel, Duration give_up_after, Duration socket_timeout,
+                    RequestFailed::Cause expiry = RequestFailed::Cause::kRetryTimeout)
+      : self_(self),
+        channel_(channel),
+        give_up_after_(give_up_after),
+        request_timeout_(std::min(socket_timeout, give_up_after)),
+        expiry_(expiry),
+        attempt_expiry_(socket_timeout <= give_up_after ? RequestFailed::Cause::kSocketTimeout : expiry) {}
 
   void enqueue(Request request) { queue_.push_back(std::move(request)); }
   /// The end of a request, if `response` is that (its body is then taken); stale and retriable answers are none.
@@ -65,6 +74,8 @@ class ControllerChannel {
   Channel channel_;
   Duration give_up_after_;
   Duration request_timeout_;
+  RequestFailed::Cause expiry_;
+  RequestFailed::Cause attempt_expiry_;
   std::deque<Request> queue_;  // oldest first
   std::optional<InFlight> in_flight_;
   std::optional<NodeId> controller_;  // whom requests go to; none while that is being looked up

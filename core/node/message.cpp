@@ -22,6 +22,19 @@ std::string line(const Message& message) {
                     message);
 }
 
+std::string_view api_name(const Body& body) {
+  const std::string_view name = by_request(body, []<class Asked>() { return protocol::kMessage<Asked>.name; });
+  return name.substr(0, name.rfind("Request"));
+}
+
+std::string_view api_name(const raft::Body& body) {
+  return by_request(body, []<class Asked>() { return Asked::kName; });
+}
+
+std::string_view api_name(const Message& message) {
+  return visit([](const auto& held) { return api_name(held.body); }, message);
+}
+
 std::size_t size_bytes(const Message& message, const AddressBook& book) {
   return visit(overloaded{[&](const raft::Message& m) { return size_bytes(m, book); },
                           [](const Rpc& rpc) {

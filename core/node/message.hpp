@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/ids.hpp"
@@ -66,6 +67,10 @@ using Message = Variant<raft::Message, Rpc>;
 
 [[nodiscard]] std::string line(const Rpc& rpc);
 [[nodiscard]] std::string line(const Message& message);
+/// The API of a request or response, such as "BrokerHeartbeat".
+[[nodiscard]] std::string_view api_name(const Body& body);
+[[nodiscard]] std::string_view api_name(const raft::Body& body);
+[[nodiscard]] std::string_view api_name(const Message& message);
 /// On the wire.
 [[nodiscard]] std::size_t size_bytes(const Message& message, const AddressBook& book);
 [[nodiscard]] NodeId from(const Message& message);

@@ -46,6 +46,10 @@ std::string line(const Notice& notice) {
           [](const ControllerFound& n) {
             return fmt::format("controller {} on {}", n.controller_id.value(), line(n.channel));
           },
+          [](const RequestFailed& n) {
+            return fmt::format("{} {}", n.api, n.timeout ? "timed out" : "waits for a controller");
+          },
+          [](const LifecycleTimedOut& n) { return "timed out after " + kraft::line(n.timeout); },
           [](const BrokerStateChanged& n) { return line(n.state); }},
       notice);
 }

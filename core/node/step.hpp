@@ -17,6 +17,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/time.hpp"
@@ -130,9 +131,28 @@ enum class BrokerState : std::uint8_t {
 struct BrokerStateChanged {
   BrokerState state;
 };
+/// A broker's request to the controller timed out or cannot be sent.
+struct RequestFailed {
+  enum class Cause : std::uint8_t {
+    kNoController,       // the broker knows no leader of the quorum
+    kSocketTimeout,      // one attempt exceeded controller.socket.timeout.ms
+    kRetryTimeout,       // the channel's own limit expired
+    kHeartbeatInterval,  // the same, where that limit is broker.heartbeat.interval.ms
+  };
+  Cause cause{};
+  std::string_view api{};
+  std::optional<Duration> timeout{};
+  std::optional<NodeId> controller{};
+};
+/// A broker shuts down because it has waited too long for the controller.
+struct LifecycleTimedOut {
+  enum class Wait : std::uint8_t { kRegistration, kControlledShutdown, kLogDirFailure };
+  Wait wait{};
+  Duration timeout{};
+};
 
-using Notice =
-    Variant<BecameActive, Renounced, BatchTooLarge, BrokerFenced, BrokerUnfenced, ControllerFound, BrokerStateChanged>;
+using Notice = Variant<BecameActive, Renounced, BatchTooLarge, BrokerFenced, BrokerUnfenced, ControllerFound,
+                       BrokerStateChanged, RequestFailed, LifecycleTimedOut>;
 [[nodiscard]] std::string line(const Notice& notice);
 
 /// How much a step did, so that a host can charge for it.

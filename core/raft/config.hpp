@@ -35,6 +35,8 @@ struct ElectionPolicy {
   /// Paper: BeginQuorumEpoch is a heartbeat (Raft §5.2, an empty AppendEntries): it resets the timer of the leader's
   /// follower, and its answer is contact for check-quorum. Kafka: only a Fetch is contact, on both sides.
   bool begin_epoch_resets_timer = false;
+  /// False: voters that fetch receive BeginQuorumEpoch too, as before KAFKA-16926 (Kafka 4.2).
+  bool begin_epoch_to_silent_only = true;
   /// Paper: a follower that learns of a newer epoch without granting a vote goes on waiting for what was left of its
   /// timer (Raft §5.2 resets it for a granted vote and a live leader only). Kafka: it draws a fresh election time-out.
   bool keep_timer_on_higher_epoch = false;

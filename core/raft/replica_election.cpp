@@ -97,7 +97,7 @@ void Replica::begin_quorum_epoch(Turn& turn) {
   Leader& leader = quorum_.as<Leader>();
   for (const Leader::Progress& voter : leader.voters) {
     const bool is_silent = !voter.last_fetch || turn.now - *voter.last_fetch >= policy.begin_epoch_interval;
-    if (!is_silent && !policy.begin_epoch_resets_timer) continue;
+    if (!is_silent && policy.begin_epoch_to_silent_only && !policy.begin_epoch_resets_timer) continue;
     if (voter.key.id == self_.id || !requests_.is_ready(voter.key.id)) continue;
     ask(turn, voter.key.id,
         BeginQuorumEpochRequest{.epoch = epoch(), .leader_id = self_.id, .voter = voter.key});

@@ -103,7 +103,13 @@ Duration liveness_bound(const cluster::ClusterSpec& spec) {
   for (const cluster::NodeSpec& node : spec.brokers) {
     brokers = std::max(brokers, sessions + 4 * kraft_host::broker_config(spec, node).heartbeat_interval);
   }
-  return spec.connection.setup_timeout + notice + kRounds * round + spread + brokers;
+  Duration setup{};
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      setup = std::max(setup, kraft_host::connection_setup_timeout(spec, node));
+    }
+  }
+  return setup + notice + kRounds * round + spread + brokers;
 }
 
 std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHistory& committed) {

@@ -102,6 +102,13 @@ bool eligible_were_in_sync(const Changed& p) {
   });
 }
 
+bool unclean_election_clears_elr(const Changed& p) {
+  if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader) return true;
+  const bool unclean = p.after.is_recovering && !contains(p.before.isr, p.after.leader) &&
+                       !contains(p.before.eligible_leader_replicas, p.after.leader);
+  return !unclean || p.after.eligible_leader_replicas.empty();
+}
+
 bool replicas_go_last(const Changed& p) {
   if (p.is_new() || !p.in_one_step() || subset(p.before.replicas, p.after.replicas)) return true;
   const bool taken_back =
@@ -154,6 +161,9 @@ constexpr PartitionPromise kOfPartitions[] = {
      leader_has_everything},
     {{"EligibleWereInSync", "Whoever is eligible to lead was in sync, or eligible, before.", "KIP-966", kDelta},
      eligible_were_in_sync},
+    {{"UncleanElectionClearsElr", "An unclean leader election leaves the partition without eligible leader replicas.",
+      "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta},
+     unclean_election_clears_elr},
     {{"ReassignmentSound", "Whoever a reassignment adds or removes is a replica until it is done.", "KIP-455", kBasic},
      reassignment_is_sound},
     {{"ReplicasGoLast", "A reassignment takes replicas away only once all that stay are in sync.",

@@ -26,12 +26,13 @@ void AdminClient::retry(Time now, Call call, std::optional<NodeId> broker) {
   schedule(call, state, now + std::min(kRetryBackoffMax, kRetryBackoff * (1 << std::min(state.retries++, 8))));
 }
 
-void AdminClient::connection_lost(Time now, NodeId broker) {
+std::vector<AdminClient::Call> AdminClient::connection_lost(Time now, NodeId broker) {
   std::vector<Call> lost;
   for (const auto& [call, state] : calls_) {
     if (state.asked && state.broker == broker) lost.push_back(call);
   }
   for (const Call call : lost) retry(now, call, std::nullopt);
+  return lost;
 }
 
 AdminClient::Due AdminClient::due(Time now) {
@@ -41,6 +42,7 @@ AdminClient::Due AdminClient::due(Time now) {
     State& state = calls_.at(call);
     if (state.submitted + kApiTimeout <= now) {
       due.failed.push_back(call);
+      due.timeouts.emplace_back(call, Reason{.key = "default.api.timeout.ms", .timeout = kApiTimeout});
       deadlines_.erase(deadlines_.begin());  // its state stays until `end`
       state.next = kraft::kNever;
       continue;
@@ -48,6 +50,7 @@ AdminClient::Due AdminClient::due(Time now) {
     if (state.asked) {  // silence: the connection goes, and all that was asked on it is asked elsewhere
       const NodeId silent = state.broker;
       due.silent.push_back(silent);
+      due.timeouts.emplace_back(call, Reason{.key = "request.timeout.ms", .timeout = kRequestTimeout, .peer = silent});
       connection_lost(now, silent);
       continue;
     }

@@ -14,6 +14,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "sim/cluster/reason.hpp"
 
 namespace kraftsim::cluster {
 
@@ -25,6 +26,7 @@ class AdminClient {
     std::vector<std::pair<Call, kraft::NodeId>> ask;  // this broker, now
     std::vector<Call> failed;                         // too late for these; `end` them
     std::vector<kraft::NodeId> silent;                // the connections there are to be closed
+    std::vector<std::pair<Call, Reason>> timeouts;    // behind `failed` and `silent`; the caller adds the API
   };
 
   explicit AdminClient(std::vector<kraft::NodeId> brokers) : brokers_(std::move(brokers)) {}
@@ -35,8 +37,8 @@ class AdminClient {
   void retry(kraft::Time now, Call call, std::optional<kraft::NodeId> broker);
   /// It has been asked of this node and no other.
   void asked(Call call, kraft::NodeId node) { calls_.at(call).broker = node; }
-  /// What was asked there is asked again elsewhere.
-  void connection_lost(kraft::Time now, kraft::NodeId broker);
+  /// What was asked there is asked again elsewhere. Returns those calls.
+  std::vector<Call> connection_lost(kraft::Time now, kraft::NodeId broker);
   [[nodiscard]] Due due(kraft::Time now);
   /// When it was submitted; none if it has ended already.
   std::optional<kraft::Time> end(Call call);

@@ -7,6 +7,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/metadata/topic_control.hpp"
 #include "sim/kraft/administrator.hpp"
+#include "sim/kraft/reasons.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -95,6 +96,16 @@ Clients::Clients(const cluster::ClusterSpec& spec) : admin_(ids(spec.brokers)) {
   if (spec.coordination == cluster::Coordination::kKraft) initial_ = initial_topics(spec);  // or they are there already
 }
 
+std::string Clients::Open::api() const {
+  if (request) return std::string(node::api_name(*request));
+  switch (operation.change.kind) {
+    case cluster::QuorumChange::Kind::kAddVoter: return raft::AddRaftVoterRequest::kName;
+    case cluster::QuorumChange::Kind::kRemoveVoter: return raft::RemoveRaftVoterRequest::kName;
+    case cluster::QuorumChange::Kind::kFinalizeVersion: break;
+  }
+  return raft::UpdateFeaturesRequest::kName;
+}
+
 void Clients::submit(Time now, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
   open_[operation.id] = {.operation = operation};
   admin_.submit(now, operation.id, operation.via);
@@ -103,6 +114,7 @@ void Clients::submit(Time now, const Operation& operation, const std::vector<Hos
 
 void Clients::timer(Time now, const std::vector<Host>& hosts, Effects& effects) {
   const cluster::AdminClient::Due due = admin_.due(now);
+  for (const auto& [id, reason] : due.timeouts) effects.reasons.emplace_back(reason).request = open_.at(id).api();
   for (const NodeId silent : due.silent) {
     const bool is_broker = cluster::is_broker(silent);
     effects.give_ups.emplace_back(silent, is_broker ? kClientChannel : kRaftChannel);
@@ -128,7 +140,10 @@ void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<H
   // The tool looks for the leader first, which any controller names; then it asks, with the voters' keys as the leader
   // describes them (DescribeQuorum).
   const raft::Replica* leader = leader_of(hosts);
-  if (leader == nullptr) return admin_.retry(now, id, std::nullopt);
+  if (leader == nullptr) {
+    effects.reasons.push_back({.kind = cluster::Reason::Kind::kUnreachable, .request = open.api()});
+    return admin_.retry(now, id, std::nullopt);
+  }
   ++open.attempts;
   const NodeId to = leader->self().id;
   admin_.asked(id, to);
@@ -184,8 +199,11 @@ void Clients::receive(Time now, const node::Message& answer, const std::vector<H
   }
 }
 
-void Clients::connection_lost(Time now, NodeId peer, const std::vector<Host>& hosts, Effects& effects) {
-  admin_.connection_lost(now, peer);
+void Clients::connection_lost(Time now, const world::ConnectionLost& lost, const std::vector<Host>& hosts,
+                              Effects& effects) {
+  for (const std::uint64_t id : admin_.connection_lost(now, lost.peer)) {
+    effects.reasons.push_back(reason_for(lost, open_.at(id).api()));
+  }
   timer(now, hosts, effects);
 }
 

@@ -28,13 +28,14 @@ class Clients {
     std::vector<std::pair<world::Channel, kraft::node::Message>> requests;
     std::vector<std::pair<NodeId, world::Channel>> give_ups;  // connections on which nobody answers
     std::vector<cluster::OperationDone> done;
+    std::vector<cluster::Reason> reasons;
   };
 
   explicit Clients(const cluster::ClusterSpec& spec);
 
   void submit(Time now, const cluster::Operation& operation, const std::vector<Host>& hosts, Effects& effects);
   void receive(Time now, const kraft::node::Message& answer, const std::vector<Host>& hosts, Effects& effects);
-  void connection_lost(Time now, NodeId peer, const std::vector<Host>& hosts, Effects& effects);
+  void connection_lost(Time now, const world::ConnectionLost& lost, const std::vector<Host>& hosts, Effects& effects);
   void timer(Time now, const std::vector<Host>& hosts, Effects& effects);
   [[nodiscard]] Time wake_at() const { return admin_.wake_at(); }
 
@@ -61,6 +62,7 @@ class Clients {
     cluster::Operation operation;
     int attempts = 0;
     std::optional<kraft::node::Body> request{};  // the same at every attempt
+    [[nodiscard]] std::string api() const;
   };
 
   cluster::AdminClient admin_;

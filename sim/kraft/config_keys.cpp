@@ -41,12 +41,15 @@ std::vector<ConfigKey> quorum_keys(KeyRole role) {
        "A node makes a snapshot after so many bytes of committed records."},
       {"metadata.log.max.snapshot.interval.ms", role, 3'600'000, 0, kMost,
        "A node makes a snapshot so long after the last, if there were records since; 0: never by time."},
-      {"metadata.max.retention.bytes", role, std::int64_t{100} << 20, 0, kMost,
-       "When log and snapshots are larger, old snapshots go, and the log before the next."},
-      {"metadata.max.retention.ms", role, 7 * kDay, 0, kMost,
-       "A snapshot whose last record is older goes, and the log before the next."},
+      {"metadata.max.retention.bytes", role, std::int64_t{100} << 20, -1, kMost,
+       "When log and snapshots are larger, old snapshots go, and the log before the next; -1: no limit."},
+      {"metadata.max.retention.ms", role, 7 * kDay, -1, kMost,
+       "A snapshot whose last record is older goes, and the log before the next; -1: no limit."},
       {"metadata.log.clean.interval.ms", role, 60'000, 1, kDay,
        "How often it is looked whether old snapshots may go (fixed in Kafka)."},
+      {"socket.connection.setup.timeout.ms", role, 10'000, 1, kDay,
+       "Timeout of one attempt to connect; replaces the network's setup_timeout for this node. Kafka's jitter and its "
+       "growth after repeated failures are not modelled."},
       {"controller.quorum.fetch.high.watermark", role, 1, 0, 1,
        "1: a Fetch tells which high watermark it knows, and is answered at once when there is a newer one (KIP-1166, "
        "Kafka 4.1). No key of Kafka's: a version."},
@@ -77,6 +80,12 @@ std::vector<ConfigKey> version_keys() {
        "its end; 0: only to the others (KAFKA-19130, Kafka 4.1). No key of Kafka's: a version."},
       {"controller.heeds.unclean.election", KeyRole::kController, 1, 0, 1,
        "0: unclean.leader.election.enable changes nothing (KAFKA-12670, Kafka 3.9). No key of Kafka's: a version."},
+      {"controller.periodic.tasks", KeyRole::kController, 1, 0, 1,
+       "1: fencing and leader elections run at fixed periods; 0: each is scheduled when it is needed (KAFKA-17793, "
+       "Kafka 4.0). No key of Kafka's: a version."},
+      {"controller.quorum.begin.epoch.silent.only", KeyRole::kController, 1, 0, 1,
+       "1: the leader repeats BeginQuorumEpoch only to voters that do not fetch; 0: to all voters (KAFKA-16926, "
+       "Kafka 4.2). No key of Kafka's: a version."},
       {"broker.heartbeat.timeout.ms", KeyRole::kBroker, 0, -1, kDay,
        "How long a heartbeat or registration waits for its answer; 0: broker.heartbeat.interval.ms (KAFKA-19294, Kafka "
        "4.1); -1: half of broker.session.timeout.ms (KAFKA-14392, Kafka 3.4). No key of Kafka's: a version."},
@@ -86,7 +95,7 @@ std::vector<ConfigKey> version_keys() {
 std::vector<ConfigKey> all_keys() {
   std::vector<ConfigKey> keys = quorum_keys(KeyRole::kController);
   keys.push_back({"controller.quorum.auto.join.enable", KeyRole::kController, 0, 0, 1,
-                  "1: a controller that does not vote asks to, and to replace itself with an older disk (KIP-853)."});
+                  "true: a controller that does not vote asks to, and to replace itself with an older disk (KIP-853)."});
   keys.push_back(
       {"broker.session.timeout.ms", KeyRole::kController, 9000, 1, kDay, "A broker silent for so long is fenced."});
   keys.push_back({"broker.heartbeat.interval.ms", KeyRole::kController, 2000, 1, kDay,
@@ -94,16 +103,20 @@ std::vector<ConfigKey> all_keys() {
   keys.push_back({"metadata.max.idle.interval.ms", KeyRole::kController, 500, 0, kDay,
                   "The active controller writes a NoOpRecord this often; 0 writes none."});
   keys.push_back({"min.insync.replicas", KeyRole::kController, 1, 1, 1000,
-                  "Replicas that left an in-sync set smaller than this stay eligible as leaders (KIP-966). By default "
-                  "as for brokers."});
+                  "With eligible leader replicas (KIP-966), the first active controller's value becomes the cluster "
+                  "default and overrides the brokers' values. If a scenario omits it, the first broker's is used."});
   keys.push_back({"eligible.leader.replicas.version", KeyRole::kController, 1, 0, 1,
                   "A feature: 0 is what clusters have that were formatted before Kafka 4.1."});
   keys.push_back({"unclean.leader.election.enable", KeyRole::kController, 0, 0, 1,
-                  "1: where no replica with all records lives, any other may lead; what it lacks is lost."});
+                  "true: where no replica with all records lives, any other may lead; what it lacks is lost."});
   keys.push_back({"auto.leader.rebalance.enable", KeyRole::kController, 1, 0, 1,
-                  "1: partitions go back to their preferred leaders by themselves."});
+                  "true: partitions go back to their preferred leaders by themselves."});
   keys.push_back({"leader.imbalance.check.interval.seconds", KeyRole::kController, 300, 1, kDay / 1000,
-                  "So long after a partition was first led by another, all that can be go back."});
+                  "Period of the preferred leader election. Up to Kafka 3.9 it starts when a partition loses its "
+                  "preferred leader."});
+  keys.push_back({"unclean.leader.election.interval.ms", KeyRole::kController, 300'000, 1, kDay,
+                  "Period of the unclean leader election for partitions that were already offline when "
+                  "unclean.leader.election.enable was set."});
   for (ConfigKey& key : quorum_keys(KeyRole::kBroker)) keys.push_back(key);
   keys.push_back({"broker.heartbeat.interval.ms", KeyRole::kBroker, 2000, 1, kDay,
                   "Pause between the answer to one heartbeat and the next; and how long one is waited for."});
@@ -113,6 +126,12 @@ std::vector<ConfigKey> all_keys() {
                   "A broker that could not register in this time gives up."});
   keys.push_back({"log.dir.failure.timeout.ms", KeyRole::kBroker, 30'000, 1, kDay,
                   "A broker that cannot tell the controller of a failed log directory in this time stops."});
+  keys.push_back({"controller.socket.timeout.ms", KeyRole::kBroker, 30'000, 1, kDay,
+                  "Timeout of each request to the controller, such as a forwarded request or AlterPartition. The "
+                  "broker then looks up the active controller and retries."});
+  keys.push_back({"controlled.shutdown.enable", KeyRole::kBroker, 1, 0, 1,
+                  "true: a stopping broker waits up to 5 minutes for the controller to move its leaders; false: it "
+                  "exits at once, and they move when its session expires."});
   for (const ConfigKey& key : data::config_keys()) keys.push_back(key);
   for (const ConfigKey& key : version_keys()) keys.push_back(key);
   return keys;
@@ -220,6 +239,7 @@ kraft::node::ControllerConfig controller_config(const cluster::ClusterSpec& spec
     kraft::raft::ElectionPolicy& election = config.raft.election;
     election.pre_vote = read.number("controller.quorum.pre.vote") != 0;
     election.check_quorum = read.number("controller.quorum.check.quorum") != 0;
+    election.begin_epoch_to_silent_only = read.number("controller.quorum.begin.epoch.silent.only") != 0;
     if (read.number("controller.quorum.candidate.backoff") != 0) {
       election.loser_backoff_max = config.raft.election_backoff_max;
     }
@@ -232,7 +252,10 @@ kraft::node::ControllerConfig controller_config(const cluster::ClusterSpec& spec
   config.broker_session_timeout = read.ms("broker.session.timeout.ms");
   config.heartbeat_interval = read.ms("broker.heartbeat.interval.ms");
   config.max_idle_interval = read.ms("metadata.max.idle.interval.ms");
-  // People set it for the whole cluster: where only brokers have it, controllers have it, too.
+  config.unclean_election_interval = read.ms("unclean.leader.election.interval.ms");
+  config.periodic_tasks = read.number("controller.periodic.tasks") != 0;
+  // A scenario that sets it on brokers only means the whole cluster. Kafka's controller would use 1, so the reader
+  // warns and `import` writes the controller's value explicitly.
   const bool of_brokers = !node.config.contains("min.insync.replicas") && !spec.brokers.empty();
   const Reader min_isr = of_brokers ? Reader(spec.brokers.front().config, KeyRole::kBroker) : read;
   config.elections = {.min_isr = static_cast<std::int32_t>(min_isr.number("min.insync.replicas")),
@@ -258,9 +281,16 @@ kraft::node::BrokerConfig broker_config(const cluster::ClusterSpec& spec, const 
   if (const Duration timeout = read.ms("broker.heartbeat.timeout.ms"); timeout != Duration::zero()) {
     config.heartbeat_timeout = timeout > Duration::zero() ? timeout : read.ms("broker.session.timeout.ms") / 2;
   }
+  config.controller_socket_timeout = read.ms("controller.socket.timeout.ms");
+  config.controlled_shutdown = read.number("controlled.shutdown.enable") != 0;
   config.log_dir_failure_timeout = read.ms("log.dir.failure.timeout.ms");
   config.initial_registration_timeout = read.ms("initial.broker.registration.timeout.ms");
   return config;
+}
+
+Duration connection_setup_timeout(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node) {
+  const auto own = node.config.find("socket.connection.setup.timeout.ms");
+  return own == node.config.end() ? spec.connection.setup_timeout : std::chrono::milliseconds(own->second);
 }
 
 }  // namespace kraftsim::kraft_host

@@ -8,8 +8,11 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <set>
+#include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -86,6 +89,8 @@ struct Host {
     std::deque<kraft::raft::Input> for_accumulator;
     std::vector<OpenRequest> asked;                    // of it, and not answered yet
     std::set<NodeId> asked_as_bootstrap;               // whom its replica last asked as a bootstrap server
+    std::map<std::pair<NodeId, world::Channel>, std::string_view> awaited;  // API of the open request; empty: none
+    std::optional<NodeId> known_leader;                // before the Raft step in progress
     std::set<std::int32_t> lost_log_dirs;              // that have failed, as far as it knows
     bool obeys_kraft = false;                          // beside ZooKeeper: it was told by KRaft's controller
     bool stopping = false;                             // its Raft thread was asked to leave

@@ -187,6 +187,8 @@ void KraftCluster::handle(const world::Happening& happening) {
             at(c.node, [&](Host& host) {
               // A server learns nothing from a client that went away: answers to it are simply lost.
               if (!c.as_client) return;
+              const std::string_view api = std::exchange(host.process.awaited[{c.peer, c.channel}], {});
+              if (!api.empty()) report(c.node, reason_for(c, api));
               const auto ours = std::ranges::find(kNodeChannels, c.channel);
               if (ours == kNodeChannels.end()) {
                 if (c.channel != host.raft_channel(c.peer)) return;  // nothing is in flight there
@@ -204,6 +206,7 @@ void KraftCluster::handle(const world::Happening& happening) {
             touched_ = index_of(c.node);
             if (touched_ >= hosts_.size()) return;
             Host& host = hosts_[touched_];
+            if (world_->lacks_disk(c.node)) report(c.node, exit_with(kraft::Error::kKafkaStorageError));
             host.disk.crash(happening.at, host.next_crash,
                             host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
             if (host.next_crash.wipe) {
@@ -237,10 +240,12 @@ void KraftCluster::handle(const world::Happening& happening) {
 void KraftCluster::start_process(Host& host) {
   if (host.spec->voters && host.spec->voters->empty()) {
     world_->note(host.id, "its settings name no controller");
+    report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
     return world_->stop(host.id);
   }
   if (lacks_metadata_log(host)) {
     world_->note(host.id, "the log directory with its metadata log has failed");
+    report(host.id, exit_with(kraft::Error::kKafkaStorageError));
     return world_->stop(host.id);
   }
   const Time now = world_->local_now(host.id);
@@ -248,13 +253,20 @@ void KraftCluster::start_process(Host& host) {
   if (const auto recovery = host.disk.recover()) {
     world_->note(host.id, recovery->found);
     if (damaged) emit(host.id, cluster::DamageRead{recovery->found});
-    if (!recovery->usable) return world_->stop(host.id);
+    if (!recovery->usable) {
+      report(host.id, exit_with(kraft::Error::kCorruptMessage));
+      return world_->stop(host.id);
+    }
   }
   const raft::ReplicaKey key = host.key();
   const std::uint64_t raft_seed = host.start_rng.next();
   const std::uint64_t other_seed = host.start_rng.next();
   ++host.incarnation;
   host.process = {};
+  // After a pause, KafkaRaftClient.poll finds its wait over and its queue empty, because the network threads were
+  // paused too. It checks its timers before it takes the next message.
+  world_->check_timer_first({host.id, kRaftThread});
+  world_->set_setup_timeout(host.id, connection_setup_timeout(*spec_, *host.spec));
   const auto start_raft = [&](const raft::Config& config) {
     host.process.raft.emplace(config, key, configured_voters(*host.spec), host.disk.contents(), Rng(raft_seed), now);
   };
@@ -286,6 +298,7 @@ void KraftCluster::start_process(Host& host) {
     }
     start_raft(config.raft);
     host.process.above = node::Controller(config, host.id, Rng(other_seed), now);
+    note_loss_on_disks(host);
     emit(host.id, cluster::RoleChanged{line(host.replica()->role()), host.replica()->epoch().value()});
   }
   world_->occupy(host.id, host.service.sample(Service::kTimer));
@@ -407,9 +420,10 @@ void KraftCluster::client_handle(const world::Happening& happening) {
   Clients::Effects effects;
   if (const auto* arrived = get_if<world::Arrived>(&happening.what)) {
     const auto& message = static_cast<const KraftPayload&>(*arrived->payload).message();
+    report(cluster::kClientNode, rejection_in(message));
     clients_.receive(happening.at, message, hosts_, effects);
   } else if (const auto* lost = get_if<world::ConnectionLost>(&happening.what)) {
-    clients_.connection_lost(happening.at, lost->peer, hosts_, effects);
+    clients_.connection_lost(happening.at, *lost, hosts_, effects);
   } else if (holds_alternative<world::TimerFired>(happening.what)) {
     clients_.timer(happening.at, hosts_, effects);
   }
@@ -424,6 +438,7 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
     const NodeId to = node::to(message);
     world_->request(cluster::kClientNode, to, world::PayloadRef(new KraftPayload(std::move(message))), channel);
   }
+  for (cluster::Reason& reason : effects.reasons) report(cluster::kClientNode, std::move(reason));
   for (cluster::OperationDone& done : effects.done) emit(cluster::kClientNode, std::move(done));
   world_->set_timer(cluster::kClientNode, clients_.wake_at());
 }
@@ -433,6 +448,7 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
 /// Of what happened, the brokers' other threads hear which ISRs their partitions are to have.
 void KraftCluster::settle_data() {
   if (!data_.is_own()) return;  // its owner does
+  for (auto& [id, reason] : data_->take_reasons()) emit(id, std::move(reason));
   for (cluster::Fact& fact : data_->take_facts()) emit(cluster::kClientNode, std::move(fact));
   for (data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(std::move(wanted));
 }
@@ -461,6 +477,7 @@ void KraftCluster::end(NodeId broker) {
 
 void KraftCluster::format(NodeId controller) {
   active_epoch_ = writable_epoch_ = served_epoch_ = kraft::Epoch(-1);  // of the quorum that was
+  partition_events_ = {};
   touched_ = index_of(controller);
   hosts_[touched_].disk = StoredReplica(initial_disk(*spec_, touched_));
 }

@@ -23,7 +23,9 @@
 #include "sim/kraft/clients.hpp"
 #include "sim/kraft/host.hpp"
 #include "sim/kraft/leaderships.hpp"
+#include "sim/kraft/partition_events.hpp"
 #include "sim/kraft/partitions_in_use.hpp"
+#include "sim/kraft/reasons.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::kraft_host {
@@ -169,7 +171,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void finish_write(Host& host);
   void go_on_after_write(Host& host, kraft::raft::Persist&& done);
   void send(Host& host, kraft::raft::Message&& message);
-  void request(const Host& host, NodeId to, world::PayloadRef payload, world::Channel channel);
+  void request(Host& host, NodeId to, world::PayloadRef payload, world::Channel channel);
   void answer(Host& host, world::ThreadNumber thread, NodeId to, kraft::CorrelationId id, world::PayloadRef payload);
   static void note_request(Host& host, world::ThreadNumber thread, const world::Arrived& request,
                            kraft::CorrelationId id);
@@ -185,6 +187,10 @@ class KraftCluster final : public cluster::ControlPlane {
   void set_active(std::optional<NodeId> controller);
   void note_leaderships(bool directory_failed = false);
   void emit(NodeId node, cluster::Fact fact);
+  void emit_and_trace(NodeId node, cluster::Fact fact);
+  void report(NodeId node, std::optional<cluster::Reason> reason);
+  void note_loss_on_disks(const Host& starting);
+  void note_loss_on_leader(const Host& leader);
 
   // ---- clients ----
   void client_handle(const world::Happening& happening);
@@ -216,6 +222,8 @@ class KraftCluster final : public cluster::ControlPlane {
   kraft::Epoch writable_epoch_{-1};
   kraft::Epoch served_epoch_{-1};
   Leaderships leaderships_;
+  PartitionEvents partition_events_;
+  ReasonThrottle throttle_;
 
   Clients clients_;
   cluster::Common<data::DataPlane> data_;

@@ -17,12 +17,52 @@ void KraftCluster::emit(NodeId id, cluster::Fact fact) {
   observations_.push_back({.at = world_->now(), .event = world_->current_event(), .node = id, .fact = std::move(fact)});
 }
 
+void KraftCluster::emit_and_trace(NodeId id, cluster::Fact fact) {
+  if (world_->trace().enabled()) world_->note(id == NodeId(-1) ? *active_ : id, line(fact));
+  emit(id, std::move(fact));
+}
+
+void KraftCluster::report(NodeId id, std::optional<cluster::Reason> reason) {
+  if (!reason || !throttle_.admits(world_->now(), id, *reason)) return;
+  if (world_->trace().enabled()) world_->note(id, "reason: " + line(*reason));
+  if (reason->kind == cluster::Reason::Kind::kExit) {
+    if (const auto partner = cluster::partner_of(*spec_, id)) emit(*partner, *reason);
+  }
+  emit(id, *std::move(reason));
+}
+
+/// Records that are on no controller's disk are lost, whether or not the quorum elects another leader.
+void KraftCluster::note_loss_on_disks(const Host& starting) {
+  if (!starting.disk.forgot()) return;
+  const auto missing = [&](const Host& host) { return partition_events_.missing_records(host.disk.contents().log); };
+  const Host* best = &starting;
+  for (const Host& host : hosts_) {
+    if (cluster::is_coordinator(host.id) && missing(host) < missing(*best)) best = &host;
+  }
+  const raft::Durable& kept = best->disk.contents();
+  if (const auto lost = partition_events_.take_loss(kept.log, kept.snapshots)) emit_and_trace(starting.id, *lost);
+}
+
+void KraftCluster::note_loss_on_leader(const Host& leader) {
+  const raft::Replica& replica = *leader.replica();
+  // Delayed votes can elect the leader of an epoch that has ended, which is harmless.
+  if (replica.epoch() <= partition_events_.committed_epoch() && !leader.disk.forgot()) return;
+  const auto lost = partition_events_.take_loss(replica.log(), replica.snapshots());
+  if (lost) emit_and_trace(leader.id, *lost);
+}
+
 void KraftCluster::observe(Host& host, const raft::Notice& notice) {
   if (!cluster::is_coordinator(host.id)) return;
   if (const auto* changed = get_if<raft::VotersChanged>(&notice)) {
     if (host.replica()->role() == raft::Role::kLeader) emit(host.id, cluster::VotersChanged{changed->voters.ids()});
   } else if (const auto* transition = get_if<raft::Transitioned>(&notice)) {
     observe_transition(host, *transition);
+  } else if (holds_alternative<raft::ShutdownComplete>(notice)) {
+    const raft::Replica& replica = *host.replica();
+    if (replica.is_voter() && replica.voters().size() > 1 && replica.leader_id().value_or(host.id) == host.id) {
+      report(host.id,
+             cluster::Reason{.request = "EndQuorumEpoch", .timeout = host.controller()->config().shutdown_timeout});
+    }
   } else if (const auto* committed = get_if<raft::Committed>(&notice)) {
     const raft::Replica& replica = *host.replica();
     if (replica.role() != raft::Role::kLeader) return;
@@ -62,6 +102,11 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
           },
           // One that was deposed and does not know it yet decides what nobody will ever commit.
           [&](const node::BrokerFenced& fenced) {
+            if (active_ == host.id && fenced.by_session) {
+              report(fenced.broker_id, cluster::Reason{.request = "BrokerHeartbeat",
+                                                       .key = "broker.session.timeout.ms",
+                                                       .timeout = host.controller()->config().broker_session_timeout});
+            }
             if (active_ == host.id) emit(fenced.broker_id, cluster::BrokerFenceChanged{true});
           },
           [&](const node::BrokerUnfenced& unfenced) {
@@ -76,6 +121,8 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
             if (active_ == found.controller_id) host.process.served_epoch = active_epoch_;
             note_served();
           },
+          [&](const node::RequestFailed& failed) { report(host.id, reason_for(failed)); },
+          [&](const node::LifecycleTimedOut& expired) { report(host.id, reason_for(expired)); },
           [&](const node::BrokerStateChanged&) {
             Clients::Effects effects;
             clients_.create_initial_topics(world_->now(), hosts_, effects);
@@ -88,6 +135,9 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
 void KraftCluster::observe_transition(Host& host, const raft::Transitioned& transition) {
   const std::int64_t epoch = transition.epoch.value();
   const std::string cause = line(transition.reason);
+  if (!spec_->raft_paper) {  // whose timeouts are not Kafka's keys
+    report(host.id, reason_for(transition, host.replica()->config().election, host.process.known_leader));
+  }
   emit(host.id, cluster::RoleChanged{line(transition.to), epoch});
   switch (transition.to) {
     case raft::Role::kProspective:
@@ -100,6 +150,7 @@ void KraftCluster::observe_transition(Host& host, const raft::Transitioned& tran
       emit(host.id, PhaseReached{Phase::kCandidate, epoch, cause});
       break;
     case raft::Role::kLeader:
+      note_loss_on_leader(host);
       // Elected means durably so: told when the quorum-state write is done.
       host.process.when_durable.push_back(PhaseReached{Phase::kElected, epoch, cause});
       break;
@@ -167,6 +218,9 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   const node::Controller* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
   const kraft::metadata::Image& image = *controller->committed_image();
+  for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image())) {
+    emit_and_trace(id, std::move(fact));
+  }
   leaderships_.look(
       image, [&](NodeId broker) { return unreadable_on(broker, image); },
       [&](NodeId node, cluster::Fact fact) { emit(node, std::move(fact)); }, directory_failed);

@@ -8,6 +8,7 @@
 #include <set>
 #include <span>
 
+#include "core/base/overloaded.hpp"
 #include "core/node/recovery.hpp"
 #include "core/records/bytes.hpp"
 

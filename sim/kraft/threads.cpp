@@ -33,6 +33,10 @@ T take_first(std::deque<T>& queue) {
 void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
   const node::Message& message = static_cast<const KraftPayload&>(*arrived.payload).message();
   const Service kind = service_of(message);
+  if (!visit([](const auto& held) { return is_request(held); }, message)) {
+    host.process.awaited[{arrived.from, arrived.channel}] = {};
+    report(host.id, rejection_in(message));
+  }
   if (const auto* m = get_if<raft::Message>(&message)) {
     if (raft::is_request(*m)) note_request(host, kRaftThread, arrived, m->correlation_id);
     world_->occupy({host.id, kRaftThread}, host.service.sample(kind));
@@ -119,6 +123,7 @@ void KraftCluster::go_on(Host& host, world::ThreadNumber thread) {
 
 void KraftCluster::step_raft(Host& host, raft::Input&& input) {
   raft_effects_.clear();
+  host.process.known_leader = host.replica()->leader_id();
   host.process.raft->step(world_->local_now(host.id), std::move(input), raft_effects_);
   settle_raft(host);
 }
@@ -134,6 +139,10 @@ void KraftCluster::settle_raft(Host& host) {
   for (const node::BatchCommitted& batch : raft_effects_.committed) observe(host, batch);
   for (const NodeId peer : effects.disconnects) {
     const kraft::Duration waited = host.replica()->config().request_timeout;
+    report(host.id, cluster::Reason{.request = std::string(host.process.awaited[{peer, host.raft_channel(peer)}]),
+                                    .key = "controller.quorum.request.timeout.ms",
+                                    .timeout = waited,
+                                    .peer = peer});
     world_->give_up(host.id, peer, host.raft_channel(peer), waited);
     dropped_connections_ = true;
   }
@@ -218,10 +227,20 @@ void KraftCluster::send(Host& host, raft::Message&& said) {
 
 /// Whoever is not to be found there, or refuses it, leaves it unanswered. (A damaged quorum-state file may name a
 /// leader that there is not.)
-void KraftCluster::request(const Host& host, NodeId to, world::PayloadRef payload, world::Channel channel) {
+void KraftCluster::request(Host& host, NodeId to, world::PayloadRef payload, world::Channel channel) {
   const Host* const asked = find(to);
   if (asked == nullptr) return;
-  if (!cluster::finds(*spec_, *host.spec, *asked->spec) && host.replica()->leader_id() != to) return;
+  const std::string_view api = node::api_name(static_cast<const KraftPayload&>(*payload).message());
+  host.process.awaited[{to, channel}] = api;
+  if (!cluster::finds(*spec_, *host.spec, *asked->spec) && host.replica()->leader_id() != to) {
+    using Kind = cluster::Reason::Kind;
+    const bool foreign = host.spec->cluster_id != asked->spec->cluster_id;
+    return report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,
+                                           .request = std::string(api),
+                                           .key = foreign ? "cluster.id" : "controller.quorum.voters",
+                                           .error = foreign ? line(kraft::Error::kInconsistentClusterId) : "",
+                                           .peer = to});
+  }
   world_->request(host.id, to, std::move(payload), channel);
 }
 

@@ -47,6 +47,7 @@ class RareDrawing {
     if (brokers_ > 0) elections(Dice(seed_, "swarm partition leaders"));
     if (brokers_ > 0) administration(Dice(seed_, "swarm administration"));
     if (brokers_ > 0) log_directories(Dice(seed_, "swarm log directories"));
+    if (brokers_ > 0) timeouts(Dice(seed_, "swarm timeouts"));
   }
 
  private:
@@ -210,6 +211,32 @@ class RareDrawing {
     config["min.insync.replicas"] = dice.one_to(2);
     config["replica.lag.time.max.ms"] = fetch * dice.weighted<std::int64_t>({{2, 1}, {8, 2}});
     config["replica.fetch.wait.max.ms"] = fetch / dice.weighted<std::int64_t>({{2, 1}, {8, 2}});
+    sometimes(dice, config, "replica.fetch.backoff.ms", {100, 3000});
+    sometimes(dice, config, "replica.socket.timeout.ms", {5000, 20'000});
+    sometimes(dice, config, "request.timeout.ms", {5000, 20'000});
+    Document& client = document_["workload"].back()["clients"]["config"] = Document::object();
+    sometimes(dice, client, "request.timeout.ms", {2000, 5000});
+    sometimes(dice, client, "delivery.timeout.ms", {31'000, 60'000});
+    sometimes(dice, client, "metadata.max.age.ms", {1000, 5000});
+    sometimes(dice, client, "fetch.max.wait.ms", {100, 1500});
+  }
+
+  /// Sets the key to one of two values in a quarter of the scenarios.
+  static void sometimes(Dice& dice, Document& config, const char* key, std::array<std::int64_t, 2> values) {
+    if (dice.chance(1, 4)) config[key] = values[dice.chance(1, 2) ? 0 : 1];
+  }
+
+  void timeouts(Dice dice) {
+    if (!dice.chance(1, 2)) return;
+    Document& controllers = document_["cluster"]["controllers"]["config"];
+    sometimes(dice, controllers, "unclean.leader.election.interval.ms", {200, 3000});
+    sometimes(dice, controllers, "socket.connection.setup.timeout.ms", {2000, 5000});
+    if (dice.chance(1, 4)) controllers["controller.periodic.tasks"] = 0;
+    if (dice.chance(1, 4)) controllers["controller.quorum.begin.epoch.silent.only"] = 0;
+    Document& brokers = document_["cluster"]["brokers"]["config"];
+    sometimes(dice, brokers, "socket.connection.setup.timeout.ms", {2000, 5000});
+    sometimes(dice, brokers, "controller.socket.timeout.ms", {3000, 10'000});
+    if (dice.chance(1, 4)) brokers["controlled.shutdown.enable"] = false;
   }
 
   /// Who may lead a partition whose in-sync replicas are all gone. Unclean elections lose records by design, which

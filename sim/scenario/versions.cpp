@@ -49,6 +49,14 @@ const std::vector<VersionChange>& version_changes() {
   constexpr auto kZookeeper = Coordination::kZookeeper;
   constexpr auto kController = KeyRole::kController;
   constexpr auto kBroker = KeyRole::kBroker;
+  constexpr auto kClient = KeyRole::kClient;
+  constexpr std::string_view kStrictMinIsr =
+      "The high watermark stops while the ISR is below min.insync.replicas, which is capped at the replication factor. "
+      "Before, consumers kept reading, and a topic with too few replicas rejected every acks=all write.";
+  constexpr std::string_view kBackoff = "Client retry backoff grows from 100 ms to 1 s. Before, it was constant.";
+  constexpr std::string_view kDiscovery =
+      "Clients learn of a new leader from the error response and retry at once. Before, they backed off and refreshed "
+      "their metadata.";
   // tidy: allow(static) because it is a constant table.
   static const std::vector<VersionChange> kChanges{
       {"KAFKA-5642", "1.1", kZookeeper, kBroker, "controller.sequential", 1,
@@ -68,6 +76,12 @@ const std::vector<VersionChange>& version_changes() {
       {"KAFKA-15489", "3.7", kKraft, kController, "controller.quorum.check.quorum", 0,
        "A leader that no majority fetches from resigns; before, one that was cut off stayed the active controller of "
        "its side for as long as that lasted."},
+      {"KAFKA-15583", "3.7", kKraft, kBroker, "replica.strict.min.isr", 0, kStrictMinIsr},
+      {"KAFKA-15583", "3.7", kZookeeper, kBroker, "replica.strict.min.isr", 0, kStrictMinIsr},
+      {"KIP-580", "3.7", kKraft, kClient, "retry.backoff.max.ms", 100, kBackoff},
+      {"KIP-580", "3.7", kZookeeper, kClient, "retry.backoff.max.ms", 100, kBackoff},
+      {"KIP-951", "3.7", kKraft, kClient, "client.leader.discovery", 0, kDiscovery},
+      {"KIP-951", "3.7", kZookeeper, kClient, "client.leader.discovery", 0, kDiscovery},
       {"KAFKA-12670", "3.9", kKraft, kController, "controller.heeds.unclean.election", 0,
        "unclean.leader.election.enable counts: where no replica with all records lives, another leads; before, nobody "
        "did until an administrator ran kafka-leader-election."},
@@ -78,6 +92,9 @@ const std::vector<VersionChange>& version_changes() {
       {"KAFKA-17793", "4.0", kKraft, kController, "controller.sessions.outlive.fencing", 0,
        "The session of a broker that stopped cleanly goes on: back within 9 s, it waits for its end before it can "
        "register; before, it registered at once."},
+      {"KAFKA-17793", "4.0", kKraft, kController, "controller.periodic.tasks", 0,
+       "Sessions are checked eight times per session timeout, and preferred leaders are elected every 300 s. Before, a "
+       "broker was fenced as its session expired, and the 300 s started when a partition lost its preferred leader."},
       {"KAFKA-19130", "4.1", kKraft, kController, "controller.sessions.begin.for.fenced", 1,
        "After a change of the controller a broker that had stopped cleanly can come back at once; before, when a "
        "session of 9 s had ended that the new controller gave it. It matters most where there is one node."},
@@ -94,6 +111,8 @@ const std::vector<VersionChange>& version_changes() {
        "Followers hear of a commit at once; before, with the next record, up to half a second later."},
       {"KIP-1166", "4.1", kKraft, kBroker, "controller.quorum.fetch.high.watermark", 0,
        "The same for brokers: they begin to lead partitions that much sooner."},
+      {"KAFKA-16926", "4.2", kKraft, kController, "controller.quorum.begin.epoch.silent.only", 0,
+       "The leader repeats BeginQuorumEpoch only to voters that do not fetch. Before, it sent it to all voters."},
   };
   return kChanges;
 }

@@ -28,6 +28,33 @@ void check_same(const Map& map, const Oracle& oracle) {
   RC_ASSERT(it == map.end());
 }
 
+TEST_CASE("diff reports exactly the changed entries, in key order") {
+  using Changes = std::vector<std::pair<std::string, std::string>>;
+  constexpr int kKeys = 1000;
+  const auto text = [](const std::string* value) { return value == nullptr ? "none" : *value; };
+  Rng rng(1);
+  Map map;
+  for (const int edits : {1, 20, 2000, 0, 1, 3, 50, 1, 3000, 2}) {
+    const Map before = map;
+    for (int i = 0; i < edits; ++i) {
+      const auto key = static_cast<int>(rng.below(kKeys));
+      if (rng.chance(1, 3)) {
+        map.erase(key);
+      } else {
+        map.upsert(key) = std::to_string(key + i % 2);
+      }
+    }
+    Changes expected;
+    for (int key = 0; key < kKeys; ++key) {
+      const std::pair change{text(before.find(key)), text(map.find(key))};
+      if (change.first != change.second) expected.push_back(change);
+    }
+    Changes found;
+    before.diff(map, [&](const auto* was, const auto* is) { found.emplace_back(text(was), text(is)); });
+    CHECK(found == expected);
+  }
+}
+
 TEST_CASE("every operation answers as std::map does, and no copy changes") {
   const bool ok = rc::check("CowMap is std::map", [] {
     Map map;

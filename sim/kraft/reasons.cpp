@@ -1,0 +1,110 @@
+// A reason has no key where Kafka hard-codes or derives the limit.
+#include "sim/kraft/reasons.hpp"
+
+#include <algorithm>
+
+namespace kraftsim::kraft_host {
+namespace {
+
+kraft::Error error_code_in(const kraft::raft::Message& message) {
+  return visit(
+      [](const auto& body) {
+        if constexpr (requires { body.error; }) {
+          return body.error;
+        } else {
+          return kraft::Error::kNone;
+        }
+      },
+      message.body);
+}
+
+kraft::Error error_code_in(const kraft::node::Rpc& rpc) {
+  if (is_request(rpc)) return kraft::Error::kNone;
+  if (const auto* altered = get_if<kraft::node::AlterPartitionResponse>(&rpc.body)) {
+    for (const auto& topic : altered->topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code != kraft::Error::kNone) return partition.error_code;
+      }
+    }
+  }
+  return kraft::node::error_of(rpc.body);
+}
+
+}  // namespace
+
+std::optional<cluster::Reason> rejection_in(const kraft::node::Message& message) {
+  const kraft::Error error = visit([](const auto& held) { return error_code_in(held); }, message);
+  if (error == kraft::Error::kNone) return std::nullopt;
+  // A restarted broker is rejected until the session of its previous incarnation expires.
+  const bool awaits_session = error == kraft::Error::kDuplicateBrokerRegistration;
+  return cluster::Reason{.kind = cluster::Reason::Kind::kRejection,
+                         .request = std::string(kraft::node::api_name(message)),
+                         .key = awaits_session ? "broker.session.timeout.ms" : "",
+                         .error = line(error),
+                         .peer = kraft::node::from(message)};
+}
+
+std::optional<cluster::Reason> reason_for(const kraft::raft::Transitioned& transition,
+                                          const kraft::raft::ElectionPolicy& policy,
+                                          std::optional<kraft::NodeId> leader) {
+  constexpr const char* kFetchTimeout = "controller.quorum.fetch.timeout.ms";
+  switch (transition.reason) {
+    case kraft::raft::Reason::kFetchTimeout:
+      return cluster::Reason{
+          .request = "Fetch", .key = kFetchTimeout, .timeout = policy.follower_timeout.low, .peer = leader};
+    case kraft::raft::Reason::kCheckQuorum:
+      return cluster::Reason{.key = kFetchTimeout, .timeout = policy.check_quorum_timeout};
+    case kraft::raft::Reason::kElectionTimeout:
+      return cluster::Reason{
+          .request = "Vote", .key = "controller.quorum.election.timeout.ms", .timeout = policy.election_timeout.low};
+    default: return std::nullopt;
+  }
+}
+
+cluster::Reason reason_for(const kraft::node::RequestFailed& failed) {
+  using Cause = kraft::node::RequestFailed::Cause;
+  cluster::Reason reason{.request = std::string(failed.api), .timeout = failed.timeout, .peer = failed.controller};
+  switch (failed.cause) {
+    case Cause::kNoController: reason.kind = cluster::Reason::Kind::kUnreachable; break;
+    case Cause::kSocketTimeout: reason.key = "controller.socket.timeout.ms"; break;
+    case Cause::kHeartbeatInterval: reason.key = "broker.heartbeat.interval.ms"; break;
+    case Cause::kRetryTimeout: reason.error = line(kraft::Error::kRequestTimedOut); break;
+  }
+  return reason;
+}
+
+cluster::Reason reason_for(const kraft::node::LifecycleTimedOut& expired) {
+  using Wait = kraft::node::LifecycleTimedOut::Wait;
+  const auto exit = [&](const char* api, const char* key) {
+    return cluster::Reason{
+        .kind = cluster::Reason::Kind::kExit, .request = api, .key = key, .timeout = expired.timeout};
+  };
+  switch (expired.wait) {
+    case Wait::kRegistration: return exit("BrokerRegistration", "initial.broker.registration.timeout.ms");
+    case Wait::kControlledShutdown: return exit("BrokerHeartbeat", "controlled.shutdown.enable");
+    case Wait::kLogDirFailure: return exit("BrokerHeartbeat", "log.dir.failure.timeout.ms");
+  }
+  return {};
+}
+
+cluster::Reason reason_for(const world::ConnectionLost& lost, std::string_view api) {
+  return {.kind = cluster::Reason::Kind::kUnreachable,
+          .request = std::string(api),
+          .key = lost.timed_out ? "socket.connection.setup.timeout.ms" : "",
+          .timeout = lost.timed_out,
+          .peer = lost.peer};
+}
+
+cluster::Reason exit_with(kraft::Error error) { return {.kind = cluster::Reason::Kind::kExit, .error = line(error)}; }
+
+bool ReasonThrottle::admits(kraft::Time now, kraft::NodeId node, const cluster::Reason& reason) {
+  constexpr kraft::Duration kPeriod = std::chrono::seconds(1);
+  if (reason.kind == cluster::Reason::Kind::kTimeout || reason.kind == cluster::Reason::Kind::kExit) return true;
+  auto& recent = recent_[node];
+  std::erase_if(recent, [&](const auto& entry) { return entry.first + kPeriod <= now; });
+  if (std::ranges::any_of(recent, [&](const auto& entry) { return entry.second == reason; })) return false;
+  recent.emplace_back(now, reason);
+  return true;
+}
+
+}  // namespace kraftsim::kraft_host

@@ -1,0 +1,39 @@
+// Translates the timeouts, error responses and exits of KRaft nodes into cluster::Reason, which names Kafka's
+// configuration keys and error codes.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/node/step.hpp"
+#include "core/raft/config.hpp"
+#include "sim/cluster/reason.hpp"
+#include "sim/world/happening.hpp"
+
+namespace kraftsim::kraft_host {
+
+/// None unless the message is a response with an error code.
+[[nodiscard]] std::optional<cluster::Reason> rejection_in(const kraft::node::Message& message);
+/// None unless a timeout caused the transition. `leader` is the one that the replica knew before.
+[[nodiscard]] std::optional<cluster::Reason> reason_for(const kraft::raft::Transitioned& transition,
+                                                        const kraft::raft::ElectionPolicy& policy,
+                                                        std::optional<kraft::NodeId> leader);
+[[nodiscard]] cluster::Reason reason_for(const kraft::node::RequestFailed& failed);
+[[nodiscard]] cluster::Reason reason_for(const kraft::node::LifecycleTimedOut& expired);
+[[nodiscard]] cluster::Reason reason_for(const world::ConnectionLost& lost, std::string_view api);
+[[nodiscard]] cluster::Reason exit_with(kraft::Error error);
+
+/// Retry loops run every few milliseconds. This admits a node's identical rejections and connection failures once per
+/// second, and all timeouts and exits.
+class ReasonThrottle {
+ public:
+  [[nodiscard]] bool admits(kraft::Time now, kraft::NodeId node, const cluster::Reason& reason);
+
+ private:
+  std::map<kraft::NodeId, std::vector<std::pair<kraft::Time, cluster::Reason>>> recent_;
+};
+
+}  // namespace kraftsim::kraft_host
