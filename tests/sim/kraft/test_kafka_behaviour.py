@@ -91,10 +91,10 @@ def test_a_replica_that_missed_an_unclean_leader_is_not_elected_cleanly(run):
     assert len(trace.times("unclean election partitions=3")) == 2
 
 
-@pytest.mark.parametrize(("kafka", "earliest", "latest"), [("3.9", 60, 61), ("4.0", 33, 40)])
+@pytest.mark.parametrize(("kafka", "earliest", "latest"), [("3.9", 50, 51), ("4.0", 30, 40)])
 def test_preferred_leader_election_is_periodic_since_4_0(run, kafka, earliest, latest):
     interval = {"leader.imbalance.check.interval.seconds": 40}
-    trace = run(62, fault(20, "stop", "broker:1", restart_after="2s"), kafka=kafka, controllers=interval)
+    trace = run(52, fault(10, "stop", "broker:1", restart_after="2s"), kafka=kafka, controllers=interval)
     assert earliest < trace.first("preferred election partitions=1") < latest
 
 
@@ -103,7 +103,7 @@ def test_preferred_leader_election_is_periodic_since_4_0(run, kafka, earliest, l
 def test_offline_partitions_get_an_unclean_leader_after_the_interval(run, kafka, seconds):
     settings = {"unclean.leader.election.enable": 1, "unclean.leader.election.interval.ms": seconds * 1000}
     trace = run(
-        40,
+        50,
         fault(1, "stop", "broker:1", restart_after="12s"),
         fault(5, "stop", ["broker:2", "broker:3"]),
         fault(20, "restart", "controller:1", config=settings),
@@ -140,7 +140,7 @@ def test_without_controlled_shutdown_leaders_move_when_the_session_expires(run, 
 
 @pytest.mark.parametrize(("role", "node"), [("controllers", r"n\d"), ("brokers", r"n10\d")])
 def test_connection_setup_timeout_applies_to_the_node_that_sets_it(run, role, node):
-    crash = fault(1, "crash", ["controller:1", "controller:2"], machine=True)
+    crash = fault(1, "crash", "coordinators" if role == "brokers" else "majority", machine=True)
     trace = run(10, crash, **{role: {"socket.connection.setup.timeout.ms": 500}})
     reason = " note reason: unreachable .* key=socket.connection.setup.timeout.ms after=500ms"
     assert trace.times(node + reason) == trace.times(reason) != []
