@@ -204,11 +204,17 @@ class Chain {
         case measure::Kind::kMoveStuck:
         case measure::Kind::kMoveEnded:
         case measure::Kind::kTopicsDeleted:
+        case measure::Kind::kMetadataLost:
+        case measure::Kind::kIsrShrunk:
+        case measure::Kind::kPreferredElection:
+        case measure::Kind::kUncleanElection:
+        case measure::Kind::kRegistrationFailed:
         case measure::Kind::kVotersChange: break;
         case measure::Kind::kFault:
         case measure::Kind::kStopped:
         case measure::Kind::kSessionsBack:
         case measure::Kind::kBrokersBack:
+        case measure::Kind::kIsrExpanded:
         case measure::Kind::kPartitionsUnserved:
         case measure::Kind::kWritingStood:
         case measure::Kind::kReadingStood:

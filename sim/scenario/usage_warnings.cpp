@@ -27,12 +27,12 @@ void warn_of_unreplicated_topics(const ObjectView& root, const Scenario& scenari
 
 /// Whether one run can have enough failovers for a quantile.
 bool repeats_faults(const ObjectView& root) {
-  constexpr std::int64_t kEnough = 10;
+  constexpr std::int64_t kManyOccurrences = 10;
   std::int64_t occurrences = 0;
   for (const ObjectView& fault : root.objects("faults")) {
-    occurrences += fault.has("times") ? fault.integer("times") : fault.has("every") ? kEnough : 1;
+    occurrences += fault.has("times") ? fault.integer("times") : fault.has("every") ? kManyOccurrences : 1;
   }
-  return occurrences >= kEnough && !root.boolean("stop_at_first_failover");
+  return occurrences >= kManyOccurrences && !root.boolean("stop_at_first_failover");
 }
 
 void warn_of_expectation(const ObjectView& root, const ObjectView& expected, Problems& problems) {
