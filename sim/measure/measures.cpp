@@ -17,6 +17,10 @@ std::int64_t Measures::brokers_fenced() const {
   return std::ranges::count(fencings, false, &Fenced::asked);
 }
 
+bool Measures::is_open(Missed::What what) const {
+  return std::ranges::any_of(missed, [what](const Missed& outage) { return outage.what == what && !outage.to; });
+}
+
 std::string line(When when) {
   switch (when) {
     case When::kBefore: return "before";

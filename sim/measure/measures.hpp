@@ -129,6 +129,7 @@ struct Missed {
     kNoMajority,   // too few controllers ran, were connected and could write
     kAlone,        // the only controller did not
   } why{};
+  Duration longest{};  // of a single partition, or else of the whole outage; a lower bound without `to`
 };
 [[nodiscard]] std::string line(Missed::What what);  // "controller": as in Unavailable
 [[nodiscard]] std::string line(Missed::Why why);    // "split vote"; empty: none
@@ -187,15 +188,17 @@ struct JmxSample {
 struct NotModelled {
   std::string mechanism;  // a stable identifier, such as "log_recovery"
   std::string text;
+  bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
 };
 
 /// Waits that had not ended when the run did, with their length so far.
 struct Unfinished {
-  std::optional<Duration> shutdown{};           // the longest clean stop in progress
+  std::optional<Duration> shutdown{};           // the longest clean stop in progress, or cut short by a kill
   std::optional<Duration> ensemble_failover{};  // ZooKeeper has no serving leader, since the fault
   std::optional<Duration> zookeeper_write{};    // since the last response, if writing ZooKeeper clients are overdue
   std::vector<NodeId> brokers{};                // live brokers that have not found the controller of the last failover
   bool established = false;                     // a reachable voter does not yet follow the leader of the last failover
+  bool recent_fault = false;                    // a fault began too recently for clients to have detected an outage
 };
 
 struct Measures {
@@ -225,11 +228,14 @@ struct Measures {
   std::vector<Moving> migration;   // of drivers that had something to do
   std::int64_t zookeeper_behind = 0;  // records, at most, while both were written to
   std::int64_t topics_lost = 0;       // by a return to ZooKeeper
+  std::int64_t metadata_lost = 0;     // committed metadata records, or ZooKeeper transactions
   std::string summary;                    // one sentence: what clients went through
   std::vector<Entry> story;               // in order of time
 
   /// Times that a broker was thrown out without having asked for it.
   [[nodiscard]] std::int64_t brokers_fenced() const;
+  /// Whether such an outage had not ended when the run did.
+  [[nodiscard]] bool is_open(Missed::What what) const;
 };
 
 }  // namespace kraftsim::measure

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/censored.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/measure/statistics.hpp"
 
@@ -28,15 +29,29 @@ enum class Unit : std::uint8_t {
 [[nodiscard]] std::string line(Unit unit);  // "", "ns", "partition ns", "count"
 
 struct Metric {
+  using Getter = std::optional<std::int64_t> (*)(const Measures& measures, std::size_t which);
+
   std::string_view name;
   Unit unit;
   std::string_view per;    // "failover", "batch", "operation", "run": what one value stands for (tables.hpp)
   std::string_view what;
   std::string_view kafka;  // Kafka's own name of it; empty where it has none
-  std::optional<std::int64_t> (*value)(const Measures& measures, std::size_t which);
+  Getter value;
   std::optional<cluster::Coordination> only{};  // under which there is such a thing; none: under both
   bool more_is_better = false;
+  Getter so_far = nullptr;  // a lower bound, if the value was still growing at the end (lower_bounds.hpp)
 
+  [[nodiscard]] constexpr Metric open_if(Getter lower_bound) const {
+    Metric metric = *this;
+    metric.so_far = lower_bound;
+    return metric;
+  }
+  /// False for a saved result of a release that did not store this metric.
+  [[nodiscard]] bool recorded(const Measures& measures) const;
+  /// The value of one row. Unlike `value`, it exists for a wait that had not ended, and says if it is a lower bound.
+  [[nodiscard]] std::optional<Sample> sample(const Measures& measures, std::size_t which) const;
+  /// The samples of all rows, in order.
+  [[nodiscard]] std::vector<Sample> observed(const Measures& measures) const;
   /// Every value that there is, in order.
   [[nodiscard]] std::vector<std::int64_t> samples(const Measures& measures) const;
   /// Those that designs are compared by. Of failovers where something was struck, only what a fault led to: a design

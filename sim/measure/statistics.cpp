@@ -26,12 +26,15 @@ double mean_of(std::span<const double> numbers) {
 
 Sorted::Sorted(std::vector<std::int64_t> samples) : samples_(std::move(samples)) { std::ranges::sort(samples_); }
 
-std::optional<std::int64_t> Sorted::quantile(std::uint32_t millionths) const {
+std::size_t nearest_rank(std::size_t count, std::uint32_t millionths) {
   ENSURE_LE(millionths, 1'000'000U);
-  if (samples_.empty()) return std::nullopt;
-  const Wide product = Wide{millionths} * static_cast<Wide>(samples_.size());
-  const auto rank = static_cast<std::size_t>((product + 999'999) / 1'000'000);  // rounded up, from 1
-  return samples_[rank == 0 ? 0 : rank - 1];
+  const Wide product = Wide{millionths} * static_cast<Wide>(count);
+  return std::max<std::size_t>(1, static_cast<std::size_t>((product + 999'999) / 1'000'000));
+}
+
+std::optional<std::int64_t> Sorted::quantile(std::uint32_t millionths) const {
+  const std::size_t rank = nearest_rank(samples_.size(), millionths);
+  return samples_.empty() ? std::nullopt : std::optional(samples_[rank - 1]);
 }
 
 std::optional<double> Sorted::mean() const {

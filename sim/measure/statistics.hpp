@@ -12,6 +12,9 @@
 
 namespace kraftsim::measure {
 
+/// The position of a quantile among `count` sorted samples, counted from 1.
+[[nodiscard]] std::size_t nearest_rank(std::size_t count, std::uint32_t millionths);
+
 /// Samples in ascending order, ready for any number of questions.
 class Sorted {
  public:

@@ -23,6 +23,8 @@ std::string who(const Measures& measures, const std::vector<NodeId>& nodes) {
   return text;
 }
 
+cluster::Reason main_reason(const Entry& entry) { return entry.reasons.empty() ? cluster::Reason{} : entry.reasons[0]; }
+
 template <class Row, std::vector<Row> Measures::*kRows>
 std::size_t rows(const Measures& measures) {
   return (measures.*kRows).size();
@@ -76,7 +78,13 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) {
                       const auto& duration = m.story[i].duration;
                       return duration ? Number(duration->count()) : Number();
-                    }}}},
+                    }},
+                   {"open", Unit::kNone, "1 if it had not ended when the run did: duration_ns is a lower bound",
+                    +[](const Measures& m, std::size_t i) { return Number(m.story[i].open ? 1 : 0); }},
+                   {"key", Unit::kNone, "the configuration key of its main reason",
+                    +[](const Measures& m, std::size_t i) { return main_reason(m.story[i]).key; }},
+                   {"error", Unit::kNone, "the Kafka error code of its main reason",
+                    +[](const Measures& m, std::size_t i) { return main_reason(m.story[i]).error; }}}},
       {.name = "faults",
        .per = "fault",
        .what = "the faults, as they were carried out",
@@ -174,7 +182,10 @@ std::vector<TableCard> make_tables() {
                    {"why", Unit::kNone,
                     "of a controller: interrupted (it went on by itself), election, split vote, no majority, or only "
                     "controller (the only one there is was away)",
-                    +[](const Measures& m, std::size_t i) { return line(m.missed[i].why); }}},
+                    +[](const Measures& m, std::size_t i) { return line(m.missed[i].why); }},
+                   {"longest_ns", Unit::kNanoseconds,
+                    "the longest outage of one partition, or else the duration; a lower bound if to_ns is missing",
+                    +[](const Measures& m, std::size_t i) { return Number(m.missed[i].longest.count()); }}},
        .timeline = true},
       {.name = "commits",
        .per = "batch",

@@ -2,11 +2,10 @@
 #include "sim/scenario/expect.hpp"
 
 #include <algorithm>
-#include <numeric>
 
 #include "sim/measure/chronicle.hpp"
+#include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
-#include "sim/measure/statistics.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -16,8 +15,8 @@ std::string words(const Expectation& expected) {
   if (expected.metric.empty())
     return expected.verdict + " within " + kraft::line(expected.within) + " after the last fault";
   if (expected.most) return expected.metric + " at most " + std::to_string(*expected.most);
-  std::string percent = std::to_string(expected.quantile_millionths / 10'000);
-  std::string text = expected.metric + " p" + percent;
+  std::string text = expected.metric + " p" + std::to_string(expected.quantile_millionths / 10'000);
+  if (const auto tenths = expected.quantile_millionths % 10'000 / 1'000) text += "." + std::to_string(tenths);
   if (expected.above) text += " above " + kraft::line(*expected.above);
   if (expected.below) text += " below " + kraft::line(*expected.below);
   return text;
@@ -65,33 +64,79 @@ ExpectationResult judge(const Expectation& expected, std::optional<kraft::Durati
     if (!recovery && watched > expected.within) result.held = false;
     return result;
   }
-  const measure::Metric* metric = measure::find_metric(expected.metric);
-  ENSURE(metric != nullptr, "the reader lets no other metric pass");
-  const measure::Sorted samples(metric->samples(run.measures));
-  if (expected.most) {
-    if (samples.count() == 0) return result;
-    const std::int64_t all = std::accumulate(samples.samples().begin(), samples.samples().end(), std::int64_t{0});
-    result.held = all <= *expected.most;
-    result.observed = "there were " + std::to_string(all);
-    return result;
+  return judge_bounds(expected, samples_for(expected, run.measures));
+}
+
+/// Whether every value in the range is within the limits, or none is.
+std::optional<bool> is_within(const measure::Range& range, const Expectation& expected) {
+  const auto below = expected.below ? std::optional(expected.below->count()) : std::nullopt;
+  const auto above = expected.above ? std::optional(expected.above->count()) : std::nullopt;
+  if ((below && range.low >= *below) || (above && range.high && *range.high <= *above)) return false;
+  if ((below && !(range.high && *range.high < *below)) || (above && range.low <= *above)) return std::nullopt;
+  return true;
+}
+
+/// An expectation that holds for part of a run says nothing about the rest.
+void discount_if_cut_short(const measure::Measures& measures, ExpectationResult& result) {
+  if (!measures.cut_short || result.held != true) return;
+  result.held.reset();
+  result.observed = "no violation until the run ended early";
+}
+
+/// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
+void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
+  const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
+  if (gap == measures.not_modelled.end() || result.held || !result.lower_bound) return;
+  const auto bound = measure::find_metric(expected.metric)->so_far;
+  if (bound == measure::so_far::writing || bound == measure::so_far::reading) {
+    result.observed = "not modelled: " + gap->text;
   }
-  result.observed_ns = samples.quantile(expected.quantile_millionths);
-  if (!result.observed_ns) return result;
-  result.held = (!expected.below || *result.observed_ns < expected.below->count()) &&
-                (!expected.above || *result.observed_ns > expected.above->count());
-  return result;
 }
 
 }  // namespace
 
+std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures) {
+  const measure::Metric* metric = measure::find_metric(expected.metric);
+  ENSURE(metric != nullptr, "the reader lets no other metric pass");
+  std::vector<measure::Sample> samples = metric->observed(measures);
+  // A batch has a row only once it is committed. Without a controller at the end, one may be waiting.
+  if (metric->per == "batch" && !samples.empty() && measures.is_open(measure::Missed::What::kController)) {
+    samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
+  }
+  return samples;
+}
+
+ExpectationResult judge_bounds(const Expectation& expected, std::span<const measure::Sample> samples) {
+  ExpectationResult result;
+  result.text = words(expected);
+  const measure::Censored all(samples);
+  if (all.count() == 0) return result;
+  if (expected.most) {
+    const measure::Sample sum = *all.sum();
+    if (sum.value > *expected.most || !sum.open) result.held = sum.value <= *expected.most;
+    result.lower_bound = sum.open;
+    result.observed = "there were " + std::to_string(sum.value) + (sum.open ? " so far" : "");
+  } else {
+    const measure::Range range = *all.quantile_range(expected.quantile_millionths);
+    result.held = is_within(range, expected);
+    result.observed_ns = range.low;
+    result.lower_bound = range.sample().open;
+    if (result.lower_bound) result.observed = "> " + measure::about(Duration(range.low));
+  }
+  if (result.lower_bound) result.observed += ", still open when the run ended";
+  return result;
+}
+
 void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration> recovery, kraft::Duration watched,
                         RunResult& result) {
   for (const Expectation& expected : scenario.expect) {
-    if (expected.coordination && *expected.coordination != result.coordination) continue;
-    result.expect.push_back(judge(expected, recovery, watched, scenario.jmx, result));
-    const ExpectationResult& judged = result.expect.back();
+    if (expected.over_sweep || expected.coordination.value_or(result.coordination) != result.coordination) continue;
+    ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
+    name_model_gap(expected, result.measures, judged);
+    discount_if_cut_short(result.measures, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {
+      if (result.verdict == Verdict::kInconclusive) continue;  // the first reason stays
       result.verdict = Verdict::kInconclusive;
       result.detail = judged.observed.empty() ? "no sample for the expectation: " + judged.text
                                               : judged.text + ": " + judged.observed;

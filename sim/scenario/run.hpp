@@ -29,8 +29,9 @@ struct RunOptions {
 struct ExpectationResult {
   std::string text;
   std::optional<std::int64_t> observed_ns;
-  std::optional<bool> held;  // none: there was no sample
+  std::optional<bool> held;  // none: there was no sample, or the samples do not decide it
   std::string observed{};    // in words, where it is no duration
+  bool lower_bound = false;  // the observed value was still growing when the run ended
 };
 
 /// How the liveness phase went, if the scenario asks for one and the run got that far.

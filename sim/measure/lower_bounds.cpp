@@ -1,0 +1,116 @@
+// Only the last failover can be unfinished: an earlier one that lacks a phase was superseded by the next.
+#include "sim/measure/lower_bounds.hpp"
+
+#include <algorithm>
+
+#include "sim/measure/tables.hpp"
+
+namespace kraftsim::measure::so_far {
+namespace {
+
+Bound measured_if(bool open) { return open ? Bound(0) : Bound(); }
+Bound bound_of(const std::optional<Duration>& length) { return length ? Bound(length->count()) : Bound(); }
+
+bool is_last(const Measures& measures, std::size_t failover) { return failover + 1 == measures.failovers.size(); }
+
+bool is_electing(const Measures& measures, std::size_t failover) {
+  return is_last(measures, failover) && !measures.failovers[failover].at(Phase::kElected);
+}
+
+bool awaits(const Measures& measures, const Failover& failover, Phase phase) {
+  const bool elected = failover.at(Phase::kElected).has_value();
+  const bool active = failover.at(Phase::kActive).has_value();
+  switch (phase) {
+    case Phase::kDetected:
+    case Phase::kPreVote: return !elected && !failover.at(Phase::kCandidate);  // a handover skips both
+    case Phase::kSessionExpired: return !elected && !failover.at(Phase::kEphemeralDeleted);
+    case Phase::kCandidate:
+    case Phase::kEphemeralDeleted:
+    case Phase::kElected: return !elected;
+    case Phase::kWritable:
+    case Phase::kStateLoaded:
+    case Phase::kActive: return !active;
+    case Phase::kEstablished: return !active || measures.unfinished.established;
+    case Phase::kLastBrokerTold:
+    case Phase::kBrokersServed: return !active || !measures.unfinished.brokers.empty();
+  }
+  return false;
+}
+
+/// Clients report an outage only after it has lasted a while, and not at all if the model lacks its cause.
+Bound client_outage(const Measures& measures, Missed::What what) {
+  const bool hidden = std::ranges::any_of(measures.not_modelled, &NotModelled::hides_client_outages);
+  return measured_if(measures.data.has(what == Missed::What::kReading) &&
+                     (measures.is_open(what) || measures.unfinished.recent_fault || hidden));
+}
+
+}  // namespace
+
+Bound phase(const Measures& measures, std::size_t failover, Phase phase) {
+  const Failover& last = measures.failovers[failover];
+  if (!is_last(measures, failover) || last.at(phase) || !awaits(measures, last, phase)) return {};
+  return (measures.end - last.fault_at).count();
+}
+
+Bound election(const Measures& measures, std::size_t failover) {
+  if (!is_electing(measures, failover)) return {};
+  const Failover& last = measures.failovers[failover];
+  const auto& detected = last.at(Phase::kDetected);
+  return detected ? (measures.end - last.fault_at - *detected).count() : 0;
+}
+
+Bound epochs(const Measures& measures, std::size_t failover) { return measured_if(is_electing(measures, failover)); }
+
+Bound split_votes(const Measures& measures, std::size_t failover) {
+  return measured_if(is_electing(measures, failover) && measures.failovers[failover].elections < 2);
+}
+
+Bound heartbeats(const Measures& measures, std::size_t broker) {
+  const auto [failover, turned] = turned_at(measures, broker);
+  const bool waits = std::ranges::count(measures.unfinished.brokers, turned->broker) > 0;
+  if (turned->heartbeats || !waits || !is_last(measures, failover)) return {};
+  // The broker may have switched already, with its first heartbeat still to come. It cannot have before the election.
+  return bound_of(measures.failovers[failover].at(Phase::kElected));
+}
+
+Bound unfenced(const Measures& measures, std::size_t fencing) {
+  const Fenced& fenced = measures.fencings[fencing];
+  if (fenced.to || fenced.asked || !fenced.after) return {};
+  return (measures.end - fenced.from + *fenced.after).count();
+}
+
+Bound operation(const Measures& measures, std::size_t operation) {
+  return measured_if(!measures.operations.asked[operation].answered);
+}
+
+Bound controller(const Measures& measures, std::size_t) {
+  return measured_if(measures.is_open(Missed::What::kController));
+}
+
+Bound changes(const Measures& measures, std::size_t) {
+  return measured_if(!measures.operations.asked.empty() &&
+                     (measures.is_open(Missed::What::kChanges) || measures.unfinished.recent_fault));
+}
+
+Bound partitions(const Measures& measures, std::size_t) {
+  return measured_if(measures.is_open(Missed::What::kPartitions));
+}
+
+Bound writing(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kWriting); }
+
+Bound reading(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kReading); }
+
+/// The next leader's log decides which records survive, so the loss of a partition without a leader is not known yet.
+Bound records_lost(const Measures& measures, std::size_t) {
+  return measured_if(measures.is_open(Missed::What::kPartitions) && measures.is_open(Missed::What::kWriting));
+}
+
+Bound shutdown(const Measures& measures, std::size_t) { return bound_of(measures.unfinished.shutdown); }
+
+Bound ensemble_failover(const Measures& measures, std::size_t) {
+  return bound_of(measures.unfinished.ensemble_failover);
+}
+
+Bound zookeeper_write(const Measures& measures, std::size_t) { return bound_of(measures.unfinished.zookeeper_write); }
+
+}  // namespace kraftsim::measure::so_far
