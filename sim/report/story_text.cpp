@@ -46,13 +46,19 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kMoveEnded:
     case Kind::kTopicsDeleted:
     case Kind::kNeverStruck:
+    case Kind::kMetadataLost:
+    case Kind::kUncleanElection:
+    case Kind::kRegistrationFailed:
     case Kind::kDamageFound: return 2;
     case Kind::kController:
     case Kind::kEnsembleLeader:
+    case Kind::kIsrShrunk:
     case Kind::kProcessEnded: return 1;
     case Kind::kFaultOver:
     case Kind::kStopped:
     case Kind::kSessionsBack:
+    case Kind::kIsrExpanded:
+    case Kind::kPreferredElection:
     case Kind::kBrokersBack: return 0;
   }
   return 0;
