@@ -88,7 +88,7 @@ ZnodeEdit delete_topic(const std::string& name, std::size_t partitions) {
 /// directories the replicas lie, which ZooKeeper does not know.
 bool is_same(const Partition& partition, const PartitionRead& there) {
   // What is not there counts as `records_of` has it.
-  const PartitionZnode fresh{.leader = partition.replicas.front(), .isr = partition.replicas};
+  const PartitionZnode fresh{.leader = partition.replicas.front(), .leader_epoch = {}, .isr = partition.replicas};
   const PartitionZnode& state = there.exists ? there.state : fresh;
   return partition.leader == state.leader && partition.leader_epoch == state.leader_epoch &&
          partition.isr == state.isr && partition.partition_epoch.value() == (there.exists ? there.version : 0) &&

@@ -1,4 +1,5 @@
 // ClientEffects: what a group of producers or consumers asks of the world in one step, and what it observed.
+// It is plain data: the data plane applies it to the world.
 #pragma once
 
 #include <chrono>

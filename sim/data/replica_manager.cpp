@@ -180,7 +180,8 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
     }
   }
   const auto failed = [](const DelayedProduce::Part& part) { return part.result != Error::kNone; };
-  if (request.acks != Acks::kNone || std::ranges::any_of(delayed.parts, failed)) produces_.push_back(std::move(delayed));
+  if (request.acks != Acks::kNone || std::ranges::any_of(delayed.parts, failed))
+    produces_.push_back(std::move(delayed));
 }
 
 /// DelayedProduce: an answer goes when all partitions of its request are settled, so that one partition whose follower

@@ -94,8 +94,9 @@ std::vector<ConfigKey> version_keys() {
 
 std::vector<ConfigKey> all_keys() {
   std::vector<ConfigKey> keys = quorum_keys(KeyRole::kController);
-  keys.push_back({"controller.quorum.auto.join.enable", KeyRole::kController, 0, 0, 1,
-                  "true: a controller that does not vote asks to, and to replace itself with an older disk (KIP-853)."});
+  keys.push_back(
+      {"controller.quorum.auto.join.enable", KeyRole::kController, 0, 0, 1,
+       "true: a controller that does not vote asks to, and to replace itself with an older disk (KIP-853)."});
   keys.push_back(
       {"broker.session.timeout.ms", KeyRole::kController, 9000, 1, kDay, "A broker silent for so long is fenced."});
   keys.push_back({"broker.heartbeat.interval.ms", KeyRole::kController, 2000, 1, kDay,

@@ -18,6 +18,7 @@
 #include "core/node/migration_driver.hpp"
 #include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/reason_throttle.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/kraft/clients.hpp"
@@ -223,7 +224,7 @@ class KraftCluster final : public cluster::ControlPlane {
   kraft::Epoch served_epoch_{-1};
   Leaderships leaderships_;
   PartitionEvents partition_events_;
-  ReasonThrottle throttle_;
+  cluster::ReasonThrottle throttle_;
 
   Clients clients_;
   cluster::Common<data::DataPlane> data_;

@@ -1,8 +1,6 @@
 // A reason has no key where Kafka hard-codes or derives the limit.
 #include "sim/kraft/reasons.hpp"
 
-#include <algorithm>
-
 namespace kraftsim::kraft_host {
 namespace {
 
@@ -96,15 +94,5 @@ cluster::Reason reason_for(const world::ConnectionLost& lost, std::string_view a
 }
 
 cluster::Reason exit_with(kraft::Error error) { return {.kind = cluster::Reason::Kind::kExit, .error = line(error)}; }
-
-bool ReasonThrottle::admits(kraft::Time now, kraft::NodeId node, const cluster::Reason& reason) {
-  constexpr kraft::Duration kPeriod = std::chrono::seconds(1);
-  if (reason.kind == cluster::Reason::Kind::kTimeout || reason.kind == cluster::Reason::Kind::kExit) return true;
-  auto& recent = recent_[node];
-  std::erase_if(recent, [&](const auto& entry) { return entry.first + kPeriod <= now; });
-  if (std::ranges::any_of(recent, [&](const auto& entry) { return entry.second == reason; })) return false;
-  recent.emplace_back(now, reason);
-  return true;
-}
 
 }  // namespace kraftsim::kraft_host

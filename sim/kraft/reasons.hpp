@@ -2,11 +2,8 @@
 // configuration keys and error codes.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "core/node/step.hpp"
 #include "core/raft/config.hpp"
@@ -25,15 +22,5 @@ namespace kraftsim::kraft_host {
 [[nodiscard]] cluster::Reason reason_for(const kraft::node::LifecycleTimedOut& expired);
 [[nodiscard]] cluster::Reason reason_for(const world::ConnectionLost& lost, std::string_view api);
 [[nodiscard]] cluster::Reason exit_with(kraft::Error error);
-
-/// Retry loops run every few milliseconds. This admits a node's identical rejections and connection failures once per
-/// second, and all timeouts and exits.
-class ReasonThrottle {
- public:
-  [[nodiscard]] bool admits(kraft::Time now, kraft::NodeId node, const cluster::Reason& reason);
-
- private:
-  std::map<kraft::NodeId, std::vector<std::pair<kraft::Time, cluster::Reason>>> recent_;
-};
 
 }  // namespace kraftsim::kraft_host

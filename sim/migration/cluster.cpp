@@ -306,6 +306,7 @@ void MigrationCluster::settle() {
       by_kraft ? kraft_.want_isr(std::move(wanted)) : zookeeper_.want_isr(wanted);
     }
   }
+  for (auto& [broker, reason] : data_.take_reasons()) observe(broker, std::move(reason));
   for (cluster::Fact& fact : data_.take_facts()) observe(cluster::kClientNode, std::move(fact));
   // Processes that have ended by themselves, in one of their parts.
   for (const auto& [broker, mode] : modes_) {
@@ -467,6 +468,7 @@ void MigrationCluster::look_who_commands() {
   if (std::exchange(kraft_commands_, now_kraft) != now_kraft) {
     epochs_before_ = told_epoch_ - (now_kraft ? kraft_epoch_ : zookeeper_epoch_);
     pass_on_operations();
+    if (!now_kraft) report_rollback();
   }
   std::optional<NodeId> now;
   if (kraft_commands_) {
@@ -495,6 +497,15 @@ void MigrationCluster::look_who_commands() {
   if (lag == behind_) return;
   behind_ = lag;
   observe(*active_, cluster::ZookeeperBehind{lag});
+}
+
+/// ZooKeeper owns the metadata again, without the changes that the KRaft controller did not write there.
+void MigrationCluster::report_rollback() {
+  const cluster::MetadataLost lost = only_in_kraft();
+  const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
+  if (lost.topics > 0 || lost.partitions > 0) observe(leader, lost);
+  observe(leader, zookeeper_.truth().counts());
+  last_image_ = {};
 }
 
 /// Clients that wait for an answer ask again, and are sent to the new kind of controller.
@@ -536,7 +547,8 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::BrokerFenceChanged> ||
                    std::is_same_v<What, cluster::LeaderlessPartitions> ||
                    std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
-                   std::is_same_v<What, cluster::CommitAdvanced>;
+                   std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
+                   std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected>;
           },
           observation.fact);
       if (auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
@@ -609,13 +621,19 @@ bool MigrationCluster::has_finalized() const {
   return image != nullptr && image->migration == metadata::MigrationPhase::kDone;
 }
 
-std::int64_t MigrationCluster::topics_only_in_kraft() const {
-  if (last_image_ == nullptr) return 0;
+cluster::MetadataLost MigrationCluster::only_in_kraft() const {
+  if (last_image_ == nullptr) return {};
   const zookeeper::ZnodeTree& tree = zookeeper_.truth().tree();
-  return std::ranges::count_if(last_image_->topics, [&](const auto& topic) {
-    const auto number = names_.find_topic(topic.value.name);
-    return !number || tree.find(zookeeper::topic_path(*number)) == nullptr;
-  });
+  cluster::MetadataLost lost{.records = behind_};
+  for (const auto& [id, topic] : last_image_->topics) {
+    const auto number = names_.find_topic(topic.name);
+    const zookeeper::Znode* const znode = number ? tree.find(zookeeper::topic_path(*number)) : nullptr;
+    if (znode == nullptr) ++lost.topics;
+    const std::int64_t kept =
+        znode == nullptr ? 0 : std::ssize(zookeeper::as<zookeeper::AssignmentData>(znode->data).partitions);
+    lost.partitions += std::max<std::int64_t>(0, std::ssize(topic.partitions) - kept);
+  }
+  return lost;
 }
 
 // ---- the port's other half ----

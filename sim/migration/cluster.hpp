@@ -105,8 +105,8 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   /// Everything is in both, and what changes is written to both.
   [[nodiscard]] bool writes_to_both() const;
   [[nodiscard]] bool has_finalized() const;
-  /// Topics of the last KRaft controller's that ZooKeeper has not: after a roll-back nobody has them.
-  [[nodiscard]] std::int64_t topics_only_in_kraft() const;
+  /// The metadata of the last KRaft controller that ZooKeeper lacks, and that a rollback loses.
+  [[nodiscard]] cluster::MetadataLost only_in_kraft() const;
   /// The controllers, which are down, are formatted: what starts next is a new quorum.
   void format_controllers();
   [[nodiscard]] int quorums() const { return quorums_; }  // there have been, one after another
@@ -138,6 +138,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] bool kraft_is_named() const;  // by /controller
   void look_who_commands();
   [[nodiscard]] MoveCounts move_counts(NodeId controller) const;
+  void report_rollback();
   void pass_on_operations();
   void send_on(const cluster::Operation& operation);
   void sort_observations();

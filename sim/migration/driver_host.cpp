@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::migration {
 
@@ -14,6 +15,7 @@ namespace node = kraft::node;
 
 void DriverHost::start(Time now, const node::MigrationConfig& config, Duration patience, Output& out, Names& names) {
   ++starts_;
+  connection_timeout_ = patience;
   connect_by_ = now + patience;
   worked_in_.clear();
   session_.start(now, out.fx);
@@ -53,7 +55,10 @@ void DriverHost::step(Time now, node::MigrationInput&& input, Output& out, Names
   }
   if (effects.write) out.writes.push_back(*std::move(effects.write));
   for (const node::TellBrokers& what : effects.tell) tell(what, out, names);
-  if (!effects.fault.empty()) out.fault = effects.fault;
+  if (!effects.fault.empty()) {
+    out.fx.observe(self_, cluster::Reason{.kind = cluster::Reason::Kind::kExit});
+    out.fault = effects.fault;
+  }
   if (effects.ask.empty()) return;
   std::vector<zookeeper::Request> requests;
   for (const metadata::ZnodeRequest& request : effects.ask) requests.push_back(names.request(request));
@@ -107,7 +112,7 @@ void DriverHost::receive(Time now, NodeId from, const zookeeper::Packet& packet,
 
 void DriverHost::connection_lost(Time now, NodeId peer, Output& out, Names& names) {
   if (!driver_) return;
-  channels_.connection_lost(now, peer);
+  if (auto reason = channels_.connection_lost(now, peer)) out.fx.observe(self_, *std::move(reason));
   session_.connection_lost(now, peer, out.fx);
   settle(now, out, names);
 }
@@ -119,6 +124,7 @@ void DriverHost::timer(Time now, Output& out, Names& names) {
   for (auto& [broker, request] : sends) out.fx.request(broker, std::move(request));
   session_.timer(now, out.fx);
   if (connect_by_ <= now) {
+    out.fx.observe(self_, zookeeper::reasons::exit_without_connection(connection_timeout_));
     out.fault = "Timed out waiting for connection to ZooKeeper";
     return;
   }

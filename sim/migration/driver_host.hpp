@@ -75,6 +75,7 @@ class DriverHost {
   Session session_;
   std::optional<kraft::node::MigrationDriver> driver_;
   Time poll_at_ = kraft::kNever;
+  Duration connection_timeout_{};
   Time connect_by_ = kraft::kNever;
   std::vector<kraft::metadata::ZnodeRequest> asked_;
   std::optional<kraft::node::ZnodesAnswered> decoding_;  // for the driver, once its thread has computed so long

@@ -116,7 +116,7 @@ void Operator::look(MigrationCluster& cluster) {
       }
       if (task.node != NodeId(-1)) ends.push_back(task.node);
       if (!task.says.empty()) {
-        const std::int64_t topics = task.what == What::kDeleteController ? cluster.topics_only_in_kraft() : 0;
+        const std::int64_t topics = task.what == What::kDeleteController ? cluster.only_in_kraft().topics : 0;
         cluster.say({.nodes = std::move(ends),
                      .what = task.says + lost(topics),
                      .topics_lost = topics,

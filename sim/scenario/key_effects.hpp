@@ -1,4 +1,5 @@
 // The rules that decide whether a configuration key can affect a simulation.
+// The scenario reader warns of each stated key that cannot.
 #pragma once
 
 #include <string>

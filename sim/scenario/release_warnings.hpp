@@ -1,4 +1,5 @@
 // Warnings about features and configuration keys that the scenario's Kafka release lacks. They are simulated anyway.
+// They never reject a scenario, so that existing files keep running.
 #pragma once
 
 #include <string>

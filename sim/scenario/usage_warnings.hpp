@@ -1,4 +1,5 @@
 // Warnings about valid scenarios whose results are easy to misread, and about deprecated names.
+// They never reject a scenario, so that existing files keep running.
 #pragma once
 
 #include "sim/scenario/object_view.hpp"

@@ -17,8 +17,8 @@ class AdminClient {
   AdminClient(NodeId node, std::vector<NodeId> brokers) : node_(node), calls_(std::move(brokers)) {}
 
   void submit(Time now, NodeId via, const AdminRequest& request, Effects& fx);
-  void receive(Time now, const AdminReply& reply, Effects& fx);
-  void connection_lost(Time now, NodeId broker) { calls_.connection_lost(now, broker); }
+  void receive(Time now, NodeId from, const AdminReply& reply, Effects& fx);
+  void connection_lost(Time now, NodeId broker, Effects& fx);
   void timer(Time now, Effects& fx);
   /// The client no longer waits for an answer.
   void forget(std::uint64_t operation) {

@@ -9,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -100,7 +101,8 @@ void Broker::ask_to_register(Time now, Effects& fx) {
   ask(now, {Write{{Create{broker_path(self_), kraft::share<Data>(NoData{}), true}}}}, Registration{}, fx);
 }
 
-void Broker::restart_later(Time now, Effects& fx) {
+void Broker::restart_later(Time now, cluster::Reason reason, Effects& fx) {
+  fx.observe(self_, std::move(reason));
   if (client_->server() != NodeId(-1)) fx.disconnect(client_->server());
   const bool held = election_held_;
   crash();
@@ -119,6 +121,7 @@ void Broker::release_election(Time now, Effects& fx) {
 void Broker::absorb(Time now, ClientEffects& client, Effects& fx) {
   for (auto& [server, packet] : client.sends) fx.request(server, std::move(packet));
   for (const auto& [server, socket] : client.closed) fx.disconnect(server);
+  for (cluster::Reason& reason : client.reasons) fx.observe(self_, std::move(reason));
   for (const ClientEvent& event : client.events) handle(now, event, fx);
 }
 
@@ -138,7 +141,8 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                    if (shutting_down_) {
                      fx.stop = true;
                    } else if (previous_session_ == kNoSession) {
-                     restart_later(now, fx);  // it has never been registered: a start-up fails with its session
+                     // It has never been registered: a start-up fails with its session.
+                     restart_later(now, reasons::exit_with(Error::kSessionExpired), fx);
                    } else {
                      open_session(now, fx);
                    }
@@ -207,8 +211,9 @@ void Broker::registration_answered(Time now, Registration::Stage stage, const st
               Write{{Create{broker_path(self_), kraft::share<Data>(NoData{}), true}}}},
         Registration{Stage::kReplace}, fx);
   } else if (previous_session_ == kNoSession) {
-    restart_later(now, fx);  // NodeExists ends a start-up
+    restart_later(now, reasons::already_registered(cluster::Reason::Kind::kExit), fx);
   } else {
+    fx.observe(self_, reasons::already_registered(cluster::Reason::Kind::kRejection));
     life_ = Life::kUnregistered;
   }
 }
@@ -282,7 +287,10 @@ void Broker::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
             for (const PartitionKey& key : p.partitions) joined_.emplace(key, from);
             ask_for_isrs(now, fx);
           },
-          [&](const AlterPartitionReply& p) { isrs_answered(now, p.accepted, fx); },
+          [&](const AlterPartitionReply& p) {
+            if (!p.accepted) fx.observe(self_, reasons::rejected("AlterPartition", kraft::Error::kNotController, from));
+            isrs_answered(now, p.accepted, fx);
+          },
           [&](const ControlledShutdownReply& p) {
             if (!shutting_down_ || is_closing()) return;
             p.done ? close_logs(fx) : shutdown_failed(now, fx);
@@ -321,10 +329,16 @@ void Broker::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
     client_->connection_lost(now, peer, client);
     absorb(now, client, fx);
   }
-  controller_.broker_connection_lost(now, peer);
+  if (auto reason = controller_.broker_connection_lost(now, peer)) fx.observe(self_, *std::move(reason));
   if (peer != known_controller_) return;
-  if (is_asking()) isrs_answered(now, false, fx);
-  if (shutting_down_ && !is_closing()) shutdown_failed(now, fx);
+  if (is_asking()) {
+    fx.observe(self_, reasons::unreachable("AlterPartition", peer));
+    isrs_answered(now, false, fx);
+  }
+  if (shutting_down_ && !is_closing()) {
+    fx.observe(self_, reasons::unreachable("ControlledShutdown", peer));
+    shutdown_failed(now, fx);
+  }
 }
 
 // ---- timers ----
@@ -341,7 +355,7 @@ void Broker::timer(Time now, Effects& fx) {
     receive(now, self_, packet, fx);
   }
   if (connect_deadline_ <= now) {
-    restart_later(now, fx);
+    restart_later(now, reasons::exit_without_connection(config_.connection_timeout), fx);
     return;
   }
   if (client_ && client_->wake_at() <= now) {

@@ -58,6 +58,7 @@ class Broker {
   [[nodiscard]] bool is_registered() const { return life_ == Life::kRegistered; }
   /// "connecting", "registered" and so on; "down".
   [[nodiscard]] std::string life() const;
+  [[nodiscard]] const BrokerConfig& config() const { return config_; }
   [[nodiscard]] const Controller& controller() const { return controller_; }
   /// The one whose requests it takes, and its epoch; none since the start: -1.
   [[nodiscard]] NodeId known_controller() const { return known_controller_; }
@@ -97,7 +98,7 @@ class Broker {
   // ---- broker.cpp ----
   void open_session(Time now, Effects& fx);
   void ask_to_register(Time now, Effects& fx);
-  void restart_later(Time now, Effects& fx);
+  void restart_later(Time now, cluster::Reason reason, Effects& fx);
   void forget_session();
   void absorb(Time now, ClientEffects& client, Effects& fx);
   void absorb(Time now, Controller::Output& out, Effects& fx);

@@ -6,6 +6,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/zookeeper/broker.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -22,7 +23,9 @@ void Broker::take_request(Time now, NodeId from, const ControllerRequest& reques
   if (is_closing()) return;
   // Without the settings of a move it has no epoch of KRaft's, and fails (ZkBrokerEpochManager.isBrokerEpochStale).
   const bool fails = !cluster::is_broker(request.controller) && !config_.migrating;
-  if (fails || request.controller_epoch < known_epoch_) {  // STALE_CONTROLLER_EPOCH
+  if (fails || request.controller_epoch < known_epoch_) {
+    const kraft::Error error = fails ? kraft::Error::kUnknownServerError : kraft::Error::kStaleControllerEpoch;
+    fx.observe(from, reasons::rejected(reasons::api_name(request), error, self_));
     send(from, ControllerReply{request.number}, fx);
     return;
   }

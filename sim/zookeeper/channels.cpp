@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/zookeeper/reasons.hpp"
+
 namespace kraftsim::zookeeper {
 
 namespace {
@@ -28,9 +30,11 @@ void Channels::answered(NodeId broker, std::int64_t number, Sends& out) {
   if (!queue.empty()) out.emplace_back(broker, queue.front());
 }
 
-void Channels::connection_lost(Time now, NodeId broker) {
+std::optional<cluster::Reason> Channels::connection_lost(Time now, NodeId broker) {
   const auto channel = brokers_.find(broker);
-  if (channel != brokers_.end() && !channel->second.queue.empty()) channel->second.retry_at = now + kRetryPause;
+  if (channel == brokers_.end() || channel->second.queue.empty()) return std::nullopt;
+  channel->second.retry_at = now + kRetryPause;
+  return reasons::unreachable(reasons::api_name(channel->second.queue.front()), broker);
 }
 
 void Channels::timer(Time now, Sends& out) {

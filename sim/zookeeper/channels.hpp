@@ -4,10 +4,12 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "core/base/variant.hpp"
+#include "sim/cluster/reason.hpp"
 #include "sim/zookeeper/packet.hpp"
 
 namespace kraftsim::zookeeper {
@@ -25,7 +27,8 @@ class Channels {
   void send(NodeId broker, NodeId controller, std::int64_t epoch, Body body, Sends& out);
   /// The broker has answered what it was sent.
   void answered(NodeId broker, std::int64_t number, Sends& out);
-  void connection_lost(Time now, NodeId broker);
+  /// Returns a reason if a request was in flight.
+  std::optional<cluster::Reason> connection_lost(Time now, NodeId broker);
   void timer(Time now, Sends& out);
   [[nodiscard]] Time wake_at() const;
 

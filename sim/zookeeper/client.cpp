@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -54,6 +55,7 @@ void Client::connect(Time now, ClientEffects& fx) {
 
 void Client::connected(Time now, const ConnectResponse& response, ClientEffects& fx) {
   if (response.timeout == Duration::zero()) {
+    fx.reasons.push_back(reasons::rejected_by_server(Error::kSessionExpired, server()));
     end();
     fx.events.push_back(ClientExpired{});
     return;
@@ -71,7 +73,8 @@ void Client::connected(Time now, const ConnectResponse& response, ClientEffects&
   fx.events.push_back(ClientConnected{new_session});
 }
 
-void Client::lose_socket(Time now, bool close, ClientEffects& fx) {
+void Client::lose_socket(Time now, bool close, cluster::Reason reason, ClientEffects& fx) {
+  fx.reasons.push_back(std::move(reason));
   if (close) fx.closed.emplace_back(hosts_[host_], socket_);
   const bool was_connected = state_ == State::kConnected;
   std::deque<Pending> lost;
@@ -97,7 +100,7 @@ void Client::receive(Time now, const Packet& packet, ClientEffects& fx) {
     last_heard_ = now;
     connected(now, *response, fx);
   } else if (const auto* closed = get_if<SocketClosed>(&packet)) {
-    if (closed->socket == socket_) lose_socket(now, false, fx);
+    if (closed->socket == socket_) connection_lost(now, server(), fx);
   } else if (const auto* pong = get_if<Pong>(&packet)) {
     if (pong->socket != socket_) return;
     last_heard_ = now;
@@ -130,14 +133,14 @@ void Client::replied(Time now, const ClientReply& reply, ClientEffects& fx) {
     end();
     fx.events.push_back(ClientClosed{});
   } else if (reply.result.error == Error::kSessionMoved) {
-    lose_socket(now, true, fx);
+    lose_socket(now, true, reasons::rejected_by_server(Error::kSessionMoved, server()), fx);
   } else {
     fx.events.push_back(ClientReplied{request.xid, reply.result});
   }
 }
 
 void Client::connection_lost(Time now, NodeId server, ClientEffects& fx) {
-  if (this->server() == server) lose_socket(now, false, fx);
+  if (this->server() == server) lose_socket(now, false, reasons::server_unreachable(server, std::nullopt), fx);
 }
 
 void Client::timer(Time now, ClientEffects& fx) {
@@ -169,7 +172,7 @@ void Client::loop(Time now, ClientEffects& fx) {
   const Duration patience = is_connected() ? timeout_ * 2 / 3 : timeout_ / hosts;
   Duration sleep = patience - (now - last_heard_);
   if (sleep <= Duration::zero()) {
-    lose_socket(now, true, fx);
+    lose_socket(now, true, reasons::server_unreachable(server(), patience), fx);
     return;
   }
   if (is_connected()) {

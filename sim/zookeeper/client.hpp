@@ -14,6 +14,7 @@
 
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/reason.hpp"
 #include "sim/zookeeper/packet.hpp"
 
 namespace kraftsim::zookeeper {
@@ -43,6 +44,7 @@ struct ClientEffects {
   std::vector<std::pair<NodeId, Packet>> sends;
   std::vector<std::pair<NodeId, std::int64_t>> closed;  // sockets that the client itself has closed
   std::vector<ClientEvent> events;
+  std::vector<cluster::Reason> reasons;
 };
 
 class Client {
@@ -77,7 +79,7 @@ class Client {
   void connect(Time now, ClientEffects& fx);
   void connected(Time now, const ConnectResponse& response, ClientEffects& fx);
   void replied(Time now, const ClientReply& reply, ClientEffects& fx);
-  void lose_socket(Time now, bool close, ClientEffects& fx);
+  void lose_socket(Time now, bool close, cluster::Reason reason, ClientEffects& fx);
   void end();
   void loop(Time now, ClientEffects& fx);
   void send(Time now, Packet packet, ClientEffects& fx);

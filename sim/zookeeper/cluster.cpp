@@ -12,6 +12,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -182,7 +183,10 @@ void ZookeeperCluster::handle(const world::Happening& happening) {
                  [&](const world::HandedOver& h) {
                    world_->write({h.node, on(kSyncThread)}, std::exchange(to_write_[h.node], 0), true);
                  },
-                 [&](const world::Crashed& h) { ended(h.node); },
+                 [&](const world::Crashed& h) {
+                   if (world_->lacks_disk(h.node)) observe(h.node, reasons::exit_on_disk_error(h.node));
+                   ended(h.node);
+                 },
                  [&](const world::Started& h) {
                    started(h.node, fx);
                    carry_out(h.node, fx);
@@ -234,7 +238,7 @@ void ZookeeperCluster::arrived(NodeId node, NodeId from, const Packet& packet, E
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.receive(now, from, packet, fx);
   } else if (const auto* reply = get_if<AdminReply>(&packet)) {
-    admin_.receive(now, *reply, fx);
+    admin_.receive(now, from, *reply, fx);
   } else {
     const auto socket = visit(
         []<class P>(const P& p) -> std::int64_t {
@@ -258,7 +262,7 @@ void ZookeeperCluster::connection_lost(const world::ConnectionLost& lost, Effect
     broker->second.connection_lost(now, lost.peer, lost.as_client, fx);
   } else if (lost.as_client) {
     sessions_.connection_lost(now, lost.peer, fx);
-    admin_.connection_lost(now, lost.peer);
+    admin_.connection_lost(now, lost.peer, fx);
   }
 }
 
@@ -331,6 +335,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   Truth::Facts facts;
   // A deposed leader may think that sessions expire, too.
   if (!fx.expired.empty() && leader() == node) {
+    report_expiries(node, fx.expired);
     truth_.sessions_expired(node, fx.expired, facts);
     for (const SessionId session : fx.expired) {
       const auto open = truth_.tree().sessions().find(session);
@@ -381,6 +386,16 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   }
 }
 
+void ZookeeperCluster::report_expiries(NodeId leader, const std::vector<SessionId>& sessions) {
+  const ZnodeTree& tree = truth_.tree();
+  for (const auto& [node, broker] : brokers_) {
+    const Znode* const registration = tree.find(broker_path(node));
+    if (registration == nullptr || std::ranges::count(sessions, registration->owner) == 0) continue;
+    const Duration granted = tree.sessions().at(registration->owner);
+    observe(node, reasons::session_expired(granted, broker.config(), servers_.at(leader).config()));
+  }
+}
+
 void ZookeeperCluster::speak(NodeId node, Effects& fx) {
   act(node, fx.acts);
   for (auto& [who, fact] : fx.facts) observe(who, std::move(fact));
@@ -394,6 +409,7 @@ void ZookeeperCluster::end(NodeId broker) {
 
 void ZookeeperCluster::settle_data() {
   if (!data_.is_own()) return;  // its owner does
+  for (auto& [node, reason] : data_->take_reasons()) observe(node, std::move(reason));
   for (cluster::Fact& fact : data_->take_facts()) observe(cluster::kClientNode, std::move(fact));
   for (const data::DataPlane::WantedIsr& wanted : data_->take_isrs()) want_isr(wanted);
 }
@@ -415,8 +431,12 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact fact) {
   if (const auto* phase = get_if<cluster::PhaseReached>(&fact)) {
     if (phase->phase == cluster::Phase::kLastBrokerTold) ready_ = true;
   }
+  const auto* const reason = get_if<cluster::Reason>(&fact);
+  if (reason != nullptr && !throttle_.admits(world_->now(), node, *reason)) return;
   observations_.push_back({world_->now(), world_->current_event(), node, std::move(fact)});
-  if (world_->trace().enabled()) world_->note(node, line(observations_.back().fact));
+  if (!world_->trace().enabled()) return;
+  const NodeId shown_on = node == NodeId(-1) ? leader().value_or(servers_.begin()->first) : node;
+  world_->note(shown_on, (reason != nullptr ? "reason: " : "") + line(observations_.back().fact));
 }
 
 void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out) {

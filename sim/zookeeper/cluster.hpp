@@ -14,6 +14,7 @@
 
 #include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/reason_throttle.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/zookeeper/admin_client.hpp"
 #include "sim/zookeeper/broker.hpp"
@@ -108,6 +109,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// What a node did in one step.
   void carry_out(NodeId node, Effects& fx);
   void act(NodeId node, std::vector<Act>& acts);
+  void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
   void settle_data();
   void observe(NodeId node, cluster::Fact fact);
   [[nodiscard]] Time wake_at(NodeId node) const;
@@ -135,6 +137,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   bool ready_ = false;
   std::optional<NodeId> active_controller_;
   std::vector<cluster::Observation> observations_;
+  cluster::ReasonThrottle throttle_;
   std::vector<Told> said_;
   std::vector<CommittedTxn> committed_;
   std::vector<std::pair<SessionId, Duration>> expired_;

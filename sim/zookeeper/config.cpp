@@ -12,10 +12,11 @@ const std::vector<cluster::ConfigKey>& config_keys() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
   static const std::vector<ConfigKey> keys{
       {"tickTime", kServer, 3000, 1, kDay, "Length of a tick, the unit of ZooKeeper's timers, in milliseconds."},
-      {"initLimit", kServer, 10, 1, 1'000'000, "Ticks within which followers must connect to and sync with a leader."},
-      {"syncLimit", kServer, 5, 1, 1'000'000, "Ticks after which a silent follower or leader is given up."},
-      {"minSessionTimeout", kServer, -1, -1, kDay, "Shortest session timeout granted, in milliseconds; -1: 2 ticks."},
-      {"maxSessionTimeout", kServer, -1, -1, kDay, "Longest session timeout granted, in milliseconds; -1: 20 ticks."},
+      {kInitLimitKey, kServer, 10, 1, 1'000'000,
+       "Ticks within which followers must connect to and sync with a leader."},
+      {kSyncLimitKey, kServer, 5, 1, 1'000'000, "Ticks after which a silent follower or leader is given up."},
+      {kMinSessionKey, kServer, -1, -1, kDay, "Shortest session timeout granted, in milliseconds; -1: 2 ticks."},
+      {kMaxSessionKey, kServer, -1, -1, kDay, "Longest session timeout granted, in milliseconds; -1: 20 ticks."},
       {"zookeeper.fastleader.finalizeWait", kServer, 200, 0, kDay,
        "How long an election waits for a better vote once a quorum agrees, in milliseconds."},
       {"zookeeper.fastleader.minNotificationInterval", kServer, 200, 1, kDay,
@@ -24,15 +25,15 @@ const std::vector<cluster::ConfigKey>& config_keys() {
        "Longest interval after which votes are sent again, in milliseconds."},
       {"zookeeper.leaderConnectDelayDuringRetryMs", kServer, 100, 1, kDay,
        "Pause between two attempts of a follower to reach the leader, in milliseconds."},
-      {"zookeeper.session.timeout.ms", kBroker, 18'000, 1, kDay, "ZooKeeper session timeout that the broker asks for."},
+      {kSessionTimeoutKey, kBroker, 18'000, 1, kDay, "ZooKeeper session timeout that the broker asks for."},
       {"zookeeper.max.in.flight.requests", kBroker, 10, 1, 1'000'000,
        "Requests that the broker has outstanding at ZooKeeper at a time."},
-      {"controller.socket.timeout.ms", kBroker, 30'000, 1, kDay,
+      {kControllerTimeoutKey, kBroker, 30'000, 1, kDay,
        "How long a broker that stops waits for the controller's answer; after three times it stops without."},
       {"controller.sequential", kBroker, 0, 0, 1,
        "1: the controller of Kafka up to 1.0, which waits for each ZooKeeper request before the next and moves "
        "partitions one by one in a controlled shutdown. No key of Kafka's: a version."},
-      {"zookeeper.connection.timeout.ms", kBroker, -1, -1, kDay,
+      {kConnectionTimeoutKey, kBroker, -1, -1, kDay,
        "How long a starting broker waits for ZooKeeper before it gives up; -1: the session timeout."},
   };
   return keys;
@@ -56,10 +57,10 @@ ServerConfig server_config(const cluster::ConfigValues& values) {
   const Duration tick = milliseconds(values, "tickTime");
   return {
       .tick = tick,
-      .init_limit = cluster::config_value(values, config_keys(), "initLimit"),
-      .sync_limit = cluster::config_value(values, config_keys(), "syncLimit"),
-      .min_session = milliseconds_or(values, "minSessionTimeout", 2 * tick),
-      .max_session = milliseconds_or(values, "maxSessionTimeout", 20 * tick),
+      .init_limit = cluster::config_value(values, config_keys(), kInitLimitKey),
+      .sync_limit = cluster::config_value(values, config_keys(), kSyncLimitKey),
+      .min_session = milliseconds_or(values, kMinSessionKey, 2 * tick),
+      .max_session = milliseconds_or(values, kMaxSessionKey, 20 * tick),
       .finalize_wait = milliseconds(values, "zookeeper.fastleader.finalizeWait"),
       .min_notification_interval = milliseconds(values, "zookeeper.fastleader.minNotificationInterval"),
       .max_notification_interval = milliseconds(values, "zookeeper.fastleader.maxNotificationInterval"),
@@ -69,7 +70,7 @@ ServerConfig server_config(const cluster::ConfigValues& values) {
 }
 
 BrokerConfig broker_config(const cluster::ConfigValues& values) {
-  const Duration session = milliseconds(values, "zookeeper.session.timeout.ms");
+  const Duration session = milliseconds(values, kSessionTimeoutKey);
   const bool sequential = cluster::config_value(values, config_keys(), "controller.sequential") != 0;
   const std::int64_t in_flight = cluster::config_value(values, config_keys(), "zookeeper.max.in.flight.requests");
   const auto migrating = values.find(cluster::kMigrationEnable);
@@ -77,8 +78,8 @@ BrokerConfig broker_config(const cluster::ConfigValues& values) {
       .session_timeout = session,
       .max_in_flight = sequential ? 1 : static_cast<std::int32_t>(in_flight),
       .sequential_controller = sequential,
-      .controller_timeout = milliseconds(values, "controller.socket.timeout.ms"),
-      .connection_timeout = milliseconds_or(values, "zookeeper.connection.timeout.ms", session),
+      .controller_timeout = milliseconds(values, kControllerTimeoutKey),
+      .connection_timeout = milliseconds_or(values, kConnectionTimeoutKey, session),
       .migrating = migrating != values.end() && migrating->second != 0,
   };
 }

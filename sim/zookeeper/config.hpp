@@ -1,5 +1,5 @@
-// The settings of a ZooKeeper server and of a broker's use of ZooKeeper, typed. Keys and defaults stand in config.cpp
-// and nowhere else; protocol objects see no text.
+// The settings of a ZooKeeper server and of a broker's use of ZooKeeper, typed. Defaults and limits are in
+// config.cpp.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,15 @@
 #include "sim/zookeeper/ids.hpp"
 
 namespace kraftsim::zookeeper {
+
+// The keys that reasons name.
+inline constexpr const char* kInitLimitKey = "initLimit";
+inline constexpr const char* kSyncLimitKey = "syncLimit";
+inline constexpr const char* kMinSessionKey = "minSessionTimeout";
+inline constexpr const char* kMaxSessionKey = "maxSessionTimeout";
+inline constexpr const char* kSessionTimeoutKey = "zookeeper.session.timeout.ms";
+inline constexpr const char* kConnectionTimeoutKey = "zookeeper.connection.timeout.ms";
+inline constexpr const char* kControllerTimeoutKey = "controller.socket.timeout.ms";
 
 struct ServerConfig {
   Duration tick{};

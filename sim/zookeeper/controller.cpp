@@ -8,6 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -149,9 +150,16 @@ void Controller::resign() {
   channels_.clear();
 }
 
-bool Controller::moved(const std::vector<Result>& results) const {
+bool Controller::resign_if_moved(Step& step) {
   // The first change of every write is the check of /controller_epoch.
-  return std::ranges::any_of(results, [](const Result& r) { return r.error != Error::kNone && r.failed == 0; });
+  const auto is_fenced = [](const Result& result) { return result.error != Error::kNone && result.failed == 0; };
+  if (step.results == nullptr) return false;
+  const auto fenced = std::ranges::find_if(*step.results, is_fenced);
+  if (fenced == step.results->end()) return false;
+  step.out.facts.emplace_back(self_, reasons::rejected_by_server(fenced->error));
+  resign();
+  plan_.push_front(FindController{});
+  return true;
 }
 
 Controller::Wait Controller::ask(Step& step, std::vector<Request> requests) {

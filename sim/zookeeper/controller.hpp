@@ -66,7 +66,9 @@ class Controller {
 
   // ---- from brokers ----
   void broker_replied(Time now, NodeId broker, std::int64_t number, Output& out);
-  void broker_connection_lost(Time now, NodeId broker) { channels_.connection_lost(now, broker); }
+  std::optional<cluster::Reason> broker_connection_lost(Time now, NodeId broker) {
+    return channels_.connection_lost(now, broker);
+  }
   void shutdown_requested(Time now, NodeId broker, Output& out);
   void alter_partition(Time now, NodeId leader, const AlterPartition& request, Output& out);
 
@@ -200,7 +202,8 @@ class Controller {
   void run(Time now, const std::vector<Result>* results, Output& out);
   void plan_for(const Event& event);
   void resign();
-  [[nodiscard]] bool moved(const std::vector<Result>& results) const;
+  /// Resigns if the writes failed because another controller has been elected.
+  [[nodiscard]] bool resign_if_moved(Step& step);
   [[nodiscard]] Wait ask(Step& step, std::vector<Request> requests);
   [[nodiscard]] Wait compute(Step& step, const Partitions& partitions, bool elects = false);
   void plan_shutdown(NodeId broker);

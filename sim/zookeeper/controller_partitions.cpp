@@ -118,11 +118,7 @@ Controller::Wait Controller::work(TakeOffline& job, Step& step) {
       job.stage = Stage::kWritten;
       return ask_writes(step);
     case Stage::kWritten: {
-      if (moved(*step.results)) {
-        resign();
-        plan_.push_front(FindController{});
-        return Wait::kNothing;
-      }
+      if (resign_if_moved(step)) return Wait::kNothing;
       job.partitions.clear();
       for (const auto& [key, state] : wanted_) job.partitions.push_back(key);
       const Partitions failed = absorb_writes(*step.results);
@@ -175,11 +171,7 @@ Controller::Wait Controller::work(ElectLeaders& job, Step& step) {
       job.stage = Stage::kWritten;
       return ask_writes(step);
     case Stage::kWritten: {
-      if (moved(*step.results)) {
-        resign();
-        plan_.push_front(FindController{});
-        return Wait::kNothing;
-      }
+      if (resign_if_moved(step)) return Wait::kNothing;
       job.partitions.clear();
       for (const auto& [key, state] : wanted_) job.partitions.push_back(key);
       const Partitions failed = absorb_writes(*step.results);
@@ -251,11 +243,7 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
       return ask_writes(step);
     }
   } else {
-    if (moved(*step.results)) {
-      resign();
-      plan_.push_front(FindController{});
-      return Wait::kNothing;
-    }
+    if (resign_if_moved(step)) return Wait::kNothing;
     const Partitions failed = absorb_writes(*step.results);
     for (const NodeId broker : live_brokers()) {
       send(broker,

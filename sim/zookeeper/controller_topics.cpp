@@ -18,11 +18,7 @@ Controller::Partitions Controller::partitions_of(TopicNumber topic) const {
 /// KafkaController.onNewPartitionCreation: a parent znode, then a znode and a state per partition.
 Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
   const Partitions keys = partitions_of(job.topic);
-  if (step.results != nullptr && moved(*step.results)) {
-    resign();
-    plan_.push_front(FindController{});
-    return Wait::kNothing;
-  }
+  if (resign_if_moved(step)) return Wait::kNothing;
   std::vector<Request> writes;
   switch (job.stage) {
     case Stage::kBegin:
@@ -65,11 +61,7 @@ bool Controller::is_deletable(TopicNumber topic) const {
 
 /// TopicDeletionManager: waits until all replicas live, stops them, then removes the znodes from the leaves up.
 Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
-  if (step.results != nullptr && moved(*step.results)) {
-    resign();
-    plan_.push_front(FindController{});
-    return Wait::kNothing;
-  }
+  if (resign_if_moved(step)) return Wait::kNothing;
   if (job.stage == Stage::kBegin && (!topics_.contains(job.topic) || !is_deletable(job.topic))) return Wait::kNothing;
   const Partitions keys = partitions_of(job.topic);
   std::vector<Request> writes;

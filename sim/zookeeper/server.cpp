@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -186,6 +187,7 @@ void Server::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
     if (following->stage == Following::Stage::kDialing) {
       dial_failed(now, *following, fx);
     } else {
+      fx.observe(self_, reasons::unreachable({}, peer));
       look(now, fx);
     }
     return;

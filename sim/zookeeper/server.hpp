@@ -56,6 +56,7 @@ class Server {
   [[nodiscard]] bool is_leader() const;
   /// Takes clients.
   [[nodiscard]] bool is_serving() const;
+  [[nodiscard]] const ServerConfig& config() const { return config_; }
   [[nodiscard]] std::int64_t epoch() const { return disk_.current_epoch; }
   /// "looking", "following", "leading".
   [[nodiscard]] std::string role() const;

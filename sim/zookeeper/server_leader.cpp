@@ -5,6 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 #include "sim/zookeeper/server.hpp"
 
 namespace kraftsim::zookeeper {
@@ -234,6 +235,7 @@ bool Server::revalidate(Time now, Leading& leading, SessionId session, NodeId ow
 
 void Server::leader_timer(Time now, Leading& leading, Effects& fx) {
   if (leading.deadline <= now) {
+    fx.observe(self_, reasons::init_limit(config_, std::nullopt));
     look(now, fx);
     return;
   }
@@ -254,6 +256,7 @@ bool Server::end_half_tick(Time now, Leading& leading, Effects& fx) {
       return l.second.synced && l.second.deadline_tick >= leading.tick;
     });
     if (!is_quorum(static_cast<std::size_t>(heard) + 1)) {  // "Not sufficient followers synced"
+      fx.observe(self_, reasons::sync_limit(config_, std::nullopt));
       look(now, fx);
       return false;
     }
@@ -261,7 +264,10 @@ bool Server::end_half_tick(Time now, Leading& leading, Effects& fx) {
   for (auto it = leading.learners.begin(); it != leading.learners.end();) {
     const auto& [id, learner] = *it;
     const bool silent = learner.deadline_tick < leading.tick;
-    if (silent) fx.respond(id, LeaderGone{});
+    if (silent) {
+      fx.observe(self_, (learner.synced ? reasons::sync_limit : reasons::init_limit)(config_, id));
+      fx.respond(id, LeaderGone{});
+    }
     if (!silent && learner.forwarding) fx.respond(id, QuorumPing{});
     it = silent ? leading.learners.erase(it) : std::next(it);
   }

@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/zookeeper/reasons.hpp"
 #include "sim/zookeeper/server.hpp"
 
 namespace kraftsim::zookeeper {
@@ -25,6 +26,7 @@ void Server::dial(Time now, Following& following, Effects& fx) {
 
 void Server::dial_failed(Time now, Following& following, Effects& fx) {
   if (following.attempts >= config_.dial_attempts) {
+    fx.observe(self_, reasons::unreachable({}, following.leader));
     look(now, fx);
   } else {
     following.dial_at = now + config_.dial_retry;
@@ -93,6 +95,8 @@ Time Server::leader_silent_at(const Following& following) const {
 
 void Server::learner_timer(Time now, Following& following, Effects& fx) {
   if (leader_silent_at(following) <= now) {
+    const auto limit = following.stage == Following::Stage::kServing ? reasons::sync_limit : reasons::init_limit;
+    fx.observe(self_, limit(config_, following.leader));
     look(now, fx);
   } else if (following.dial_at <= now) {
     dial(now, following, fx);

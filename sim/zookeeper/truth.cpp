@@ -43,6 +43,7 @@ void Truth::sessions_expired(NodeId leader, const std::vector<SessionId>& sessio
 bool Truth::commit(Time now, NodeId leader, const Committed& committed, std::vector<Path>& touched, Facts& facts) {
   if (committed.txn->zxid <= tree_.last_zxid()) return false;
   const auto controller_before = controller();
+  events_.add(tree_, *committed.txn);
   tree_.apply(*committed.txn, touched);
 
   facts.emplace_back(leader, cluster::CommitAdvanced{});
@@ -58,6 +59,7 @@ bool Truth::commit(Time now, NodeId leader, const Committed& committed, std::vec
 }
 
 void Truth::report_partitions(NodeId leader, Facts& facts) {
+  events_.report(controller().value_or(leader), facts);
   for (const auto& [broker, partitions] : tree_.led()) {
     std::int64_t& reported = reported_[broker];
     if (reported == partitions) continue;

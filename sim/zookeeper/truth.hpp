@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/zookeeper/effects.hpp"
+#include "sim/zookeeper/partition_events.hpp"
 #include "sim/zookeeper/znode_tree.hpp"
 
 namespace kraftsim::zookeeper {
@@ -16,12 +17,12 @@ class Truth {
  public:
   using Facts = std::vector<std::pair<NodeId, cluster::Fact>>;
 
-  explicit Truth(ZnodeTree tree) : tree_(std::move(tree)) {}
+  explicit Truth(ZnodeTree tree) : tree_(std::move(tree)), events_(tree_) {}
 
   /// As reported by `leader` at `now`, by its clock.
   /// False if it is known already; else `touched` receives the paths that it changed.
   bool commit(Time now, NodeId leader, const Committed& committed, std::vector<Path>& touched, Facts& facts);
-  /// What the commits since the last call have done to who leads how many partitions; the first call tells all.
+  /// What the commits since the last call have done to topics, leaders and ISRs; the first call tells all.
   void report_partitions(NodeId leader, Facts& facts);
   /// The leader has let sessions expire.
   void sessions_expired(NodeId leader, const std::vector<SessionId>& sessions, Facts& facts) const;
@@ -31,11 +32,13 @@ class Truth {
   [[nodiscard]] bool is_registered(NodeId broker) const { return tree_.find(broker_path(broker)) != nullptr; }
   [[nodiscard]] const ZnodeTree& tree() const { return tree_; }
   [[nodiscard]] std::int64_t controller_epoch() const;
+  [[nodiscard]] const cluster::TopicsCounted& counts() const { return events_.counts(); }
 
  private:
   void observe(const Path& touched, std::optional<NodeId> controller_before, Facts& facts) const;
 
   ZnodeTree tree_;
+  PartitionEvents events_;
   Leaderships reported_;
 };
 

@@ -3,38 +3,16 @@
 The tests read the trace, so they do not depend on the wording of reports.
 """
 
-import json
-import os
-import re
-import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[3]
-BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
-UNITS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "min": 60}
+sys.path.insert(0, str(Path(__file__).parents[1]))
+from traces import fault, trace  # noqa: E402
+
 CREATE_TOPICS = [{"create_topics": {"every": "1s", "replication": 3}}]
 MIN_ISR = "min.insync.replicas"
-
-
-class Trace:
-    def __init__(self, text):
-        found = re.findall(r"^([\d.]+)([a-z]+) #\S+ (.*)$", text, re.MULTILINE)
-        self.lines = [(float(number) * UNITS[unit], rest) for number, unit, rest in found]
-        assert self.lines
-
-    def times(self, pattern):
-        return [time for time, text in self.lines if re.search(pattern, text)]
-
-    def first(self, pattern):
-        times = self.times(pattern)
-        assert times, f"no line matches {pattern}"
-        return times[0]
-
-
-def fault(at, kind, node, **options):
-    return {"at": f"{at}s", kind: {"node": node, **options}}
 
 
 @pytest.fixture
@@ -45,13 +23,7 @@ def run(tmp_path):
             "brokers": {"count": 3, "config": brokers or {}},
             "topics": [{"count": 1, "partitions": 3, "replication": 3}],
         }
-        scenario = {"version": 1, "description": "test", "duration": f"{seconds}s", "faults": faults}
-        path = tmp_path / "scenario.json"
-        path.write_text(json.dumps(scenario | {"cluster": nodes | (cluster or {})} | rest))
-        command = [BIN, "run", path, "--seed", str(seed), "--trace", "-"]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        assert done.returncode in codes, done.stderr + done.stdout[-2000:]
-        return Trace(done.stdout)
+        return trace(tmp_path, seconds, faults, seed, codes, cluster=nodes | (cluster or {}), **rest)
 
     return simulate
 
