@@ -82,7 +82,8 @@ class TraceWriter {
     event(node, "X", what, from, fmt::format(R"(,"tid":{},"dur":{})", static_cast<int>(track), micros(length)));
   }
   void beside(NodeId node, const char* kind, const std::string& what, Time from, std::optional<Time> to) {
-    const std::string id = fmt::format(R"(,"cat":"{}","id":{})", kind, ++slices_);
+    // A plain "id" is global to the trace, and would join the slices of different runs.
+    const std::string id = fmt::format(R"(,"cat":"{}","id2":{{"local":"{:#x}"}})", kind, ++slices_);
     event(node, "b", what, from, id);
     event(node, "e", what, end(to), id);
   }

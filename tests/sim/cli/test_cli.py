@@ -64,6 +64,15 @@ def test_a_trace_for_perfetto_names_every_node_and_nests_what_they_were():
     assert len(slices) > 10 and opened == 0
 
 
+def test_the_asynchronous_slices_of_two_runs_are_not_joined_in_perfetto():
+    trace = json.loads(kraftsim("run", "demo", "--format", "perfetto", "--quiet").stdout)["traceEvents"]
+    phases: dict[tuple, list[str]] = {}
+    for event in (event for event in trace if event["ph"] in "be"):
+        scope = (event["pid"], event["id2"]["local"]) if "id2" in event else event["id"]  # a plain id is global
+        phases.setdefault((event["cat"], scope), []).append(event["ph"])
+    assert len(phases) > 100 and all(pair == ["b", "e"] for pair in phases.values())
+
+
 def test_log_dirs_are_written_whole_and_never_over_others(tmp_path):
     assert kraftsim("run", SMALL, "--log-dirs", tmp_path / "disks").returncode == 0
     assert (tmp_path / "disks/controller-1/__cluster_metadata-0/quorum-state").exists()
