@@ -117,7 +117,31 @@ BANS: tuple[Ban, ...] = (
          "one case per enumerator", rooms=CORE),
 )
 
+# ---- File access -----------------------------------------------------------------------------------------------------
+class FileAccess(NamedTuple):
+    rule: str
+    cpp: re.Pattern[str]
+    python: re.Pattern[str]
+    only_in: str
+    instead: str
+
+
+FILE_ACCESS: tuple[FileAccess, ...] = (
+    FileAccess("file-write",
+               re.compile(r"\b(?:w?o?fstream|basic_o?fstream|filebuf)\b(?!>)|\bfmt::output_file\b"
+                          r"|(?<![\w.>])(?:f(?:re|d)?open|creat|openat|mko?stemp|unlink|ftruncate)\s*\("
+                          r"|(?<!\w)::(?:open|rename|truncate)\s*\(|\bstd::rename\s*\("
+                          r"|\b(?:fs|filesystem)::(?:rename|remove|remove_all|resize_file|copy|copy_file)\s*\("),
+               re.compile(r"\.(?:write_text|write_bytes|unlink|rename|touch|savefig|to_csv)\(|\bshutil\b"
+                          r"|\bos\.(?:open|remove|replace|truncate)\(|\bopen\(.*[\"'][rbt]*[wax+][bt+]*[\"']"),
+               "sim/scenario/machine/output_file.cpp", "OutputFile, or _core.write_files in Python"),
+    FileAccess("file-read", re.compile(r"\b(?:basic_|w)?ifstream\b"), re.compile(r"\.read_bytes\("),
+               "sim/scenario/machine/text_file.cpp", "sim/scenario/text_file.hpp, or _core.text_of in Python"),
+)
+
 OTHER_RULES: dict[str, str] = {
+    "file-write": "only OutputFile refuses to replace an input, and writes atomically",
+    "file-read": "only a file that is read through text_file.hpp is protected from being overwritten",
     "layers": "a file may include its own room and those the table at the top of tidy.py lists",
     "static": "a variable outside the copyable simulation survives a fork and leaks between runs; constexpr may stay",
     "header-comment": "every file opens with what it is, why it has this shape, and what it must not know",
@@ -270,6 +294,16 @@ def check_bans(file: str, text: str) -> Iterator[Finding]:
         yield Finding(file, line, "static", "a variable that every run shares; make it constexpr or a member")
 
 
+def check_file_access(file: str, text: str) -> Iterator[Finding]:
+    is_python = file.endswith(".py")
+    code = re.sub(r"#.*", "", text) if is_python else strip_literals(text)
+    for access in FILE_ACCESS:
+        if file != access.only_in:
+            pattern = access.python if is_python else access.cpp
+            for line in sorted({_line_of(code, match.start()) for match in pattern.finditer(code)}):
+                yield Finding(file, line, access.rule, f"{RULES[access.rule]}; use {access.instead}")
+
+
 def check_form(file: str, text: str) -> Iterator[Finding]:
     wanted = 2 if file.endswith(".hpp") else 1  # a .cpp has its header's comment to lean on
     leading = [line.strip() for line in text.lstrip().splitlines()[:wanted]]
@@ -313,19 +347,23 @@ def check_tests(root: Path) -> Iterator[Finding]:
                           f"add kraftsim_tests({folder} …) to CMakeLists.txt")
 
 
-ROOM_CHECKS: tuple[Callable[[str, str], Iterator[Finding]], ...] = (check_layers, check_bans, check_form, check_lines)
+Check = Callable[[str, str], Iterator[Finding]]
+ROOM_CHECKS: tuple[Check, ...] = (check_layers, check_bans, check_file_access, check_form, check_lines)
+CHECKS: dict[str, tuple[Check, ...]] = {"core": ROOM_CHECKS, "sim": ROOM_CHECKS, "tests": (check_lines,),
+                                        "bench": (check_lines,), "python": (check_file_access, check_lines)}
 
 
 def check_tree(root: Path) -> list[Finding]:
     findings: list[Finding] = []
-    for top in ("core", "sim", "tests", "bench", "python"):
+    for top, checks in CHECKS.items():
         for path in sorted((root / top).rglob("*")):
             if path.suffix not in (".hpp", ".cpp") or not path.is_file():
                 continue
             name, text = path.relative_to(root).as_posix(), path.read_text(encoding="utf-8")
-            checks = ROOM_CHECKS if top in ("core", "sim") else (check_lines,)
             found = [finding for check in checks for finding in check(name, text)]
             findings += Excuses(name, text.splitlines()).filter(found)
+    for path in sorted((root / "python" / "kraftsim").rglob("*.py")):
+        findings += check_file_access(path.relative_to(root).as_posix(), path.read_text(encoding="utf-8"))
     return sorted([*findings, *check_scenarios(root), *check_tests(root)])
 
 

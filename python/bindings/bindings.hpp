@@ -28,6 +28,7 @@ struct Column {
 [[nodiscard]] pybind11::tuple shown(const scenario::Scenario& scenario, const scenario::RunResult& result);
 
 void bind_column(pybind11::module_& module);
+void bind_files(pybind11::module_& module);
 void bind_scenario(pybind11::module_& module);
 void bind_run(pybind11::module_& module);
 void bind_sweep(pybind11::module_& module);

@@ -21,6 +21,7 @@ PYBIND11_MODULE(_core, module) {
   module.doc() = "The compiled half of kraftsim; import kraftsim instead.";
   module.attr("VERSION") = kraftsim::report::this_build().version;
   kraftsim::python::bind_column(module);
+  kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);
   kraftsim::python::bind_run(module);
   kraftsim::python::bind_sweep(module);

@@ -21,6 +21,7 @@ from typing import Any
 import pytest
 
 import kraftsim
+from kraftsim import _core
 
 SEEDS = 100  #: that a scenario is run with if nobody says otherwise
 
@@ -100,19 +101,22 @@ class Session:
         run = failure.run
         folder = self._out / _file_name(item.nodeid)
         shrunk = self._shrunk(failure)
+        files: dict[Path, str | bytes] = {}
+        if not self._out.exists():  # an existing folder may hold files that the user wants in git
+            files[self._out / ".gitignore"] = "*\n"
+        commands = failure.commands
+        if run.scenario.path.startswith("<"):  # it is in no file yet
+            failure.commands = [f"kraftsim run {_add(files, folder / 'failed.json', run.scenario)} "
+                                f"--coordination {run.coordination} --seed {run.seed}"]
+        if shrunk:
+            failure.commands = [f"kraftsim replay {_add(files, folder / 'shrunk.json', shrunk)}", *failure.commands]
+        files[folder / "result.json"] = json.dumps(run.to_dict(), indent=2) + "\n"
+        files[folder / "story.txt"] = f"{failure}\n"
+        files[folder / "run.html"] = _traced(run).to_html()
         try:
-            folder.mkdir(parents=True, exist_ok=True)
-            (self._out / ".gitignore").write_text("*\n")
-            if run.scenario.path.startswith("<"):  # it is in no file yet
-                failure.commands = [f"kraftsim run {_write(folder / 'failed.json', run.scenario)} "
-                                    f"--coordination {run.coordination} --seed {run.seed}"]
-            if shrunk:
-                failure.commands.insert(0, f"kraftsim replay {_write(folder / 'shrunk.json', shrunk)}")
-            (folder / "result.json").write_text(json.dumps(run.to_dict(), indent=2) + "\n")
-            (folder / "story.txt").write_text(f"{failure}\n")
-            (folder / "run.html").write_text(_traced(run).to_html())
+            _core.write_files([(str(path), content) for path, content in files.items()])
         except OSError as error:
-            failure.commands.append(f"# nothing was kept: {error}")
+            failure.commands = [*commands, f"# nothing was kept: {error}"]
 
     def _shrunk(self, failure: kraftsim.NotHeld) -> kraftsim.Scenario | None:
         """The smaller scenario, of which the failure then tells."""
@@ -254,14 +258,13 @@ def _shown(path: Path) -> str:
     return os.path.relpath(path) if path.is_relative_to(Path.cwd()) else str(path)
 
 
-def _write(path: Path, scenario: kraftsim.Scenario) -> str:
-    """Writes a scenario down, with the profile that stood beside it. Returns the path, for a shell."""
-    path.write_text(scenario.text)
+def _add(files: dict[Path, str | bytes], path: Path, scenario: kraftsim.Scenario) -> str:
+    """Adds a scenario to `files`, with the profile that stood beside it. Returns the path, for a shell."""
+    files[path] = scenario.text
     profile = Path("profiles", f"{scenario.to_dict().get('profile')}.json")
     beside = Path(scenario.path).parent / profile
     if beside.is_file():
-        (path.parent / "profiles").mkdir(exist_ok=True)
-        (path.parent / profile).write_bytes(beside.read_bytes())
+        files[path.parent / profile] = _core.text_of(str(beside))
     return shlex.quote(_shown(path))
 
 

@@ -43,16 +43,9 @@ int calibrate_main(const Arguments& arguments) {
       throw UsageError(fmt::format("--unit {}: it is one of ns, us, ms, s", options.unit));
     }
   }
-  const auto out = path("out");
-  if (out) expect_writable("out", *out);
-  if (out && out->extension() != ".json") {
-    throw UsageError(fmt::format("--out {}: a profile is found by its name; end it in .json", out->string()));
-  }
-  for (const auto& measured : {options.round_trips, options.syncs, options.gc_log}) {
-    std::error_code none;
-    if (out && measured && std::filesystem::equivalent(*out, *measured, none)) {
-      throw UsageError(fmt::format("--out {}: that is what was measured; name another file", out->string()));
-    }
+  const std::optional<OutputFile> out = output(arguments, "out");
+  if (out && out->path().extension() != ".json") {
+    throw UsageError(fmt::format("--out {}: a profile is found by its name; end it in .json", out->path().string()));
   }
   tools::Calibrated calibrated;
   try {
@@ -69,9 +62,9 @@ int calibrate_main(const Arguments& arguments) {
     print(calibrated.profile);
     return kHeld;
   }
-  write_file(*out, calibrated.profile);
+  out->write(calibrated.profile);
   fmt::print(stderr, "\nNext: write \"profile\": \"{}\" into a scenario; the file must lie in a folder \"profiles\" "
-                     "beside it.\n", out->stem().string());
+                     "beside it.\n", out->path().stem().string());
   return kHeld;
 }
 

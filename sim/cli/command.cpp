@@ -114,8 +114,8 @@ int perform(const std::vector<std::string>& arguments) {
     const Arguments parsed = parse(command, {arguments.begin() + 1, arguments.end()});
     if (parsed.count("help") > 0) return print_help(command, std::cout), kHeld;
     return command.run(parsed);
-  } catch (const OutputError&) {
-    throw;
+  } catch (const scenario::OutputRefused& error) {
+    throw UsageError(fmt::format("{}\nsee: kraftsim help {}", error.what(), command.name));
   } catch (const UsageError& error) {
     throw UsageError(fmt::format("{}\nsee: kraftsim help {}", error.what(), command.name));
   }

@@ -12,6 +12,8 @@
 
 #include <boost/program_options.hpp>
 
+#include "sim/scenario/output_file.hpp"
+
 namespace kraftsim::cli {
 
 /// What the person typed makes no sense; exit code 2.
@@ -24,11 +26,9 @@ class UsageError : public std::exception {
   std::string text_;
 };
 
-/// A result cannot be written; exit code 74.
-class OutputError : public UsageError {
- public:
-  using UsageError::UsageError;
-};
+using scenario::OutputError;  // exit code 74; OutputRefused is a usage error
+using scenario::OutputFile;
+using scenario::OutputFiles;
 
 using Arguments = boost::program_options::variables_map;
 using Options = boost::program_options::options_description;

@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <span>
 #include <unistd.h>
 
@@ -121,12 +120,11 @@ void add_html_option(Options& options) {
                         "write it as a page for a browser, too: one file that needs nothing else");
 }
 
-std::optional<std::string> html(const Arguments& arguments) {
+std::optional<OutputFile> html(const Arguments& arguments) {
   if (arguments.count("html") == 0) return std::nullopt;
   const std::string path = arguments["html"].as<std::string>();
   if (path.empty() || path == "-") throw UsageError(fmt::format("--html '{}': write the name of a file", path));
-  expect_writable("html", path);
-  return path;
+  return output(arguments, "html");
 }
 
 std::string replay_page(const scenario::Scenario& scenario) {
@@ -226,46 +224,10 @@ void print(const std::string& text) {
   throw OutputError(fmt::format("stdout cannot be written: {}", std::strerror(errno)));
 }
 
-void expect_writable(const char* option, const fs::path& path) {
-  std::error_code none;
-  const fs::path folder = path.has_parent_path() ? path.parent_path() : fs::path(".");
-  if (fs::is_directory(path, none)) {
-    throw UsageError(fmt::format("--{} {}: this is a folder; name a file", option, path.string()));
-  }
-  if (!fs::is_directory(folder, none)) {
-    throw UsageError(fmt::format("--{} {}: there is no folder '{}'", option, path.string(), folder.string()));
-  }
-  if (access((fs::exists(path, none) ? path : folder).c_str(), W_OK) != 0) {
-    throw UsageError(fmt::format("--{} {}: it cannot be written: {}", option, path.string(), std::strerror(errno)));
-  }
-}
-
-void expect_folder(const char* option, const fs::path& path) {
-  std::error_code none;
-  fs::path there = path.empty() ? fs::path(".") : path;
-  while (!fs::exists(there, none)) there = there.has_parent_path() ? there.parent_path() : fs::path(".");
-  if (!fs::is_directory(there, none)) {
-    throw UsageError(fmt::format("--{} {}: '{}' is no folder", option, path.string(), there.string()));
-  }
-  if (access(there.c_str(), W_OK) != 0) {
-    throw UsageError(fmt::format("--{} {}: nothing can be written there: {}", option, path.string(),
-                                 std::strerror(errno)));
-  }
-}
-
-void write_file(const fs::path& path, const std::string& text) {
-  std::error_code error;
-  const bool replace = !fs::exists(path, error) || fs::is_regular_file(path, error);  // not a device, which is no file
-  const fs::path whole = replace ? fs::path(path.string() + ".tmp") : path;
-  errno = 0;
-  std::ofstream file(whole);
-  file << text;
-  file.close();
-  if (file && replace) fs::rename(whole, path, error);
-  if (file && !error) return;
-  const std::string reason = file ? error.message() : std::strerror(errno);
-  if (replace) fs::remove(whole, error);
-  throw OutputError(fmt::format("'{}' cannot be written: {}", path.string(), reason));
+std::optional<OutputFile> output(const Arguments& arguments, const char* option, OutputFile::Mode mode) {
+  const std::string path = arguments.count(option) > 0 ? arguments[option].as<std::string>() : "";
+  if (path.empty()) return std::nullopt;
+  return std::optional<OutputFile>(std::in_place, path, fmt::format("--{}", option), mode);
 }
 
 void announce(const Arguments& arguments, const std::string& text) {

@@ -28,8 +28,8 @@ void add_format_option(Options& options, std::size_t formats = 2);
 void add_coordination_option(Options& options, const char* what);
 /// --html.
 void add_html_option(Options& options);
-/// The file that --html names, if it does; it can be written.
-[[nodiscard]] std::optional<std::string> html(const Arguments& arguments);
+/// Reserves the file that --html names, if it is given.
+[[nodiscard]] std::optional<OutputFile> html(const Arguments& arguments);
 /// The run that a file was saved for, with every event, as a page.
 [[nodiscard]] std::string replay_page(const scenario::Scenario& scenario);
 /// --table.
@@ -61,12 +61,9 @@ void expect_no_settings(const std::string& path);
 [[nodiscard]] report::TextOptions text_options(const Arguments& arguments);
 /// Writes a result to stdout. Throws OutputError.
 void print(const std::string& text);
-/// Throws UsageError if the file that an option names will not be written: asked before the work, not after it.
-void expect_writable(const char* option, const std::filesystem::path& path);
-/// The same of a folder, which is made when something is to be written there.
-void expect_folder(const char* option, const std::filesystem::path& path);
-/// All of it or nothing. Throws OutputError.
-void write_file(const std::filesystem::path& path, const std::string& text);
+/// Reserves the file that an option names, if it is given. Call it after the inputs are read and before long work.
+[[nodiscard]] std::optional<OutputFile> output(const Arguments& arguments, const char* option,
+                                               OutputFile::Mode mode = OutputFile::Mode::kReplace);
 /// What was said first of all, on stderr: which command this is, with its seed.
 void announce(const Arguments& arguments, const std::string& text);
 /// Then what is odd about the scenario, unless --quiet.

@@ -310,7 +310,7 @@ int compare_main(const Arguments& arguments) {
   question.named = named(designs);
   scenario::SeedRange range = seeds(arguments);
   const bool growing = arguments["seeds"].defaulted() || !arguments["find"].defaulted();
-  const std::optional<std::string> page = html(arguments);
+  const std::optional<OutputFile> page = html(arguments);
   std::string files;
   for (const std::string& file : operands(arguments)) files += " " + scenario::shell_word(file);
   const std::string again = fmt::format("kraftsim compare{}{}{}", files, said_coordination(arguments), said(arguments));
@@ -344,9 +344,7 @@ int compare_main(const Arguments& arguments) {
   report::SweepFacts what = facts(arguments, interrupted);
   what.seeds = range;
   print(result_text(sides, what, comparison, arguments));
-  if (page) {
-    write_file(*page, report::page(summaries_of(sides), again, &comparison));
-  }
+  if (page) page->write(report::page(summaries_of(sides), again, &comparison));
   if (interrupted) {
     std::fputs("kraftsim: interrupted; the result holds the runs that had ended\n", stderr);
     return kInterrupted;

@@ -30,7 +30,7 @@ int import_main(const Arguments& arguments) {
                                    std::filesystem::path(path).replace_extension(".json").string()));
     }
   }
-  if (to_file) expect_writable("out", path);
+  if (to_file) OutputFile{path, "--out"};  // fails early; it is checked against the inputs once they are read
   tools::Imported imported;
   try {
     imported = tools::import_cluster(
@@ -40,14 +40,22 @@ int import_main(const Arguments& arguments) {
     fmt::print(stderr, "kraftsim: {}\n", error.what());
     return kBadScenario;
   }
+  OutputFiles files;
+  if (to_file && !imported.checkpoint.empty()) {
+    files.add(checkpoint, std::move(imported.checkpoint), fmt::format("--out {} also writes", path.string()));
+  }
+  if (to_file) files.add(path, imported.scenario, "--out");
   for (const std::string& note : imported.notes) fmt::print(stderr, "note: {}\n", note);
   for (const tools::Problem& problem : imported.problems) fmt::print(stderr, "\n{}", tools::text(problem));
   if (!to_file) {
     print(imported.scenario);
     return kHeld;
   }
-  if (!imported.checkpoint.empty()) write_file(checkpoint, imported.checkpoint);
-  write_file(path, imported.scenario);
+  for (const auto& [original, copy] : files.back_up()) {
+    fmt::print(stderr, "note: replacing {}; the previous version is kept as a backup in {}\n", original.string(),
+               copy.string());
+  }
+  files.write();
   fmt::print(stderr, "\nNext:\n  kraftsim run {}\n", scenario::shell_word(path.string()));
   return kHeld;
 }
@@ -70,7 +78,8 @@ Command import_command() {
           "and writes a scenario that starts with such a cluster: as many controllers, brokers, racks and topics,\n"
           "and the settings that mean something here. After ten seconds the active controller dies; change that\n"
           "to what you fear. What was left aside, and what is wrong with the cluster, goes to standard error.\n"
-          "Secrets are never written.\n\n"
+          "Secrets are never written. A file that --out replaces is first copied to FILE.1.bak, or to the next free\n"
+          "number. An input is never replaced.\n\n"
           "  kraftsim import /var/lib/kafka/metadata server.properties --out my_cluster.json\n"
           "  kraftsim import docker-compose.yml --anonymise",
       .options = import_options,

@@ -54,13 +54,11 @@ int init_main(const Arguments& arguments) {
       print(fmt::format("kept   {}: it is there already\n", path.string()));
       continue;
     }
-    fs::create_directories(path.parent_path().empty() ? fs::path(".") : path.parent_path(), error);
-    if (error) throw OutputError(fmt::format("'{}' cannot be made: {}", path.parent_path().string(), error.message()));
     constexpr std::string_view kSourceVariable = "KRAFTSIM_SOURCE: \"";
     std::string text(file.text);
     const std::size_t variable = text.find(kSourceVariable);
     if (variable != std::string::npos) text.insert(variable + kSourceVariable.size(), source);
-    write_file(path, text);
+    OutputFile(path, {}, OutputFile::Mode::kInNewTree).write(text);
     print(fmt::format("wrote  {}\n", path.string()));
     if (variable == std::string::npos) continue;
     print(source.empty()

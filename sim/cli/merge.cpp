@@ -3,6 +3,7 @@
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/plan.hpp"
+#include "sim/cli/runs_file.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -14,12 +15,16 @@ void merge_options(Options& options) {
 }
 
 int merge_main(const Arguments& arguments) {
-  const std::vector<std::string> files = operands(arguments);
-  const Plan plan = read_plan(files.front());
-  std::vector<Point> points = points_of(plan);
-  for (const std::string& file : files) read_runs(file, plan, points);
+  const auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
   const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
-  print(result_text(plan, points, !missing.empty(), arguments));
+  if (!not_recorded.empty()) {
+    announce(arguments, fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
+  }
+  print(result_text({.seeds = plan.seeds,
+                     .interrupted = !missing.empty(),
+                     .samples = flag(arguments, "samples"),
+                     .recorded_by = recorded_by},
+                    points, arguments));
   if (missing.empty()) return exit_code(points);
   constexpr std::size_t kMostNamed = 10;
   for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
@@ -44,7 +49,8 @@ Command merge_command() {
       .least = 1,
       .most = kManyFiles,
       .help = "Prints what 'kraftsim sweep' would have printed, had one machine made all runs. The files are those\n"
-              "that it wrote with --keep, each for another --shard. Exit code 4: seeds are missing; they are named.\n\n"
+              "that it wrote with --keep, each for another --shard. Exit code 4: seeds are missing; they are named.\n"
+              "Files of earlier releases can be merged, too; metrics that they lack are shown as not recorded.\n\n"
               "  kraftsim merge part-*.runs\n"
               "  kraftsim merge part-1.runs part-2.runs --format json > result.json",
       .options = merge_options,

@@ -2,22 +2,16 @@
 #include "sim/cli/plan.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
 #include <iterator>
 #include <map>
-#include <stdexcept>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/csv.hpp"
 #include "sim/report/frame.hpp"
-#include "sim/report/kept_runs.hpp"
 #include "sim/report/page.hpp"
 #include "sim/scenario/built_in.hpp"
 
@@ -25,9 +19,6 @@ namespace kraftsim::cli {
 namespace {
 
 namespace po = boost::program_options;
-namespace fs = std::filesystem;
-using Json = nlohmann::ordered_json;
-using scenario::Override;
 using scenario::RunResult;
 using scenario::SeedRange;
 
@@ -44,12 +35,6 @@ Axis axis_of(const std::string& text) {
 std::size_t place_of(const scenario::Scenario& scenario, const RunResult& run) {
   return static_cast<std::size_t>(std::ranges::find(scenario.coordination, run.coordination) -
                                   scenario.coordination.begin());
-}
-
-OutputError unreadable(const std::string& path, std::size_t line, const std::string& why) {
-  const bool is_parsers = why.starts_with("[json.");  // words, which quote the line
-  return OutputError(fmt::format("{}:{}: this is no line of a file that 'kraftsim sweep --keep' has written{}", path,
-                                 line, is_parsers ? "" : ": " + why));
 }
 
 std::vector<report::Side> sides_of(const std::vector<Point>& points) {
@@ -110,43 +95,6 @@ Plan plan_of(const Arguments& arguments) {
   plan.coordination = only(arguments);
   plan.shuffle_ties = flag(arguments, "shuffle-ties");
   plan.seeds = seeds(arguments);
-  return plan;
-}
-
-std::string plan_text(const Plan& plan) {
-  Json settings = Json::array();
-  for (const Override& set : plan.settings) settings.push_back({set.pointer, set.value});
-  Json grid = Json::array();
-  for (const Axis& axis : plan.grid) grid.push_back({axis.pointer, axis.values});
-  const report::Build build = report::this_build();
-  return Json{{"kraftsim", fmt::format("{} {}", build.version, build.commit)},
-              {"path", plan.path},
-              {"text", plan.text},
-              {"set", std::move(settings)},
-              {"grid", std::move(grid)},
-              {"coordination", plan.coordination ? Json(static_cast<int>(*plan.coordination)) : Json()},
-              {"shuffle_ties", plan.shuffle_ties},
-              {"seeds", {plan.seeds.first, plan.seeds.last}}}
-      .dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
-Plan parse_plan(const std::string& text) {
-  const Json json = Json::parse(text);
-  Plan plan;
-  plan.path = json.at("path");
-  plan.text = json.at("text");
-  for (const Json& set : json.at("set")) plan.settings.push_back({set.at(0), set.at(1)});
-  for (const Json& axis : json.at("grid")) plan.grid.push_back({axis.at(0), axis.at(1)});
-  if (!json.at("coordination").is_null()) {
-    plan.coordination = static_cast<scenario::Coordination>(json.at("coordination").get<int>());
-  }
-  plan.shuffle_ties = json.at("shuffle_ties");
-  plan.seeds = {json.at("seeds").at(0), json.at("seeds").at(1)};
-  const report::Build build = report::this_build();
-  if (const std::string mine = fmt::format("{} {}", build.version, build.commit); json.at("kraftsim") != mine) {
-    throw std::runtime_error(fmt::format("kraftsim {} wrote it, and this is {}", json.at("kraftsim").get<std::string>(),
-                                         mine));
-  }
   return plan;
 }
 
@@ -220,77 +168,12 @@ void add_runs(Point& point, std::vector<RunResult> runs) {
             all.end());
 }
 
-Plan read_plan(const std::string& path) {
-  std::ifstream file(path);
-  std::string line;
-  if (!std::getline(file, line)) {
-    const std::string why = file.is_open() ? "it is empty" : std::strerror(errno);
-    throw OutputError(fmt::format("'{}' cannot be read: {}", path, why));
-  }
-  try {
-    return parse_plan(line);
-  } catch (const std::exception& error) {
-    throw unreadable(path, 1, error.what());
-  }
-}
-
-void read_runs(const std::string& path, const Plan& plan, std::vector<Point>& points) {
-  Plan theirs = read_plan(path);
-  theirs.path = plan.path;
-  if (plan_text(theirs) != plan_text(plan)) {
-    throw OutputError(fmt::format("'{}' holds runs of another sweep: the scenario, --seeds or another option differ",
-                                  path));
-  }
-  std::ifstream file(path);
-  std::string line;
-  std::getline(file, line);
-  std::vector<std::vector<RunResult>> runs(points.size());
-  for (std::size_t number = 2; std::getline(file, line) && !file.eof(); ++number) {  // the last may be cut short
-    try {
-      std::size_t length = 0;
-      const std::size_t point = std::stoul(line, &length);
-      runs.at(point).push_back(report::kept_run(std::string_view(line).substr(length + 1)));
-    } catch (const std::exception& error) {
-      throw unreadable(path, number, error.what());
-    }
-  }
-  for (std::size_t i = 0; i < points.size(); ++i) add_runs(points[i], std::move(runs[i]));
-}
-
-RunsFile::RunsFile(const std::string& path, const Plan& plan) : path_(path) {
-  std::error_code none;
-  if (fs::exists(path, none)) {  // whoever was killed while writing has left half a line
-    std::ifstream old(path, std::ios::binary | std::ios::ate);
-    auto size = static_cast<std::int64_t>(old.tellg());
-    for (char c = '\0'; size > 0; --size) {
-      old.seekg(size - 1);
-      if (old.get(c) && c == '\n') break;
-    }
-    old.close();
-    fs::resize_file(path, static_cast<std::uintmax_t>(size), none);
-  }
-  const bool begun = fs::exists(path, none) && fs::file_size(path, none) > 0;
-  file_.open(path, std::ios::app);
-  if (!begun) file_ << plan_text(plan) << '\n' << std::flush;
-  if (!file_) throw OutputError(fmt::format("'{}' cannot be written: {}", path, std::strerror(errno)));
-}
-
-void RunsFile::add(std::size_t point, const RunResult& run) {
-  file_ << fmt::format("{} {}\n", point, report::kept_text(run)) << std::flush;
-}
-
-void RunsFile::close() {
-  file_.close();
-  if (!file_) throw OutputError(fmt::format("'{}' cannot be written: {}", path_, std::strerror(errno)));
-}
-
 std::string page_of(const std::vector<Point>& points, const std::string& command) {
   const std::vector<report::Side> sides = sides_of(points);
   return report::page(summaries_of(sides), command);
 }
 
-std::string result_text(const Plan& plan, const std::vector<Point>& points, bool interrupted,
-                        const Arguments& arguments) {
+std::string result_text(const report::SweepFacts& facts, const std::vector<Point>& points, const Arguments& arguments) {
   if (arguments.count("table") > 0) {
     std::string all;
     for (const Point& point : points) {
@@ -300,8 +183,6 @@ std::string result_text(const Plan& plan, const std::vector<Point>& points, bool
     return all;
   }
   const std::vector<report::Side> sides = sides_of(points);
-  const report::SweepFacts facts{
-      .seeds = plan.seeds, .interrupted = interrupted, .samples = flag(arguments, "samples")};
   if (format(arguments) == Format::kCsv && facts.samples) return report::samples_csv(sides);
   const std::vector<report::Summary> summaries = summaries_of(sides);
   switch (format(arguments)) {

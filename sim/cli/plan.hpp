@@ -4,13 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <fstream>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/cli/common.hpp"
+#include "sim/report/json.hpp"
 #include "sim/report/summary.hpp"
 #include "sim/scenario/sweep.hpp"
 
@@ -38,9 +38,6 @@ struct Plan {
 void add_grid_option(Options& options);
 /// Throws UsageError or ScenarioError.
 [[nodiscard]] Plan plan_of(const Arguments& arguments);
-/// One line, and back. Throws std::exception for text that is none.
-[[nodiscard]] std::string plan_text(const Plan& plan);
-[[nodiscard]] Plan parse_plan(const std::string& text);
 
 /// One choice of values, and what came of its runs.
 struct Point {
@@ -63,28 +60,9 @@ struct Piece {
 
 /// In their places; what is there already stays.
 void add_runs(Point& point, std::vector<scenario::RunResult> runs);
-/// Adds the runs of a file to those of the points; what is there already stays. Throws OutputError if the file is not
-/// of this plan.
-void read_runs(const std::string& path, const Plan& plan, std::vector<Point>& points);
-/// The plan of a file of runs. Throws OutputError.
-[[nodiscard]] Plan read_plan(const std::string& path);
-
-/// A file that grows by a line with every run.
-class RunsFile {
- public:
-  /// Begins it with the plan unless it exists. Throws OutputError.
-  RunsFile(const std::string& path, const Plan& plan);
-  void add(std::size_t point, const scenario::RunResult& run);
-  /// Throws OutputError if something could not be written.
-  void close();
-
- private:
-  std::string path_;
-  std::ofstream file_;
-};
 
 /// The report of all points, as --table, --format and --samples want it.
-[[nodiscard]] std::string result_text(const Plan& plan, const std::vector<Point>& points, bool interrupted,
+[[nodiscard]] std::string result_text(const report::SweepFacts& facts, const std::vector<Point>& points,
                                       const Arguments& arguments);
 /// The same as a page; `command` makes these runs again.
 [[nodiscard]] std::string page_of(const std::vector<Point>& points, const std::string& command);

@@ -38,8 +38,9 @@ std::string outcome(const Scenario& scenario, const RunResult& run) {
 }
 
 int replay_main(const Arguments& arguments) {
-  const std::optional<std::string> page = html(arguments);
-  if (page && operands(arguments).size() > 1) throw UsageError("--html: a page shows one file's run");
+  if (arguments.count("html") > 0 && operands(arguments).size() > 1) {
+    throw UsageError("--html: a page shows one file's run");
+  }
   watch_for_interrupt();
   std::vector<RunResult> runs;
   bool all_read = true;
@@ -53,13 +54,14 @@ int replay_main(const Arguments& arguments) {
       continue;
     }
     Scenario& scenario = *read;
+    const std::optional<OutputFile> page = html(arguments);
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
     scenario::RunOptions run_options;
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
     run_options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
     runs.push_back(scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options));
     if (interrupted()) return kInterrupted;
-    if (page) write_file(*page, replay_page(scenario));
+    if (page) page->write(replay_page(scenario));
     const RunResult& last = runs.back();
     if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),

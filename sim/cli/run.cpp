@@ -2,7 +2,6 @@
 // included, so that even a run that hangs can be had again.
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 
 #include <fmt/format.h>
@@ -66,11 +65,7 @@ std::vector<RunResult> run_all(const Scenario& scenario, std::uint64_t seed, con
   return runs;
 }
 
-void write_trace(const std::vector<RunResult>& runs, const std::string& path) {
-  std::ofstream file;
-  if (path != "-") {
-    file.open(path);
-  }
+void write_trace(const std::vector<RunResult>& runs, const OutputFile::Sink& sink) {
   for (const RunResult& run : runs) {
     std::string text = fmt::format("# {} seed {}\n", line(run.coordination), run.seed);
     for (const engine::TraceEntry& entry : run.trace.entries()) {
@@ -78,12 +73,11 @@ void write_trace(const std::vector<RunResult>& runs, const std::string& path) {
       text += '\n';
       constexpr std::size_t kEnough = 1 << 20;
       if (text.size() < kEnough) continue;
-      path == "-" ? print(text) : static_cast<void>(file << text);
+      sink(text);
       text.clear();
     }
-    path == "-" ? print(text) : static_cast<void>(file << text);
+    sink(text);
   }
-  if (path != "-" && !file.flush()) throw OutputError(fmt::format("'{}' cannot be written", path));
 }
 
 /// A folder for each node. There must be nothing in `dir`: what lies there may be somebody's cluster.
@@ -91,9 +85,7 @@ void write_log_dirs(const std::vector<RunResult>& runs, const std::filesystem::p
   for (const RunResult& run : runs) {
     for (const scenario::LogDir& node : run.log_dirs) {
       for (const cluster::File& file : node.files) {
-        const std::filesystem::path path = dir / node.name / file.path;
-        std::filesystem::create_directories(path.parent_path());
-        write_file(path, file.content);
+        OutputFile(dir / node.name / file.path, {}, OutputFile::Mode::kInNewTree).write(file.content);
       }
     }
   }
@@ -111,8 +103,6 @@ void expect_log_dirs(const Scenario& scenario, const std::filesystem::path& dir)
   if (std::filesystem::exists(dir, error) && !std::filesystem::is_empty(dir, error)) {
     throw UsageError(fmt::format("--log-dirs: '{}' is there already and not empty", dir.string()));
   }
-  std::filesystem::create_directories(dir, error);
-  if (error) throw OutputError(fmt::format("--log-dirs: '{}' cannot be made: {}", dir.string(), error.message()));
 }
 
 std::string mermaid(const std::vector<RunResult>& runs) {
@@ -169,12 +159,12 @@ bool same_again(const Scenario& scenario, const std::vector<RunResult>& runs, co
 int run_main(const Arguments& arguments) {
   const Scenario scenario = load(arguments, operands(arguments).front());
   const std::uint64_t seed = arguments["seed"].as<Seed>().value;
-  const std::string trace = arguments.count("trace") > 0 ? arguments["trace"].as<std::string>() : std::string();
-  if (!trace.empty() && trace != "-") expect_writable("trace", trace);
-  const std::optional<std::string> page = html(arguments);
+  const bool prints_trace = arguments.count("trace") > 0 && arguments["trace"].as<std::string>() == "-";
+  const std::optional<OutputFile> trace = prints_trace ? std::nullopt : output(arguments, "trace");
+  const std::optional<OutputFile> page = html(arguments);
   if (flag(arguments, "events") && !page) throw UsageError("--events is for --html FILE; without a page use --trace");
-  const std::string dirs = arguments.count("log-dirs") > 0 ? arguments["log-dirs"].as<std::string>() : std::string();
-  if (!dirs.empty()) expect_log_dirs(scenario, dirs);
+  const std::optional<OutputFile> dirs = output(arguments, "log-dirs", OutputFile::Mode::kDirectory);
+  if (dirs) expect_log_dirs(scenario, dirs->path());
   const std::string command = fmt::format("kraftsim run {} --seed {}{}{}", scenario::shell_word(scenario.path), seed,
                                           said_coordination(arguments), scenario.arguments);
   announce(arguments, command);
@@ -190,16 +180,16 @@ int run_main(const Arguments& arguments) {
   }
   watch_for_interrupt();
   const std::vector<RunResult> runs = run_all(scenario, seed, arguments);
-  if (trace == "-") write_trace(runs, trace);
+  if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
   print(result_text(scenario, runs, arguments));
-  if (!trace.empty() && trace != "-") write_trace(runs, trace);
-  if (!dirs.empty()) write_log_dirs(runs, dirs);
+  if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
+  if (dirs) write_log_dirs(runs, dirs->path());
   if (page) {
     std::vector<std::string> events;
     for (const RunResult& run : runs) {
       if (flag(arguments, "events")) events.push_back(report::packed_events(run));
     }
-    write_file(*page, report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
+    page->write(report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
   }
   if (interrupted()) {
     std::fputs("kraftsim: interrupted; the last run above is not complete\n", stderr);

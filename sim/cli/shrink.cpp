@@ -33,7 +33,7 @@ int shrink_main(const Arguments& arguments) {
                               : std::filesystem::path(path).replace_extension(".shrunk.json").string();
   const std::string text = scenario::scenario_text(path);
   const scenario::Scenario scenario = scenario::read_text(text, path);  // reports every mistake
-  expect_writable("out", out);
+  const OutputFile file(out, "--out");
   scenario::Document document = scenario::Document::parse(text);
   if (arguments.count("seed") > 0) {
     document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
@@ -66,7 +66,7 @@ int shrink_main(const Arguments& arguments) {
     print(fmt::format("{}: {}; there is nothing to shrink\n", path, line(result.run.verdict)));
     return exit_code({result.run});
   }
-  write_file(out, scenario::text_of(result.document));
+  file.write(scenario::text_of(result.document));
   print(fmt::format("invariant  {}\ndetail     {}\nshrunk     {}\nreplay     kraftsim replay {}\n",
                     *result.run.invariant, result.run.detail, report::shrunk_text(result), scenario::shell_word(out)));
   return kViolated;

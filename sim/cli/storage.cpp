@@ -79,14 +79,6 @@ tools::FormatRequest request_of(const Arguments& arguments) {
           .now = kraft::Time(std::chrono::system_clock::now().time_since_epoch())};
 }
 
-void write(const std::string& dir, const kraft::node::File& file) {
-  const fs::path path = fs::path(dir) / file.path;
-  std::error_code error;
-  fs::create_directories(path.parent_path(), error);
-  if (error) throw OutputError(fmt::format("'{}' cannot be made: {}", path.parent_path().string(), error.message()));
-  write_file(path, file.content);
-}
-
 /// meta.properties is what makes a directory count as formatted. It is written last, after every other file of every
 /// directory. So a disk that is full before that leaves no directory that Kafka would start on.
 void format_all(const tools::FormatPlan& plan) {
@@ -95,11 +87,16 @@ void format_all(const tools::FormatPlan& plan) {
     fmt::print("I/O error trying to read log directory {}. Ignoring...\n", dir);
   }
   if (plan.directories.empty()) fmt::print("All of the log directories are already formatted.\n");
+  OutputFiles files;
+  const auto add = [&](const std::string& dir, const kraft::node::File& file) {
+    files.add(fs::path(dir) / file.path, file.content);
+  };
   for (const auto& dir : plan.directories) {
     fmt::print("Formatting {} {} with metadata.version {}.\n", dir.kind, dir.path, plan.metadata_version);
-    for (std::size_t i = 0; i + 1 < dir.files.size(); ++i) write(dir.path, dir.files[i]);
+    for (std::size_t i = 0; i + 1 < dir.files.size(); ++i) add(dir.path, dir.files[i]);
   }
-  for (const auto& dir : plan.directories) write(dir.path, dir.files.back());
+  for (const auto& dir : plan.directories) add(dir.path, dir.files.back());
+  files.write();
 }
 
 int storage_main(const Arguments& arguments) {

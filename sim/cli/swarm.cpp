@@ -46,9 +46,7 @@ void swarm_options(Options& options) {
 }
 
 std::string write(const fs::path& path, const std::string& text) {
-  std::error_code none;
-  fs::create_directories(path.parent_path(), none);
-  write_file(path, text);
+  OutputFile(path, {}, OutputFile::Mode::kInNewTree).write(text);
   return path.string();
 }
 
@@ -92,9 +90,8 @@ int swarm_main(const Arguments& arguments) {
     end = began + duration(arguments, "for");
     range.last = range.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - range.first);
   }
-  const std::string junit = arguments.count("junit") > 0 ? arguments["junit"].as<std::string>() : std::string();
-  if (!junit.empty()) expect_writable("junit", junit);
-  expect_folder("out", arguments["out"].as<std::string>());
+  const std::optional<OutputFile> junit = output(arguments, "junit");
+  const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
   announce(arguments,
            fmt::format("kraftsim swarm --seeds {}-{}{}", range.first, range.last, said_coordination(arguments)));
   watch_for_interrupt();
@@ -129,7 +126,7 @@ int swarm_main(const Arguments& arguments) {
   }
   print(json ? report::swarm_json(report::this_build(), facts, result)
              : report::swarm_text(report::this_build(), facts, result, text_options(arguments)));
-  if (!junit.empty()) write_file(junit, report::swarm_junit(facts, result));
+  if (junit) junit->write(report::swarm_junit(facts, result));
   if (std::getenv("GITHUB_ACTIONS") != nullptr) std::fputs(report::swarm_annotations(facts, result).c_str(), stderr);
   if (lost) throw OutputError(*lost);
   if (result.violated > 0) return kViolated;

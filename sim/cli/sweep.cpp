@@ -1,13 +1,12 @@
 // `sweep`: one scenario over many seeds, and over a grid of settings. What it prints depends on these alone, not on the
 // number of jobs, on which of them was done first, or on how the work was divided among machines.
-#include <filesystem>
-
 #include <fmt/format.h>
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/plan.hpp"
+#include "sim/cli/runs_file.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/shell_word.hpp"
 
@@ -58,10 +57,9 @@ int sweep_main(const Arguments& arguments) {
   watch_for_interrupt();
   const Plan plan = plan_of(arguments);
   std::vector<Point> points = points_of(plan);
-  const std::string keep = arguments.count("keep") > 0 ? arguments["keep"].as<std::string>() : std::string();
-  if (!keep.empty()) expect_writable("keep", keep);
+  const std::optional<OutputFile> keep = output(arguments, "keep", OutputFile::Mode::kAppend);
   const Shard shard = arguments.count("shard") > 0 ? parse_shard(arguments["shard"].as<std::string>()) : Shard{};
-  const std::optional<std::string> page = html(arguments);
+  const std::optional<OutputFile> page = html(arguments);
   const std::string command = fmt::format("kraftsim sweep {} --seeds {}-{}{}{}{}{}", scenario::shell_word(plan.path),
                                           plan.seeds.first, plan.seeds.last, said_coordination(arguments),
                                           said(arguments, "set"), said(arguments, "grid"),
@@ -73,11 +71,7 @@ int sweep_main(const Arguments& arguments) {
   }
 
   std::optional<RunsFile> file;
-  if (std::error_code none; !keep.empty() && std::filesystem::exists(keep, none) &&
-                            std::filesystem::file_size(keep, none) > 0) {
-    read_runs(keep, plan, points);
-  }
-  if (!keep.empty()) file.emplace(keep, plan);
+  if (keep) file.emplace(*keep, plan, points);
   const std::vector<Piece> missing = missing_of(shard_of(plan, shard.number, shard.of), points);
   std::uint64_t planned = 0;
   for (const Piece& piece : missing) planned += piece.seeds.count() * points[piece.point].scenario.coordination.size();
@@ -99,13 +93,13 @@ int sweep_main(const Arguments& arguments) {
       if (stopped || (failed && flag(arguments, "fail-fast"))) break;
     }
   }
+  print(result_text(facts(arguments, stopped), points, arguments));
+  if (page) page->write(page_of(points, command));
   if (file) file->close();
-  print(result_text(plan, points, stopped, arguments));
-  if (page) write_file(*page, page_of(points, command));
   if (stopped) {
     std::fprintf(stderr, "kraftsim: interrupted after %llu of %llu runs%s\n", static_cast<unsigned long long>(done),
                  static_cast<unsigned long long>(planned),
-                 keep.empty() ? "" : "; the same command goes on from there");
+                 keep ? "; the same command goes on from there" : "");
     return kInterrupted;
   }
   return exit_code(points);

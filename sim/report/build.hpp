@@ -14,6 +14,8 @@ struct Build {
 
 /// The program that runs.
 [[nodiscard]] Build this_build();
+/// Equal for builds whose runs give equal results (cmake/SimulatorId.cmake).
+[[nodiscard]] std::string simulator_id();
 /// The pip URL of the commit that it was built from, without credentials; empty if none is known (cmake/Source.cmake).
 [[nodiscard]] std::string pinned_source();
 

@@ -57,8 +57,11 @@ Column filled(const ColumnCard& card, const measure::TableCard& table, Runs runs
                    Column::Numbers numbers;
                    for (const RunResult* run : runs) {
                      const std::size_t rows = table.rows(run->measures);
+                     const bool recorded = std::ranges::none_of(run->measures.not_recorded, [&](const auto& name) {
+                       return name == card.name || name == qualified_name(table, card);
+                     });
                      for (std::size_t row = 0; row < rows; ++row) {
-                       const auto number = value(run->measures, row);
+                       const auto number = recorded ? value(run->measures, row) : std::nullopt;
                        numbers.push_back(number.value_or(0));
                        column.valid.push_back(number ? 1 : 0);
                      }
@@ -113,6 +116,10 @@ std::string_view Column::Texts::at(std::size_t row) const {
 
 std::size_t Column::size() const {
   return visit([](const auto& some) { return some.size(); }, values);
+}
+
+std::string qualified_name(const measure::TableCard& table, const ColumnCard& column) {
+  return fmt::format("{}.{}", table.name, column.name);
 }
 
 Frame frame(const measure::TableCard& table, const RunResult& run) {

@@ -44,6 +44,8 @@ struct Frame {
   [[nodiscard]] std::size_t rows() const { return columns.front().size(); }
 };
 
+/// "story.kind": how Measures::not_recorded names a column that is not a metric.
+[[nodiscard]] std::string qualified_name(const measure::TableCard& table, const measure::ColumnCard& column);
 /// One run's rows of a table.
 [[nodiscard]] Frame frame(const measure::TableCard& table, const scenario::RunResult& run);
 /// Those of many runs, in their order, behind two columns that tell the runs apart: coordination and seed.

@@ -27,6 +27,7 @@ struct SweepFacts {
   scenario::SeedRange seeds;
   bool interrupted = false;
   bool samples = false;  // with the raw lists, run by run
+  std::string recorded_by{};  // the build that made the runs, if its simulator is not this one
 };
 /// `sweep`: one entry of "sides" per side.
 [[nodiscard]] std::string sweep_json(const Build& build, const SweepFacts& facts,

@@ -1,175 +1,126 @@
-// The members of each struct are named once, and writing and reading follow. They stand in lists and not under their
-// names: such a file is large, and nobody else reads it.
+// Encoding and decoding follow from the types of the members in kept_members.hpp.
 #include "sim/report/kept_runs.hpp"
 
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
-#include <array>
-#include <map>
-#include <optional>
+#include <algorithm>
+#include <limits>
+#include <nlohmann/json.hpp>
 #include <stdexcept>
-#include <tuple>
 #include <type_traits>
-#include <vector>
 
 #include "core/base/digest.hpp"
+#include "sim/measure/jmx.hpp"
+#include "sim/report/frame.hpp"
+#include "sim/report/kept_format1.hpp"
+#include "sim/report/kept_members.hpp"
 
 namespace kraftsim::report {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using scenario::ExpectationResult;
-using scenario::LivenessResult;
 using scenario::RunResult;
 
-// ---- members ----
+template <class T>
+concept KeptStruct = requires { sizeof(KeptMembers<T>); };
+template <class T>
+concept KeptOptional = std::same_as<T, std::optional<typename T::value_type>>;
+template <class T>
+concept KeptMap = requires { typename T::mapped_type; };
 
-template <class Struct> constexpr auto kMembers = std::tuple{};
+/// The enumeration that indexes an array.
+template <class T> struct IndexOf;
+template <> struct IndexOf<check::MarkerCounts> : std::type_identity<check::Marker> {};
+template <> struct IndexOf<decltype(measure::Failover::phases)> : std::type_identity<cluster::Phase> {};
+template <class T>
+concept KeptArray = requires { typename IndexOf<T>::type; };
 
-using measure::Asked;
-template <> constexpr auto kMembers<Asked> = std::tuple{&Asked::at, &Asked::took, &Asked::error};
-using measure::CommitStages;
-template <>
-constexpr auto kMembers<CommitStages> = std::tuple{
-    &CommitStages::lingered_ns, &CommitStages::leader_durable_ns, &CommitStages::replicated_ns,
-    &CommitStages::total_ns, &CommitStages::when, &CommitStages::at};
-using measure::Entry;
-template <>
-constexpr auto kMembers<Entry> = std::tuple{
-    &Entry::at, &Entry::kind, &Entry::nodes, &Entry::text, &Entry::cause, &Entry::duration};
-using measure::Failover;
-template <>
-constexpr auto kMembers<Failover> = std::tuple{
-    &Failover::fault, &Failover::fault_at, &Failover::cause, &Failover::epochs, &Failover::elections,
-    &Failover::leader, &Failover::phases, &Failover::brokers};
-using measure::Fenced;
-template <>
-constexpr auto kMembers<Fenced> = std::tuple{
-    &Fenced::broker, &Fenced::from, &Fenced::to, &Fenced::asked, &Fenced::after, &Fenced::back};
-using measure::Missed;
-template <>
-constexpr auto kMembers<Missed> = std::tuple{
-    &Missed::what, &Missed::from, &Missed::to, &Missed::partitions, &Missed::why};
-using measure::Operations;
-template <>
-constexpr auto kMembers<Operations> = std::tuple{
-    &Operations::ok, &Operations::failed, &Operations::errors, &Operations::asked};
-using measure::Sessions;
-template <> constexpr auto kMembers<Sessions> = std::tuple{&Sessions::expired, &Sessions::connects_most};
-using measure::Stretch;
-template <>
-constexpr auto kMembers<Stretch> = std::tuple{
-    &Stretch::node, &Stretch::what, &Stretch::epoch, &Stretch::from, &Stretch::to};
-using measure::Struck;
-template <> constexpr auto kMembers<Struck> = std::tuple{&Struck::fault, &Struck::nodes, &Struck::at, &Struck::to};
-using measure::Term;
-template <> constexpr auto kMembers<Term> = std::tuple{&Term::controller, &Term::from, &Term::to};
-using measure::Turned;
-template <> constexpr auto kMembers<Turned> = std::tuple{&Turned::broker, &Turned::heartbeats, &Turned::forwarding};
-using measure::Unavailable;
-template <>
-constexpr auto kMembers<Unavailable> = std::tuple{
-    &Unavailable::controller, &Unavailable::controller_longest, &Unavailable::changes,
-    &Unavailable::changes_longest, &Unavailable::write_gap, &Unavailable::partitions,
-    &Unavailable::partitions_longest, &Unavailable::partitions_most};
-using measure::Measures;
-template <>
-constexpr auto kMembers<Measures> = std::tuple{
-    &Measures::coordination, &Measures::failovers, &Measures::ensemble, &Measures::commit,
-    &Measures::operations, &Measures::unavailable, &Measures::sessions, &Measures::voters_behind,
-    &Measures::shutdown_ns, &Measures::terms, &Measures::roles, &Measures::processes, &Measures::faults,
-    &Measures::fencings, &Measures::missed, &Measures::summary, &Measures::story};
-template <>
-constexpr auto kMembers<ExpectationResult> = std::tuple{
-    &ExpectationResult::text, &ExpectationResult::observed_ns, &ExpectationResult::held,
-    &ExpectationResult::observed};
-template <>
-constexpr auto kMembers<LivenessResult> = std::tuple{
-    &LivenessResult::began, &LivenessResult::bound, &LivenessResult::core, &LivenessResult::took};
-template <>
-constexpr auto kMembers<RunResult> = std::tuple{
-    &RunResult::coordination, &RunResult::seed, &RunResult::verdict, &RunResult::invariant, &RunResult::detail,
-    &RunResult::violated_at, &RunResult::began, &RunResult::digest, &RunResult::events, &RunResult::simulated,
-    &RunResult::wall, &RunResult::expect, &RunResult::liveness, &RunResult::markers, &RunResult::measures};
-
-// ---- writing ----
-
-template <class T> concept HasMembers = std::tuple_size_v<std::remove_const_t<decltype(kMembers<T>)>> > 0;
-
-Json written(const std::string& text) { return text; }
-Json written(kraft::Duration duration) { return duration.count(); }
-Json written(kraft::Time time) { return kraft::nanos(time); }
-Json written(kraft::NodeId node) { return node.value(); }
-template <class T> requires std::is_arithmetic_v<T> || std::is_enum_v<T>
-Json written(T value) {
-  if constexpr (std::is_enum_v<T>) return static_cast<std::int64_t>(value);
-  else return value;
-}
-template <HasMembers T> Json written(const T& value);
-template <class T> Json written(const std::optional<T>& value);
-template <class T> Json written(const std::vector<T>& values);
-template <class T, std::size_t kSize> Json written(const std::array<T, kSize>& values);
-template <class T> Json written(const std::map<std::string, T>& values);
-
-template <class Range> Json list(const Range& values) {
-  Json json = Json::array();
-  for (const auto& value : values) json.push_back(written(value));
-  return json;
-}
-template <class T> Json written(const std::optional<T>& value) { return value ? written(*value) : Json(); }
-template <class T> Json written(const std::vector<T>& values) { return list(values); }
-template <class T, std::size_t kSize> Json written(const std::array<T, kSize>& values) { return list(values); }
-template <class T> Json written(const std::map<std::string, T>& values) {
-  Json json = Json::object();
-  for (const auto& [key, value] : values) json[key] = written(value);
-  return json;
-}
-template <HasMembers T> Json written(const T& value) {
-  Json json = Json::array();
-  std::apply([&](auto... member) { (json.push_back(written(value.*member)), ...); }, kMembers<T>);
-  return json;
+[[noreturn]] void fail_on_name(std::string_view name) {
+  throw std::runtime_error(fmt::format("'{}' is newer than this kraftsim", name));
 }
 
-// ---- reading ----
+template <class Enum> Enum enumerator_named(const std::string& name) {
+  for (int i = 0; i <= std::numeric_limits<std::uint8_t>::max(); ++i) {
+    if (line(static_cast<Enum>(i)) == name) return static_cast<Enum>(i);
+  }
+  fail_on_name(name);
+}
 
-void read(const Json& json, std::string& text) { text = json.get_ref<const std::string&>(); }
-void read(const Json& json, kraft::Duration& duration) { duration = kraft::Duration(json.get<std::int64_t>()); }
-void read(const Json& json, kraft::Time& time) { time = kraft::at_nanos(json.get<std::int64_t>()); }
-void read(const Json& json, kraft::NodeId& node) { node = kraft::NodeId(json.get<std::int32_t>()); }
-template <class T> requires std::is_arithmetic_v<T> || std::is_enum_v<T>
-void read(const Json& json, T& value) {
-  if constexpr (std::is_enum_v<T>) value = static_cast<T>(json.get<std::int64_t>());
-  else value = json.get<T>();
+template <class T> Json encoded(const T& value) {
+  if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
+    return value;
+  } else if constexpr (std::is_enum_v<T>) {
+    return line(value);
+  } else if constexpr (std::same_as<T, kraft::Duration>) {
+    return value.count();
+  } else if constexpr (std::same_as<T, kraft::Time>) {
+    return kraft::nanos(value);
+  } else if constexpr (std::same_as<T, kraft::NodeId>) {
+    return value.value();
+  } else if constexpr (KeptOptional<T>) {
+    return value ? encoded(*value) : Json();
+  } else if constexpr (KeptStruct<T>) {
+    Json json = Json::object();
+    KeptMembers<T>::visit(value, [&]<class Member>(const char* name, const Member& member) {
+      if constexpr (!NotKept<Member>) json[name] = encoded(member);
+    });
+    if constexpr (std::same_as<T, measure::JmxSample>) json["metric"] = measure::jmx_metrics()[value.metric].name;
+    return json;
+  } else if constexpr (KeptArray<T>) {
+    Json json = Json::object();
+    for (std::size_t i = 0; i < value.size(); ++i) {
+      if (value[i]) json[line(static_cast<typename IndexOf<T>::type>(i))] = encoded(value[i]);
+    }
+    return json;
+  } else if constexpr (KeptMap<T>) {
+    Json json = Json::object();
+    for (const auto& [key, item] : value) json[key] = encoded(item);
+    return json;
+  } else {
+    Json json = Json::array();
+    for (const auto& item : value) json.push_back(encoded(item));
+    return json;
+  }
 }
-template <HasMembers T> void read(const Json& json, T& value);
-template <class T> void read(const Json& json, std::optional<T>& value);
-template <class T> void read(const Json& json, std::vector<T>& values);
-template <class T, std::size_t kSize> void read(const Json& json, std::array<T, kSize>& values);
-template <class T> void read(const Json& json, std::map<std::string, T>& values);
 
-/// Of a list that has as many as are wanted.
-void expect_size(const Json& json, std::size_t size) {
-  if (!json.is_array() || json.size() != size) throw std::runtime_error("a list has another length");
+std::size_t jmx_metric_named(const std::string& name) {
+  const auto all = measure::jmx_metrics();
+  const auto found = std::ranges::find(all, name, &measure::JmxMetric::name);
+  if (found == all.end()) fail_on_name(name);
+  return static_cast<std::size_t>(found - all.begin());
 }
-template <class T> void read(const Json& json, std::optional<T>& value) {
-  value.reset();
-  if (!json.is_null()) read(json, value.emplace());
-}
-template <class T> void read(const Json& json, std::vector<T>& values) {
-  values.clear();
-  for (const Json& item : json) read(item, values.emplace_back());
-}
-template <class T, std::size_t kSize> void read(const Json& json, std::array<T, kSize>& values) {
-  expect_size(json, kSize);
-  for (std::size_t i = 0; i < kSize; ++i) read(json[i], values[i]);
-}
-template <class T> void read(const Json& json, std::map<std::string, T>& values) {
-  for (const auto& item : json.items()) read(item.value(), values[item.key()]);
-}
-template <HasMembers T> void read(const Json& json, T& value) {
-  expect_size(json, std::tuple_size_v<std::remove_const_t<decltype(kMembers<T>)>>);
-  std::size_t place = 0;
-  std::apply([&](auto... member) { (read(json[place++], value.*member), ...); }, kMembers<T>);
+
+/// `value` starts out as its default, which a member that the file lacks keeps.
+template <class T> void decode(Json& json, T& value) {
+  if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
+    value = json.get<T>();
+  } else if constexpr (std::is_enum_v<T>) {
+    value = enumerator_named<T>(json.get<std::string>());
+  } else if constexpr (std::same_as<T, kraft::Duration>) {
+    value = kraft::Duration(json.get<std::int64_t>());
+  } else if constexpr (std::same_as<T, kraft::Time>) {
+    value = kraft::at_nanos(json.get<std::int64_t>());
+  } else if constexpr (std::same_as<T, kraft::NodeId>) {
+    value = kraft::NodeId(json.get<std::int32_t>());
+  } else if constexpr (KeptOptional<T>) {
+    if (!json.is_null()) decode(json, value.emplace());
+  } else if constexpr (KeptStruct<T>) {
+    if constexpr (std::same_as<T, measure::JmxSample>) json["metric"] = jmx_metric_named(json.at("metric"));
+    KeptMembers<T>::visit(value, [&]<class Member>(const char* name, Member& member) {
+      if constexpr (!NotKept<Member>) {
+        if (const auto found = json.find(name); found != json.end()) decode(*found, member);
+      }
+    });
+  } else if constexpr (KeptArray<T>) {
+    for (std::size_t i = 0; i < value.size(); ++i) {
+      const auto found = json.find(line(static_cast<typename IndexOf<T>::type>(i)));
+      if (found != json.end()) decode(*found, value[i]);
+    }
+  } else if constexpr (KeptMap<T>) {
+    for (auto& item : json.items()) decode(item.value(), value[item.key()]);
+  } else {
+    for (Json& item : json) decode(item, value.emplace_back());
+  }
 }
 
 std::string checksum(std::string_view text) {
@@ -181,18 +132,29 @@ std::string checksum(std::string_view text) {
 }  // namespace
 
 std::string kept_text(const RunResult& run) {
-  const std::string text = written(run).dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string text = encoded(run).dump(-1, ' ', false, Json::error_handler_t::replace);
   return checksum(text) + text;
 }
 
-RunResult kept_run(std::string_view text) {
+RunResult kept_run(std::string_view text, int format) {
   constexpr std::size_t kChecksum = 16;
   if (text.size() < kChecksum || text.substr(0, kChecksum) != checksum(text.substr(kChecksum))) {
-    throw std::runtime_error("it was changed or cut short");
+    throw std::runtime_error("its checksum does not match, so it was edited or truncated");
   }
+  Json json = Json::parse(text.substr(kChecksum));
+  if (format == 1) json = from_format1(json);
   RunResult run;
-  read(Json::parse(text.substr(kChecksum)), run);
+  decode(json, run);
   return run;
+}
+
+std::vector<std::string> recorded_names() {
+  std::vector<std::string> names;
+  for (const measure::Metric& metric : measure::metrics()) names.emplace_back(metric.name);
+  for (const measure::TableCard& table : measure::tables()) {
+    for (const measure::ColumnCard& column : table.columns) names.push_back(qualified_name(table, column));
+  }
+  return names;
 }
 
 }  // namespace kraftsim::report

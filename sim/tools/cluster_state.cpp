@@ -10,6 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/protocol/record_batch.hpp"
 #include "sim/scenario/newer_format.hpp"
+#include "sim/scenario/text_file.hpp"
 
 namespace kraftsim::tools {
 namespace {
@@ -171,6 +172,7 @@ class Replay {
 };
 
 std::vector<fs::path> files(const fs::path& folder, std::string_view extension) {
+  scenario::register_input_directory(folder, scenario::DirectoryUse::kSegments);
   std::vector<fs::path> found;
   for (const auto& entry : fs::directory_iterator(folder)) {
     const fs::path& path = entry.path();
@@ -206,6 +208,7 @@ ClusterState read_cluster_state(const fs::path& path) {
   }
   Replay replay(state, "a .log file is gone or cut short; what stood before is in the newest .checkpoint, if there is "
                        "one, which can be read alone");
+  scenario::register_input_directory(path, scenario::DirectoryUse::kNodeData);
   const fs::path below = path / "__cluster_metadata-0";
   const fs::path folder = fs::is_directory(below, error) ? below : path;
   const std::vector<fs::path> snapshots = fs::is_directory(folder, error) ? files(folder, ".checkpoint")

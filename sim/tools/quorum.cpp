@@ -338,6 +338,7 @@ QuorumNode read_disk(const fs::path& path) {
 }
 
 QuorumNode read_log_dir(const fs::path& path) {
+  scenario::register_input_directory(path, scenario::DirectoryUse::kNodeData);
   QuorumNode node{.path = path.string(), .has_log_dir = true};
   std::error_code error;
   if (fs::exists(path / "meta.properties", error)) node.meta = read_properties(path / "meta.properties");

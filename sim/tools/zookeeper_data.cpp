@@ -12,6 +12,7 @@
 
 #include "core/protocol/codec.hpp"
 #include "sim/scenario/newer_format.hpp"
+#include "sim/scenario/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {
@@ -88,6 +89,7 @@ std::int64_t zxid_of(const fs::path& path) {
 }
 
 std::vector<fs::path> files_named(const fs::path& folder, std::string_view prefix) {
+  scenario::register_input_directory(folder, scenario::DirectoryUse::kSegments);
   std::vector<fs::path> found;
   for (const auto& entry : fs::directory_iterator(folder)) {
     const std::string name = entry.path().filename().string();
@@ -294,6 +296,7 @@ ZookeeperData read_zookeeper_data(const std::vector<fs::path>& paths) {
   std::vector<fs::path> data_dirs;
   std::vector<fs::path> log_dirs;
   for (const fs::path& path : paths) {
+    scenario::register_input_directory(path, scenario::DirectoryUse::kNodeData);
     const fs::path folder = folder_of(path);
     (files_named(folder, kSnapshot).empty() ? log_dirs : data_dirs).push_back(folder);
   }

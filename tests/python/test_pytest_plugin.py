@@ -68,7 +68,7 @@ def test_a_failure_shows_a_smaller_scenario_and_how_to_replay_it(project):
     result = project.run_pytest()
     result.stdout.fnmatch_lines([
         "What happened: no controller could act for *",
-        "It also happens with 1 fault, 3 nodes, where there were 1 fault, 4 nodes.",
+        "It also happens with 1 fault, 4 nodes, where there were 1 fault, 4 nodes.",
         '  "faults": [[]{"at": "*", "crash": *',
         "See it again:",
         "  kraftsim replay .kraftsim/cluster.kraftsim.json-kraft/shrunk.json",
@@ -93,6 +93,19 @@ def test_a_failure_leaves_files(project):
     assert "What happened: no controller" in left[f"{by_file}/story.txt"].read_text()
     assert kraftsim.run(left[f"{by_test}/failed.json"], seed=7).verdict == "violated"
     result.stdout.fnmatch_lines([f"E*kraftsim run left/{by_test}/failed.json --coordination kraft --seed 7"])
+
+
+def test_files_of_the_user_are_not_replaced(project):
+    project.write("cluster", MISSED)
+    (project.path / ".gitignore").write_text("mine\n")
+    project.run_pytest("--kraftsim-out", ".").assert_outcomes(failed=1)
+    assert (project.path / ".gitignore").read_text() == "mine\n"
+    [shrunk] = project.path.glob("*/shrunk.json")
+    shrunk.write_text(edited := shrunk.read_text() + "\n")
+    project.makeconftest(f"import kraftsim\nkraftsim.load({str(shrunk)!r})")
+    result = project.run_pytest("--kraftsim-out", ".")
+    result.stdout.fnmatch_lines(["  # nothing was kept: *would overwrite the input*"])
+    assert shrunk.read_text() == edited
 
 
 def test_a_folder_that_cannot_be_written_spoils_nothing(project):

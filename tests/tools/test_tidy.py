@@ -57,6 +57,10 @@ FIRES: dict[str, list[tuple[str, str]]] = {
                    ("sim/report", "auto f() { return std::chrono::system_clock::now(); }"),
                    ("sim/world", "void f() { clock_gettime(1, &t); }"),
                    ("core/base", "auto f() { return __DATE__; }")],
+    "file-write": [("sim/cli", "void f() { std::ofstream out(path); }"), ("sim/tools", "void f() { fs::rename(a, b); }"),
+                   ("sim/report", 'void f() { std::fopen(path, "w"); }'), ("sim/cli", "void f() { ::open(path, 1); }"),
+                   ("sim/scenario", "void f() { std::filesystem::remove_all(path); }")],
+    "file-read": [("sim/tools", "void f() { std::ifstream in(path); }")],
     "getenv": [("sim/scenario", 'auto f() { return std::getenv("HOME"); }')],
     "threads": [("core/node", "std::mutex f();"), ("sim/engine", "void f() { std::thread t(g); }"),
                 ("sim/report", "auto f() { return std::async(g); }")],
@@ -126,6 +130,9 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     "wall-clock": [("core/node", "Time time() const;"),
                    ("sim/cli", "auto f() { return std::chrono::steady_clock::now(); }"),
                    ("sim/scenario", "auto f() { return std::chrono::steady_clock::now(); }")],
+    "file-write": [("sim/cli", "void f() { page.write(text); store.rename(a); }"),
+                   ("sim/zookeeper", "void Sessions::open(Time now) {}")],
+    "file-read": [("sim/tools", "auto f() { return read_text_file(path); }")],
     "getenv": [("sim/cli", 'auto f() { return std::getenv("KRAFTSIM_JOBS"); }')],
     "threads": [("sim/scenario", "void f() { std::thread t(g); }"), ("sim/cli", "std::mutex f();"),
                 ("sim/world", "int thread(int x);")],
@@ -184,6 +191,13 @@ def test_fires(tmp_path: Path, rule: str, room: str, code: str) -> None:
 @pytest.mark.parametrize(("room", "code"), [named(room, code) for cases in SILENT.values() for room, code in cases])
 def test_is_silent(tmp_path: Path, room: str, code: str) -> None:
     assert found(tmp_path, cpp(code, room)) == []
+
+
+@pytest.mark.parametrize(("code", "expected"), [
+    ("path.write_text(text)", ["file-write"]), ("open(path, 'ab')", ["file-write"]), ("import shutil", ["file-write"]),
+    ("path.read_bytes()", ["file-read"]), ("_core.write_files(files)  # not path.write_text(text)", [])])
+def test_the_python_package_has_no_file_access_of_its_own(tmp_path: Path, code: str, expected: list[str]) -> None:
+    assert rules(tmp_path, {"python/kraftsim/x.py": code + "\n"}) == expected
 
 
 def test_every_rule_has_both_kinds_of_test() -> None:

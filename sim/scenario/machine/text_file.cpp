@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/machine/input_registry.hpp"
+
 namespace kraftsim::scenario {
 
 TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, std::string_view kind) {
@@ -24,6 +26,7 @@ TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, st
     file.is_there = type != std::filesystem::file_type::not_found;
     return file;
   }
+  register_input_file(path);
   TextFile file;
   while (in && file.text.size() <= static_cast<std::size_t>(most)) {
     constexpr std::size_t kPiece = 1U << 16U;
@@ -37,6 +40,16 @@ TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, st
     return failed(fmt::format("larger than {} MiB; no {} is", most >> 20, kind));
   }
   return file;
+}
+
+std::string read_lines(const std::filesystem::path& path,
+                       const std::function<bool(std::string_view line, bool complete)>& each) {
+  std::ifstream in(path, std::ios::binary);
+  if (!in) return std::strerror(errno);
+  register_input_file(path);
+  for (std::string line; std::getline(in, line) && each(line, !in.eof());) {
+  }
+  return in.bad() ? std::strerror(errno) : "";
 }
 
 std::vector<std::string> json_files(const std::filesystem::path& folder) {

@@ -1,0 +1,17 @@
+// Format 1 of saved results, which commit b66ebc8 wrote: members by position and enumerators by number. The tables that
+// describe it are frozen and must not follow the structs.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/document.hpp"
+
+namespace kraftsim::report {
+
+/// The same run in format 2. Throws std::exception if it does not have the layout of format 1.
+[[nodiscard]] scenario::Document from_format1(const scenario::Document& run);
+/// The metrics and table columns that format 1 stores; see recorded_names().
+[[nodiscard]] std::vector<std::string> recorded_in_format1();
+
+}  // namespace kraftsim::report
