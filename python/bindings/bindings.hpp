@@ -27,7 +27,12 @@ struct Column {
 /// What came of a run, for Python: the text of its result object, the command that makes it again, and its tables.
 [[nodiscard]] pybind11::tuple shown(const scenario::Scenario& scenario, const scenario::RunResult& result);
 
+/// Tables of a sweep that only the package reads (details.cpp). Their names start with an underscore.
+[[nodiscard]] std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
+                                                       const std::vector<scenario::RunResult>& runs);
+
 void bind_column(pybind11::module_& module);
+void bind_details(pybind11::module_& module);
 void bind_files(pybind11::module_& module);
 void bind_scenario(pybind11::module_& module);
 void bind_run(pybind11::module_& module);

@@ -21,7 +21,21 @@ using Data = report::Column;
 struct Numbers : Column {
   explicit Numbers(ColumnData column) : Column{std::move(column)} {}
   std::vector<double> with_nan{};  // made when it is first asked for
+  bool marks_missing = false;      // the buffer has integers, with kMissingMarker where a value is missing
 };
+
+constexpr std::int64_t kMissingMarker = std::numeric_limits<std::int64_t>::min();
+
+/// For the deprecated `column()`.
+Numbers with_missing_marker(const Column& column) {
+  Data data = *column.data;
+  for (std::size_t row = 0; row < data.size(); ++row) {
+    if (!data.has(row)) get<Data::Numbers>(data.values)[row] = kMissingMarker;
+  }
+  Numbers marked(std::make_shared<const Data>(std::move(data)));
+  marked.marks_missing = true;
+  return marked;
+}
 
 py::buffer_info buffer(Numbers& column) {
   const auto size = static_cast<py::ssize_t>(column.data->size());
@@ -34,7 +48,7 @@ py::buffer_info buffer(Numbers& column) {
                            /*readonly=*/true);
   };
   return visit(overloaded{[&](const Data::Numbers& numbers) {
-                                 if (column.data->valid.empty()) return describe(numbers, "q");
+                                 if (column.data->valid.empty() || column.marks_missing) return describe(numbers, "q");
                                  if (column.with_nan.empty()) {
                                    for (std::size_t row = 0; row < numbers.size(); ++row) {
                                      column.with_nan.push_back(column.data->has(row)
@@ -262,21 +276,25 @@ void bind_column(py::module_& module) {
       .def("__len__", [](const Column& column) { return column.data->size(); })
       .def("__getitem__", &item, py::arg("index"))
       .def("__getitem__", &slice, py::arg("rows"))
-      .def("__eq__",
-           [](const Column& a, const Column& b) {
-             return a.data->name == b.data->name && a.data->valid == b.data->valid &&
-                    state(a).equal(state(b));
-           },
-           py::is_operator())
+      .def(
+          "__eq__",
+          [](const Column& a, const Column& b) {
+            return a.data->name == b.data->name && a.data->valid == b.data->valid && state(a).equal(state(b));
+          },
+          py::is_operator())
       .def("__repr__", &repr)
       .def(py::pickle(&state, &restored<Column>))
-      .def("__arrow_c_array__",
-           [](const Column& column, const py::object&) { return arrow_array(column.data); },
-           py::arg("requested_schema") = py::none())
+      .def(
+          "__arrow_c_array__", [](const Column& column, const py::object&) { return arrow_array(column.data); },
+          py::arg("requested_schema") = py::none())
       .def_property_readonly("name", text(&Data::name))
       .def_property_readonly("unit", text(&Data::unit), "'ns' of simulated time, 'partition ns', 'count', or ''.")
       .def_property_readonly("what", text(&Data::what), "Its meaning, in a few words.")
       .def_property_readonly("dtype", &dtype, "'int64', 'uint64' or 'str'.")
+      .def_property_readonly(
+          "valid",
+          [](const py::object& self) { return py::module_::import("kraftsim.deprecated").attr("valid")(self); },
+          "Deprecated: use `to_masked` or `drop_missing`.")
       .def("drop_missing", &drop_missing, "The same without the rows that have no value.")
       .def("to_masked", &to_masked,
            "A numpy.ma.MaskedArray of the integers, for those that a float would round (above 2**53).");
@@ -284,6 +302,8 @@ void bind_column(py::module_& module) {
                               "A Column of numbers, which NumPy reads in place.")
       .def(py::pickle([](const Numbers& column) { return state(column); }, &restored<Numbers>))
       .def_buffer(&buffer);
+  module.attr("MISSING") = kMissingMarker;
+  module.def("with_missing_marker", &with_missing_marker, py::arg("column"));
   module.def("concat", &concat, py::arg("columns"));
   module.def("column", &made, py::arg("name"), py::arg("unit"), py::arg("what"), py::arg("values"),
              py::arg("rows") = 1, "A column of int and None, or of str, each in so many rows.");

@@ -20,7 +20,9 @@ PYBIND11_MODULE(_core, module) {
   kraft::set_check_handler(&throw_check_failure);
   module.doc() = "The compiled half of kraftsim; import kraftsim instead.";
   module.attr("VERSION") = kraftsim::report::this_build().version;
+  module.attr("SIMULATOR") = kraftsim::report::simulator_id();
   kraftsim::python::bind_column(module);
+  kraftsim::python::bind_details(module);
   kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);
   kraftsim::python::bind_run(module);

@@ -4,6 +4,9 @@
 #include <fmt/format.h>
 #include <pybind11/stl.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "core/base/digest.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
@@ -56,6 +59,7 @@ py::tuple sweep(const ScenarioPtr& scenario, const Stretches& seeds, int jobs,
                         subject->coordination.size());
         std::vector<report::Frame> tables;
         for (const measure::TableCard& table : measure::tables()) tables.push_back(report::frame(table, runs));
+        std::ranges::move(detail_frames(*subject, runs), std::back_inserter(tables));
         return tables;
       },
       [&] { progress.tell(); }, stopped);
@@ -71,8 +75,8 @@ std::vector<measure::Look> looks_of(const Looks& looks) {
   return all;
 }
 
-/// A metric, the baseline's values, and the design's for the same seeds.
-using Pairs = std::tuple<std::string, std::vector<double>, std::vector<double>>;
+/// A metric, the baseline's values, the design's for the same seeds, and how many of each are lower bounds.
+using Pairs = std::tuple<std::string, std::vector<double>, std::vector<double>, std::uint64_t, std::uint64_t>;
 
 const measure::Metric& metric_named(const std::string& name) {
   const measure::Metric* metric = measure::find_metric(name);
@@ -80,11 +84,14 @@ const measure::Metric& metric_named(const std::string& name) {
   return *metric;
 }
 
+measure::Pairs pairs_from(const Pairs& pairs) {
+  const auto& [name, baseline, design, baseline_open, design_open] = pairs;
+  return {baseline, design, metric_named(name).more_is_better, baseline_open, design_open};
+}
+
 py::tuple judge(const std::vector<Pairs>& family, const Looks& before, std::uint64_t seeds, double matters, bool last) {
   std::vector<measure::Pairs> pairs;
-  for (const auto& [name, baseline, design] : family) {
-    pairs.push_back({baseline, design, metric_named(name).more_is_better});
-  }
+  for (const Pairs& one : family) pairs.push_back(pairs_from(one));
   const measure::Judgement judgement = measure::judge(pairs, looks_of(before), seeds, matters, last);
   py::list each;
   for (const measure::Judged& judged : judgement.each) {
@@ -103,10 +110,8 @@ py::tuple judge(const std::vector<Pairs>& family, const Looks& before, std::uint
 
 /// As `compare --limit` judges it.
 std::optional<bool> held(const Pairs& of, double share, double error) {
-  const auto& [name, baseline, design] = of;
-  const measure::Metric& metric = metric_named(name);
-  return report::held({.metric = &metric, .share = share, .amount = 0, .text = {}},
-                      {baseline, design, metric.more_is_better}, error);
+  return report::held({.metric = &metric_named(std::get<0>(of)), .share = share, .amount = 0, .text = {}},
+                      pairs_from(of), error);
 }
 
 /// The mean and its interval, as `compare` has them; none below two numbers.
@@ -158,6 +163,9 @@ void bind_sweep(py::module_& module) {
   module.def("felt", &felt, "The metrics that clients feel, which designs are judged by.");
   module.def("digest", &digest, py::arg("sides"), "Over the digests of runs, which stand in a list per side.");
   module.def("column_names", &report::names_of, py::arg("pointers"), "What the columns of a grid's values are called.");
+  module.def(
+      "current_name", [](const std::string& name) { return metric_named(name).name; }, py::arg("metric"),
+      "The metric's name, or that of its replacement if it is deprecated.");
   module.def("metrics", &metrics, "Name, unit, per, what, kafka: of each metric.");
 }
 

@@ -17,6 +17,7 @@ Every function releases the GIL while it simulates, and Ctrl-C ends it with Keyb
 from ._core import VERSION as __version__
 from ._core import Column
 from .comparison import Comparison, Difference, compare
+from .deprecated import module_attribute as __getattr__  # noqa: F401
 from .explaining import Explanation, explain
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load

@@ -1,13 +1,15 @@
 """Designs under the same seeds, so that their differences are paired."""
 from __future__ import annotations
 
+import html
 import json
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
-from . import _core
+from . import _core, deprecated, sides
+from .bounds import Observed, observed
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
 from .sweeps import Sweep
@@ -30,6 +32,32 @@ class Difference(NamedTuple):
     high: float | None
     ks: float | None     #: Kolmogorov and Smirnov's distance between the values of all runs: 0 alike, 1 apart
 
+    @property
+    def exact(self) -> bool:
+        """False if a design has only a lower bound in some runs. The numbers then do not tell which design is better."""
+        return True
+
+
+class _InexactDifference(Difference):
+    """A subclass, so that the tuple keeps its fields."""
+
+    @property
+    def exact(self) -> bool:
+        return False
+
+    def __repr__(self) -> str:
+        return f"{Difference(*self)!r}, not exact: some values are only lower bounds"
+
+
+class _Pairs(NamedTuple):
+    """As `_core.judge` takes them."""
+
+    metric: str
+    baseline: list[float]
+    design: list[float]
+    baseline_open: int  # how many of the values are lower bounds
+    design_open: int
+
 
 class Comparison:
     """Sweeps of several designs, by name, and how they differ from the first.
@@ -49,35 +77,54 @@ class Comparison:
         self.matters = matters
         family = [(metric, name) for metric in _core.felt() for name in [*self.designs][1:]]
         pairs = [self._pairs(*which) for which in family]
-        kept = [i for i, (first, other) in enumerate(pairs) if any(first) or any(other)]
+        kept = [i for i, one in enumerate(pairs) if any([*one.baseline, *one.design, one.baseline_open, one.design_open])]
         self._family = [family[i] for i in kept]
+        self._open = [(pairs[i].baseline_open, pairs[i].design_open) for i in kept]
         seeds = len({*self.a.runs["seed"]})
         #: `looks`: after how many seeds it was looked at, and which share of what was wanted was known then
         self._judged, self.looks, self.enough = _core.judge(
-            [(family[i][0], *pairs[i]) for i in kept], [*looks], seeds, matters, last)
+            [pairs[i] for i in kept], [*looks], seeds, matters, last)
 
-    def _pairs(self, metric: str, name: str) -> tuple[list[float], list[float]]:
-        first, other = (_means(side, metric) for side in (self.a, self.designs[name]))
+    def _pairs(self, metric: str, name: str, lower_bounds: bool = True) -> _Pairs:
+        first, other = (_means(side, metric, lower_bounds) for side in (self.a, self.designs[name]))
         seeds = [seed for seed in first if seed in other]
-        return [first[seed] for seed in seeds], [other[seed] for seed in seeds]
+        return _Pairs(metric, [first[seed][0] for seed in seeds], [other[seed][0] for seed in seeds],
+                      sum(first[seed][1] for seed in seeds), sum(other[seed][1] for seed in seeds))
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, [*self.designs][1])
-        first, other = self._pairs(metric, name)
-        differences = [after - before for before, after in zip(first, other)]
-        a, b = (sorted(side.samples(metric)) for side in (self.a, self.designs[name]))
+        pairs = self._pairs(metric, name, lower_bounds=False)
+        differences = [after - before for before, after in zip(pairs.baseline, pairs.design)]
+        a, b = (sorted(side.timeline.table_of(metric)[metric].drop_missing()) for side in (self.a, self.designs[name]))
         apart = max((abs(bisect_right(a, value) / len(a) - bisect_right(b, value) / len(b)) for value in {*a, *b}),
                     default=None) if a and b else None
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
         error = _core.error_of_last(self.looks, 0.05)
-        return Difference(metric, unit, len(differences), *(_core.estimate(differences, error) or (None, None, None)), apart)
+        bounded = self._pairs(metric, name)
+        kind = _InexactDifference if bounded.baseline_open or bounded.design_open else Difference
+        return kind(metric, unit, len(differences), *(_core.estimate(differences, error) or (None, None, None)), apart)
 
     def within(self, metric: str, share: float, design: str | None = None) -> bool | None:
         """Whether a design (None: the second) is worse than the first by at most this share of the first one's mean, as
         `kraftsim compare --limit` judges it. None: the 95 % interval allows both, or so far it is with fewer than 20 seeds,
-        and more would tell. Raises KeyError if there is no such metric or design."""
+        and more would tell; or a value is only a lower bound. Raises KeyError if there is no such metric or design."""
         name = design if design is not None else [*self.designs][1]
-        return _core.held((metric, *self._pairs(metric, name)), share, _core.error_of_last(self.looks, 0.05))
+        return _core.held(self._pairs(metric, name), share, _core.error_of_last(self.looks, 0.05))
+
+    def _sides(self) -> list[tuple[str, sides.Side]]:
+        return [(name, sides.sides_of(sweep)[0]) for name, sweep in self.designs.items()]
+
+    @property
+    def caveats(self) -> list[str]:
+        """Sentences on lost records or metadata, then on behaviour that the runs depend on and the model lacks."""
+        return sides.caveats(self._sides())
+
+    @property
+    def different_roles(self) -> list[str]:
+        """A sentence for each fault that hits other roles in a design than in the first, such as a dedicated controller
+        in one and a broker in the other. Such a comparison is not like for like."""
+        (baseline_name, baseline), *others = self._sides()
+        return [text for name, side in others for text in baseline.different_roles(baseline_name, side, name)]
 
     @cached_property
     def outcomes(self) -> Table:
@@ -114,13 +161,16 @@ class Comparison:
                          [None if judged[5] is None else round(100 * judged[5]) for _, judged in rows]),
             _core.column("pairs", "", "seeds in which both have a value", [judged[1] for _, judged in rows]),
             _core.column("pairs_wanted", "", "after which a difference that matters is found in four of five comparisons",
-                         [judged[6] for _, judged in rows])])
+                         [judged[6] for _, judged in rows]),
+            *(_core.column(f"{side}_open", "", f"pairs in which the {side} has only a lower bound",
+                           [counts[i] for counts in self._open]) for i, side in enumerate(("baseline", "design")))])
 
     @cached_property
     def differences(self) -> Table:
         """A row for each metric that the first two designs have: medians, and the mean difference with its interval."""
         rows = [self[name] for name, *_ in _core.metrics()]
         rows = [row for row in rows if row.mean is not None]
+        medians = {name: [side.interval(row.metric) for row in rows] for name, side in (("a", self.a), ("b", self.b))}
 
         def rounded(name: str, what: str, values: Iterable[float | None]) -> _core.Column:
             return _core.column(name, "", what, [None if value is None else round(value) for value in values])
@@ -128,31 +178,37 @@ class Comparison:
         return Table("differences", "b minus a, over pairs of runs with the same seed", [
             _core.column("metric", "", "what is compared", [row.metric for row in rows]),
             _core.column("unit", "", "of all numbers in the row", [row.unit for row in rows]),
-            rounded("a", "its median on the one side", [self.a.interval(row.metric).value for row in rows]),
-            rounded("b", "its median on the other", [self.b.interval(row.metric).value for row in rows]),
+            rounded("a", "its median on the one side", [median.value for median in medians["a"]]),
+            rounded("b", "its median on the other", [median.value for median in medians["b"]]),
             rounded("pairs", "seeds in which both have a value", [row.pairs for row in rows]),
             rounded("difference", "b minus a, on average", [row.mean for row in rows]),
             rounded("low", "lower bound of its 95 % interval", [row.low for row in rows]),
-            rounded("high", "upper bound", [row.high for row in rows])])
+            rounded("high", "upper bound", [row.high for row in rows]),
+            rounded("exact", "0 if a side has only a lower bound in some runs", [row.exact for row in rows]),
+            *(rounded(f"{name}_at_least", f"{name}, if it is only a lower bound",
+                      [median.value if median.lower_bound else None for median in some])
+              for name, some in medians.items())])
 
     def __repr__(self) -> str:
-        return f"<comparison of {', '.join(self.designs)} over {self.looks[-1][0]:,} seeds>"
+        return "\n".join([*self.caveats, *self.different_roles,
+                          f"<comparison of {', '.join(self.designs)} over {self.looks[-1][0]:,} seeds>"])
 
     def _repr_html_(self) -> str:
-        return self.findings._repr_html_()
+        notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in [*self.caveats, *self.different_roles])
+        return notes + self.findings._repr_html_()
 
 
-def _means(side: Sweep, metric: str) -> dict[int, float]:
-    """What each seed's run counts with. Of failovers where something was struck, only what a fault led to: a design that
-    replaces healthy controllers all the time would look quick by them."""
-    runs = {seed: values for (*_, seed), values in side.by_run(metric).items()}
-    if metric in side.failovers:
-        struck = {*side.timeline.faults["seed"]}
-        runs = {seed: [] if seed in struck else values for seed, values in runs.items()}
-        for seed, fault, value in zip(*(side.failovers[column] for column in ("seed", "fault", metric))):
-            if seed in struck and value is not None and fault and not fault.startswith("end of: "):
-                runs[seed].append(value)
-    return {seed: sum(values) / len(values) for seed, values in runs.items() if values}
+def _means(side: Sweep, metric: str, lower_bounds: bool) -> dict[int, tuple[float, bool]]:
+    """What each seed's run counts with, and whether that is a lower bound. Of failovers only the `compared` ones count.
+    Without `lower_bounds`, the metric's own column is taken as it is."""
+    table = side.timeline.table_of(metric)
+    samples = observed(table if lower_bounds else {metric: table[metric]}, metric)
+    runs: dict[int, list[Observed]] = {}
+    for seed, counts, sample in zip(table["seed"], table.get("compared", [1] * table.rows), samples):
+        if counts and sample is not None:
+            runs.setdefault(seed, []).append(sample)
+    return {seed: (sum(sample.value for sample in run) / len(run), any(sample.open for sample in run))
+            for seed, run in runs.items()}
 
 
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
@@ -186,6 +242,7 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
             if len(one.coordination) > 1 and not coordination:
                 raise ValueError(f"{one.name} is for {' and '.join(one.coordination)}: choose one with coordination=")
     designs = {name: (random_start(one), of) for name, (one, of) in designs.items()}
+    deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)
 
     def more(upto: Iterable[int] | str, before: Comparison | None) -> dict[str, Sweep]:

@@ -5,6 +5,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from . import _core
+from .sides import TITLES
 
 if TYPE_CHECKING:
     from .sweeps import Sweep
@@ -14,8 +15,10 @@ ORDER = "unavailable_controller_longest"  #: by which the run in the middle and 
 
 def page_of(sweep: Sweep) -> str:
     """One HTML file. The runs to look into are made again for it: two for each coordination and point of the grid."""
-    metrics = [dict(zip(("name", "unit", "per", "what"), metric)) for metric in _core.metrics()]
-    by_metric = {metric["name"]: sweep.by_run(metric["name"]) for metric in metrics}
+    metrics = [dict(zip(("name", "unit", "per", "what"), metric)) for metric in _core.metrics()
+               if _core.current_name(metric[0]) == metric[0]]
+    by_metric = {metric["name"]: sweep.observed_by_run(metric["name"]) for metric in metrics}
+    with_bounds = [name for name, runs in by_metric.items() if any(one.open for run in runs.values() for one in run)]
     verdicts = zip(*(sweep.runs[name] for name in ("verdict", "invariant", "detail")))
     sides: dict[tuple[Any, ...], dict[str, Any]] = {}
     rows: dict[tuple[Any, ...], int] = {}  # the first of each side
@@ -23,24 +26,26 @@ def page_of(sweep: Sweep) -> str:
         *labels, coordination, seed = key
         side = sides.setdefault(key[:-1], {
             "label": _label(list(sweep.plan.points[0].labels), labels, coordination), "seeds": [], "broken": {},
-            "values": {metric["name"]: [] for metric in metrics},
+            "values": {metric["name"]: [] for metric in metrics}, "open": {name: [] for name in with_bounds},
             "see": f"kraftsim.run(sweep.scenario_at({row}), {{seed}}, coordination={coordination!r}).show()"})
         rows.setdefault(key[:-1], row)
         side["seeds"].append(str(seed))
         if verdict != "held":
             side["broken"][str(seed)] = f"{invariant or verdict}: {detail}"
         for name, runs in by_metric.items():
-            values = runs[key]
+            values = [sample.value for sample in runs[key]]
             side["values"][name].append(round(sum(values) / len(values), 6) if values else None)
+        for name in with_bounds:
+            side["open"][name].append(any(sample.open for sample in by_metric[name][key]))
     many = {"metrics": metrics, "sides": list(sides.values()),
+            "notes": [*sweep.caveats, *(result.text for result in sweep.expectations), *sweep.different_roles],
             "examples": [example for key, side in sides.items() for example in _examples(sweep, key, side, rows[key])]}
     page = _core.page(sweep.scenario._checked, '{"runs": []}', "", "")
     return page.replace('id="many">null<', 'id="many">' + json.dumps(many).replace("<", "\\u003c") + "<", 1)
 
 
 def _label(names: list[str], values: list[Any], coordination: str) -> str:
-    title = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}[coordination]
-    return ", ".join([title, *(f"{name} {value}" for name, value in zip(names, values))])
+    return ", ".join([TITLES[coordination], *(f"{name} {value}" for name, value in zip(names, values))])
 
 
 def _examples(sweep: Sweep, key: tuple[Any, ...], side: dict[str, Any], row: int) -> list[dict[str, Any]]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
+from .bounds import observed
 from .plots import SPELLED, TEXT, duration, pyplot, text_width
 
 if TYPE_CHECKING:
@@ -24,10 +25,17 @@ class Line(NamedTuple):
     name: str
     values: numpy.ndarray  #: ascending; infinite where it never got there
     runs: int              #: that have any
+    bounds: tuple[float, ...] = ()  #: lower bounds of some of the infinite values: they had not ended with their runs
 
     def quantile(self, share: float) -> float:
         """Nearest rank, as in the reports."""
         return float(self.values[max(0, math.ceil(share * len(self.values)) - 1)])
+
+    def lowest(self) -> Line:
+        """The same if every open interval had ended at its lower bound."""
+        import numpy
+        closed = self.values[:len(self.values) - len(self.bounds)]
+        return Line(self.name, numpy.sort([*closed, *self.bounds]), self.runs)
 
 
 class Box(NamedTuple):
@@ -50,9 +58,11 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
     if unit is None:
         raise KeyError(metric)
     lines, varied = lines_of(sweep, metric, where, 1e9 if unit.endswith("ns") else 1)
-    in_ms = unit == "ns" and all(line.values[numpy.isfinite(line.values)].max() < 1 for line in lines)
     if not lines:
         raise ValueError(f"there is no {metric} in this sweep")
+    finite = numpy.concatenate([line.lowest().values for line in lines])
+    finite = finite[numpy.isfinite(finite)]
+    in_ms = unit == "ns" and finite.max() < 1
     if len(lines) > len(STYLES):
         raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as "
                          f"sweep.plot('{metric}', {example(sweep)})")
@@ -60,7 +70,6 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
             axes = plt.subplots(figsize=(3.4, 2.4), layout="constrained")[1]
-        finite = numpy.concatenate([line.values[numpy.isfinite(line.values)] for line in lines])
         most = finite.max()
         if 0 < finite.min() and most > 30 * min(line.quantile(0.5) for line in lines):
             axes.set(xscale="log", xlim=(finite.min() / 1.3, most * 1.3))
@@ -94,14 +103,18 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any], scale: float) -> 
             raise KeyError(f"'{name}'; this sweep has {', '.join(sides)}")
     values: dict[tuple[Any, ...], list[float]] = {}
     seeds: dict[tuple[Any, ...], set[int]] = {}
-    for side, seed, value in zip(zip(*(table[name] for name in sides)), table["seed"], table[metric]):
+    bounds: dict[tuple[Any, ...], list[float]] = {}
+    for side, seed, sample in zip(zip(*(table[name] for name in sides)), table["seed"], observed(table, metric)):
         if all(side[sides.index(name)] == wanted for name, wanted in where.items()):
-            values.setdefault(side, []).append(math.inf if value is None else value / scale)
+            values.setdefault(side, []).append(math.inf if sample is None or sample.open else sample.value / scale)
+            if sample is not None and sample.open:
+                bounds.setdefault(side, []).append(sample.value / scale)
             seeds.setdefault(side, set()).add(seed)
-    kept = [side for side, some in values.items() if min(some) < math.inf]
+    kept = [side for side, some in values.items() if min(some) < math.inf or side in bounds]
     varied = [i for i in range(len(sides)) if len({side[i] for side in kept}) > 1]
     names = [", ".join(str(SPELLED.get(side[i], side[i])) for i in varied) for side in kept]
-    lines = [Line(name, numpy.sort(values[side]), len(seeds[side])) for name, side in zip(names, kept)]
+    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())))
+             for name, side in zip(names, kept)]
     return lines, [sides[i] for i in varied if sides[i] != "coordination"]
 
 
@@ -115,13 +128,16 @@ def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:
     left, right = axes.get_xlim()
     x = line.values[numpy.isfinite(line.values)]
     y = numpy.arange(1, len(x) + 1) / len(line.values)
-    some = numpy.unique(numpy.linspace(0, len(x) - 1, 2000).astype(int))  # more cannot be seen
+    some = numpy.unique(numpy.linspace(0, len(x) - 1, min(len(x), 2000)).round().astype(int))  # more cannot be seen
     x, y = x[some], y[some]
     # Dvoretzky, Kiefer, Wolfowitz. What one run gives is not independent, so that runs count and not values.
     band = math.sqrt(math.log(2 / 0.05) / 2 / line.runs)
     axes.fill_between(x, (y - band).clip(0), (y + band).clip(max=1), step="post", color=colour, alpha=0.15, linewidth=0)
-    axes.step([left, *x, right], [0, *y, y[-1]], where="post", color=colour, linestyle=dashes, linewidth=1.2,
+    axes.step([left, *x, right], [0, *y, y.max(initial=0)], where="post", color=colour, linestyle=dashes, linewidth=1.2,
               label=line.name)
+    if line.bounds:
+        axes.plot(line.bounds, [y.max(initial=0)] * len(line.bounds), linestyle="none", marker=">", markersize=3.5,
+                  color=colour, clip_on=False)
     for share, marker in ((0.5, "o"), (0.99, "^")):
         if line.quantile(share) < math.inf:
             axes.plot(line.quantile(share), share, marker=marker, markersize=3.5, color=colour, clip_on=False)
@@ -130,13 +146,16 @@ def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:
 def says(line: Line, unit: str, never: str, brief: bool, runs: bool) -> list[str]:
     """What stands beside a line, in few lines of text or in narrow ones."""
     def shown(share: float) -> str:
-        value = line.quantile(share)
-        return never if value == math.inf else duration(value) if unit.endswith("ns") else f"{value:g}"
+        value = line.lowest().quantile(share)
+        if value == math.inf:
+            return never
+        return "> " * (value != line.quantile(share)) + (duration(value) if unit.endswith("ns") else f"{value:g}")
 
-    missing = sum(math.isinf(value) for value in line.values)
+    missing = sum(math.isinf(value) for value in line.values) - len(line.bounds)
     last = "p99" if len(line.values) >= 100 else "most"  # of fewer, the 99th percentile is the last one
     facts = [shown(0.5)] if brief else [f"median {shown(0.5)}", f"{last} {shown(0.99)}"]
     facts += [f"{line.runs} runs"] * runs + [f"{missing} {never}"] * bool(missing)
+    facts += [f"{len(line.bounds)} not ended"] * bool(line.bounds)
     name = [line.name] * bool(line.name)
     return ["\n".join([*name, ", ".join(facts)]), "\n".join([*name, *facts])]
 

@@ -18,6 +18,7 @@ from .sweeps import Part
 if TYPE_CHECKING:
     from concurrent.futures import Executor
 
+_BUILD = f"{_core.VERSION} (simulator {_core.SIMULATOR})"
 _UNIT_NS = 1_000_000_000
 _FIRST_UNITS = 16      # under way at once, to begin with; each that ends makes room for two
 _MOST_UNITS = 10_000
@@ -30,8 +31,8 @@ class ExecutorError(RuntimeError):
 
 def work(version: str, scenario: Scenario, seeds: list[Stretch], coordination: str | None) -> list[Any]:
     """One unit, in a worker."""
-    if version != _core.VERSION:
-        raise RuntimeError(f"the worker has kraftsim {_core.VERSION}, and this side {version}: they must be the same")
+    if version != _BUILD:
+        raise RuntimeError(f"the worker has kraftsim {_BUILD}, and this side {version}: they must be the same")
     frames, stopped = _core.sweep(scenario._checked, seeds, 1, coordination, None)
     if stopped:
         raise stopped
@@ -48,7 +49,7 @@ def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tel
 
     def submit(unit: Gap, attempt: int) -> None:
         try:
-            future = executor.submit(work, _core.VERSION, plan.points[unit.point].scenario, plan.some(unit),
+            future = executor.submit(work, _BUILD, plan.points[unit.point].scenario, plan.some(unit),
                                      plan.coordination)
         except Exception as error:
             raise ExecutorError(f"the executor takes no more work: {error!r}") from error

@@ -5,6 +5,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from . import _core
+from .bounds import at_least_name
 
 if TYPE_CHECKING:
     from .sweeps import Sweep
@@ -32,6 +33,16 @@ def to_xarray(sweep: Sweep) -> Any:
                                       for name, place in zip(names, places))
         return where[table.name]
 
+    def means(table: Any, column: Any) -> Any:
+        """For each run, of the rows that are not NaN."""
+        there = ~numpy.isnan(column)
+        at = tuple(index[there] for index in rows(table))
+        sums, counts = numpy.zeros(shape), numpy.zeros(shape)
+        numpy.add.at(sums, at, column[there])
+        numpy.add.at(counts, at, 1)
+        with numpy.errstate(invalid="ignore"):
+            return sums / counts
+
     variables = {}
     verdicts = numpy.full(shape, "", dtype=object)
     verdicts[rows(sweep.runs)] = list(sweep.runs["verdict"])
@@ -39,13 +50,12 @@ def to_xarray(sweep: Sweep) -> Any:
     for name, unit, _, what, _ in _core.metrics():
         table = next(table for table in sweep.timeline.values() if name in table)
         column = numpy.asarray(table[name], dtype=float)
-        there = ~numpy.isnan(column)
-        at = tuple(index[there] for index in rows(table))
-        sums, counts = numpy.zeros(shape), numpy.zeros(shape)
-        numpy.add.at(sums, at, column[there])
-        numpy.add.at(counts, at, 1)
-        with numpy.errstate(invalid="ignore"):
-            variables[name] = (names, sums / counts, {"units": unit, "long_name": what})
+        variables[name] = (names, means(table, column), {"units": unit, "long_name": what})
+        bounds = numpy.asarray(table.get(at_least_name(name), []), dtype=float)
+        if not numpy.isnan(bounds).all():
+            lowest = means(table, numpy.where(numpy.isnan(bounds), column, bounds))
+            variables[at_least_name(name)] = (names, numpy.where(numpy.isnan(means(table, bounds)), numpy.nan, lowest),
+                                              {"units": unit, "long_name": table[at_least_name(name)].what})
     return xarray.Dataset(variables, coords={name: list(of_name) for name, of_name in
                                              zip(names, (*values, sides, numpy.array(seeds, dtype=numpy.uint64)))},
                           attrs={"scenario": sweep.scenario.name, "digest": sweep.digest})

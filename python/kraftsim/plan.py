@@ -34,8 +34,11 @@ class Gap(NamedTuple):
 class Plan:
     """Every run of a sweep, each with its place: the number of its point, and that of its seed within it."""
 
+    simulator = ""  #: identifies the simulator that makes the runs; empty in a plan that an earlier release pickled
+
     def __init__(self, scenario: Scenario, grid: Grid | None, seeds: Iterable[int] | str, coordination: str | None) -> None:
         self.scenario, self.coordination = scenario, coordination
+        self.simulator = _core.SIMULATOR
         self.grid = {pointer: list(values) for pointer, values in (grid or {}).items()}
         for pointer, values in self.grid.items():
             if isinstance(grid[pointer], (str, Mapping)) or not values:
@@ -107,6 +110,11 @@ class Plan:
     def goes_on_from(self, other: Plan) -> bool:
         """The other one's runs stand in the same places of this one."""
         return self._same_question(other) and self.some(Gap(0, 0, other.seeds)) == other.stretches
+
+    def expect_same_simulator(self, other: Plan) -> None:
+        """Raises ValueError unless the runs of both may be mixed."""
+        if self.simulator != other.simulator:
+            raise ValueError("these runs were made by different versions of the simulator, and cannot be mixed")
 
     def _same_question(self, other: Plan) -> bool:
         return (self.grid == other.grid and self.coordination == other.coordination

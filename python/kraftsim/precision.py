@@ -14,6 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
+    from .bounds import Observed
     from .plan import Plan
     from .sweeps import Part, Sweep
 
@@ -27,11 +28,44 @@ class Interval(NamedTuple):
     low: int | None    #: the lower bound; None: too few runs for one
     high: int | None   #: the upper bound; None: too few runs for one
 
+    @property
+    def lower_bound(self) -> bool:
+        """Whether `value` is only a lower bound, because of outages that had not ended with their runs."""
+        return False
+
     def within(self, share: float) -> bool:
         """Whether both bounds are known and no further from the value than this share of it: 0.05 is 5 %."""
         if self.value is None or self.low is None or self.high is None:
             return False
         return max(self.high - self.value, self.value - self.low) <= share * abs(self.value)
+
+
+class _LowerBound(Interval):
+    """A subclass, so that the tuple keeps its three fields."""
+
+    @property
+    def lower_bound(self) -> bool:
+        return True
+
+    def __repr__(self) -> str:
+        return f"Interval(value > {self.value}, low={self.low}, high=None)"
+
+
+def values_of(runs: Sequence[Sequence[Observed]]) -> Runs:
+    """With the open ones at their lower bounds."""
+    return [[sample.value for sample in run] for run in runs]
+
+
+def observed_interval(runs: Sequence[Sequence[Observed]], quantile: float, error: float = 0.05) -> Interval:
+    """The quantile is lowest if every open interval ends at its lower bound, and highest if none ever ends."""
+    lowest = interval(values_of(runs), quantile, error)
+    if not any(sample.open for run in runs for sample in run):
+        return lowest
+    never = 2**63
+    highest = interval([[never if sample.open else sample.value for sample in run] for run in runs], quantile, error)
+    if highest.value != lowest.value:
+        return _LowerBound(lowest.value, lowest.low, None)
+    return Interval(lowest.value, lowest.low, None if highest.high == never else highest.high)
 
 
 def interval(runs: Runs, quantile: float, error: float = 0.05) -> Interval:
@@ -144,14 +178,15 @@ def reach(plan: Plan, parts: list[Part], until: Mapping[str, float],
     while True:
         seeds, error = min(seeds, plan.seeds), error / 2
         sweep = complete(plan.upto(seeds), parts)
-        missed = [(goal, runs) for goal in goals for runs in sweep.by_side(goal.metric)
-                  if not interval(runs, goal.quantile, error).within(goal.within)]
-        if not missed or seeds == plan.seeds:
+        found = [(goal, runs, observed_interval(runs, goal.quantile, error))
+                 for goal in goals for runs in sweep.observed_by_side(goal.metric)]
+        missed = [(goal, runs, known) for goal, runs, known in found if not known.within(goal.within)]
+        if all(known.lower_bound for *_, known in missed) or seeds == plan.seeds:  # more seeds close no open outage
             break
-        needed = [runs_for(runs, goal.quantile, goal.within, error / 2) or 0 for goal, runs in missed]
+        needed = [runs_for(values_of(runs), goal.quantile, goal.within, error / 2) or 0 for goal, runs, _ in missed]
         seeds, parts = max(seeds * 3 // 2, min(max(needed) * 11 // 10, 10 * seeds)), sweep.parts
     sweep.reached = not missed
     if missed:
-        warnings.warn(f"after all {seeds:,} seeds not known so well as was wanted: "
-                      f"{', '.join(dict.fromkeys(str(goal) for goal, _ in missed))}", stacklevel=3)
+        names = dict.fromkeys(f"{goal}{' (only a lower bound)' * known.lower_bound}" for goal, _, known in missed)
+        warnings.warn(f"after all {seeds:,} seeds not known so well as was wanted: {', '.join(names)}", stacklevel=3)
     return sweep

@@ -79,8 +79,11 @@ class Session:
         self._jobs = max(1, _processors() // int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", 1)))
         try:
             self.seeds, self.described = _seeds(config.getoption("kraftsim_seeds"), config.rootpath)
+            self._all_seeds, self._shard = self.seeds, None
             if shard := config.getoption("kraftsim_shard"):
-                self.seeds = _part(self.seeds, shard)
+                self._shard = _shard(shard)
+                which, parts = self._shard
+                self.seeds = self.seeds[len(self.seeds) * (which - 1) // parts:len(self.seeds) * which // parts]
                 self.described += f", part {shard}: {_text(self.seeds)}"
         except ValueError as error:
             raise pytest.UsageError(str(error)) from None
@@ -93,6 +96,9 @@ class Session:
 
     def sweep(self, scenario: kraftsim.scenarios.Source, seeds: Any = None, **options: Any) -> kraftsim.Sweep:
         """kraftsim.sweep, by default with the seeds of this pytest run."""
+        scenario = kraftsim.load(scenario)
+        if seeds is None and self._shard and any(_is_over_sweep(scenario, mode) for mode in scenario.coordination):
+            seeds, options = self._all_seeds, {"shard": self._shard, **options}  # so that it knows that it is incomplete
         return kraftsim.sweep(scenario, self.seeds if seeds is None else seeds, **{"jobs": self._jobs, **options})
 
     def keep(self, item: pytest.Item, failure: kraftsim.NotHeld) -> None:
@@ -144,8 +150,10 @@ class ScenarioFile(pytest.File):
         except kraftsim.ScenarioError as error:
             raise self.CollectError(str(error)) from None
         for coordination in scenario.coordination:
-            for start in range(0, len(session.seeds), session.per_test):
-                seeds = session.seeds[start:start + session.per_test]
+            # An expectation over the sweep needs all seeds in one test.
+            per_test = max(1, len(session.seeds)) if _is_over_sweep(scenario, coordination) else session.per_test
+            for start in range(0, len(session.seeds), per_test):
+                seeds = session.seeds[start:start + per_test]
                 name = coordination if len(seeds) == len(session.seeds) else f"{coordination}[{_text(seeds)}]"
                 yield ScenarioTest.from_parent(self, name=name, scenario=scenario, coordination=coordination, seeds=seeds)
 
@@ -159,7 +167,9 @@ class ScenarioTest(pytest.Item):
         self.user_properties += [("seeds", _text(seeds)), ("scenario", scenario.hash)]
 
     def runtest(self) -> None:
-        kraftsim.check(self.config.stash[SESSION].sweep(self.scenario, self.seeds, coordination=self.coordination))
+        session = self.config.stash[SESSION]
+        seeds = None if self.seeds == session.seeds else self.seeds
+        kraftsim.check(session.sweep(self.scenario, seeds, coordination=self.coordination))
         if missing := self._never_met():
             pytest.fail(f"Not decided: with seeds {_text(self.seeds)} no run met {', '.join(missing)}, which the scenario "
                         "names under \"sometimes\"", pytrace=False)
@@ -236,13 +246,16 @@ def _commit(folder: Path) -> str:
     return ""
 
 
-def _part(seeds: range, shard: str) -> range:
-    """The I-th of N parts that differ in size by one at most. Raises ValueError."""
+def _is_over_sweep(scenario: kraftsim.Scenario, coordination: str) -> bool:
+    return _core.has_sweep_expectations(scenario._checked, coordination)
+
+
+def _shard(shard: str) -> tuple[int, int]:
+    """I and N of "I/N". Raises ValueError."""
     said = re.fullmatch(r"(\d+)/(\d+)", shard)
     if not said or not 1 <= int(said[1]) <= int(said[2]):
         raise ValueError(f"--kraftsim-shard {shard}: write 3/16 for the third of sixteen parts")
-    which, parts = int(said[1]), int(said[2])
-    return seeds[len(seeds) * (which - 1) // parts:len(seeds) * which // parts]
+    return int(said[1]), int(said[2])
 
 
 def _text(seeds: range) -> str:

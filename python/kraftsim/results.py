@@ -7,7 +7,7 @@ import os
 from functools import cached_property
 from typing import Any
 
-from . import _core
+from . import _core, deprecated
 from .scenarios import Scenario
 from .tables import Column, Table, Timeline
 
@@ -130,7 +130,7 @@ class Run:
         "controller": no controller could commit. "changes": clients asked for metadata changes, and none succeeded.
         "partitions": partitions had no working leader; the sum over all of them. "controller_longest",
         "changes_longest", "partitions_longest": the longest single outage of each kind. "write_gap": the longest time
-        between two changes that succeeded.
+        between two changes that succeeded. "commits" is a deprecated name of "controller".
         """
         return self._facts["unavailable_ns"]
 
@@ -138,6 +138,10 @@ class Run:
         """Every value of a metric, in order of time: `kraftsim.metrics` lists the metrics, and says whether one has a
         value per failover, per committed batch, per operation or per run. Raises KeyError for an unknown metric."""
         return self.timeline.samples(metric)
+
+    def column(self, metric: str) -> Column:
+        """Deprecated: use `samples`."""
+        return deprecated.column(self.timeline, metric)
 
     @property
     def trace(self) -> Table:

@@ -5,7 +5,7 @@ import os
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from . import _core, elsewhere, precision
+from . import _core, deprecated, elsewhere, precision
 from .plan import Gap, Grid, Plan, checked
 from .results import Interrupted, Run
 from .scenarios import Source, load
@@ -54,7 +54,8 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     What is run:
 
     - scenario: what `load` accepts.
-    - seeds: "1-100", both included; or any iterable of seeds, `range(1, 101)`. None: "1-100".
+    - seeds: "1-100", both included; or any iterable of seeds, `range(1, 101)`. None: "1-100". A tuple of two is two
+      seeds, not a range, and gives a warning.
     - grid: values to try, by JSON pointer. Every combination runs with the same seeds. The tables get a column for each
       pointer, named by its last part, or by the whole pointer if that name is taken.
     - coordination: "kraft" or "zookeeper"; None: each that the scenario names.
@@ -82,9 +83,12 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     scenario = load(scenario)
     if coordination is not None and coordination not in scenario.coordination:
         raise ValueError(f"coordination '{coordination}': this scenario is for {', '.join(scenario.coordination)}")
+    deprecated.warn_of_seed_pair(seeds)
     if until and shard:
         raise ValueError("until needs all seeds, and a shard has only some: give one of them")
     plan = Plan(scenario, grid, seeds if seeds is not None else "1-100000" if until else "1-100", coordination)
+    if resume:
+        plan.expect_same_simulator(resume.plan)
     if resume and not plan.goes_on_from(resume.plan):
         raise ValueError(f"{resume!r} cannot be resumed as this sweep: scenario, grid and coordination must be the same, "
                          "and the seeds begin with the same ones")

@@ -4,15 +4,17 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Iterable, Mapping
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, NamedTuple
 
-from . import _core, grid, precision
+from . import _core, deprecated, grid, precision, sides
+from .bounds import Observed, observed
 from .crowd import page_of
 from .plan import Gap, Plan
 from .precision import Interval
 from .results import Shown
 from .scenarios import Scenario
+from .sides import Expectation
 from .tables import Column, Table, Timeline, together
 
 
@@ -62,10 +64,14 @@ class Sweep:
     @cached_property
     def timeline(self) -> Timeline:
         """All tables."""
-        if not self.parts:
+        parts = [part.tables for part in self.parts]
+        if not parts:
             nothing, _ = _core.sweep(self.scenario._checked, [], 1, None, None)
-            return Timeline(self.plan.labelled(0, nothing))
-        return Timeline(together(tables) for tables in zip(*(part.tables for part in self.parts)))
+            parts = [self.plan.labelled(0, nothing)]
+        timeline = Timeline(together(tables) for tables in zip(*parts) if not tables[0].name.startswith("_"))
+        if "run" not in timeline.failovers:
+            timeline.failovers._deprecated = {"run": partial(deprecated.failover_runs, self)}
+        return timeline
 
     @property
     def runs(self) -> Table:
@@ -79,18 +85,47 @@ class Sweep:
 
     def samples(self, metric: str) -> Column:
         """Every value of a metric (`kraftsim.metrics`) in all runs, whatever their coordination and their point of the
-        grid. Raises KeyError for an unknown metric."""
+        grid. Warns if some are only lower bounds. Raises KeyError for an unknown metric."""
         return self.timeline.samples(metric)
+
+    @property
+    def expectations(self) -> list[Expectation]:
+        """The results of the expectations with `"over": "sweep"`. `kraftsim.check` fails unless all of them passed."""
+        return [result for side in sides.sides_of(self) for result in side.expectations()]
+
+    @property
+    def caveats(self) -> list[str]:
+        """Sentences on lost records or metadata, then on behaviour that the runs depend on and the model lacks."""
+        return sides.caveats((side.label, side) for side in sides.sides_of(self))
+
+    @property
+    def different_roles(self) -> list[str]:
+        """A sentence for each fault that hits different roles in the metadata modes, so that they are not comparable."""
+        return sides.different_roles(sides.sides_of(self))
+
+    def column(self, metric: str) -> Column:
+        """Deprecated: use `samples`."""
+        return deprecated.column(self.timeline, metric)
+
+    @property
+    def batches(self) -> Table:
+        """Deprecated: use `timeline.commits`."""
+        return deprecated.batches(self)
+
+    @property
+    def operations(self) -> Table:
+        """Deprecated: use `timeline.operations`."""
+        return deprecated.operations(self)
 
     @property
     def digest(self) -> str:
         """16 hex digits computed from all runs: equal for equal sweeps, however the work was divided, and equal to what
         `kraftsim sweep` prints."""
-        sides: dict[tuple[Any, ...], list[tuple[int, str]]] = {}
+        runs: dict[tuple[Any, ...], list[tuple[int, str]]] = {}
         for *side, coordination, seed, digest in zip(*(self.runs[name] for name in self.plan.points[0].labels),
                                                      *(self.runs[name] for name in ("coordination", "seed", "digest"))):
-            sides.setdefault((*side, coordination), []).append((seed, digest))
-        return _core.digest([[digest for _, digest in sorted(side)] for side in sides.values()])
+            runs.setdefault((*side, coordination), []).append((seed, digest))
+        return _core.digest([[digest for _, digest in sorted(side)] for side in runs.values()])
 
     @property
     def missing(self) -> list[tuple[dict[str, Any], list[range]]]:
@@ -126,43 +161,52 @@ class Sweep:
         where: which runs to use: `coordination="kraft"`, or a value of the grid by its column, `count=5`; by default all.
 
         The interval allows for values of the same run being similar. A bound is None if there are too few runs for it.
+        If outages that had not ended could raise the quantile, `lower_bound` of the result is True and `high` is None.
         Raises KeyError for an unknown metric, ValueError for a value that the grid does not have.
         """
-        return precision.interval(list(self.by_run(metric, where).values()), quantile)
+        return precision.observed_interval(list(self.observed_by_run(metric, where).values()), quantile)
 
     def seeds_for(self, metric: str, within: float = 0.05, quantile: float = 0.5, **where: Any) -> int | None:
         """Estimates how many seeds are needed to know a quantile this well.
 
         within: how far the bounds of its 95 % interval may be from it: 0.05 is 5 %. The estimate is made from the runs
-        of this sweep, so it is rough if they are few. None: they are too few for an estimate.
+        of this sweep, so it is rough if they are few. None: they are too few for an estimate, or the quantile is
+        only a lower bound.
         """
-        runs = self.by_run(metric, where)
-        needed = precision.runs_for(list(runs.values()), quantile, within)
+        runs = self.observed_by_run(metric, where)
+        if precision.observed_interval(list(runs.values()), quantile).lower_bound:
+            return None
+        needed = precision.runs_for(precision.values_of(list(runs.values())), quantile, within)
         return None if needed is None else math.ceil(needed / len({key[:-1] for key in runs}))
 
     def by_side(self, metric: str) -> list[list[list[int]]]:
         """The values of a metric, a list per run, for each coordination and point; without coordinations that never have
         one."""
-        sides: dict[tuple[Any, ...], list[list[int]]] = {}
-        runs = self.by_run(metric)
-        having = {coordination for (*_, coordination, _), values in runs.items() if values}
-        for (*side, _), values in runs.items():
-            if side[-1] in having:
-                sides.setdefault(tuple(side), []).append(values)
-        return list(sides.values())
+        return _by_side(self.by_run(metric))
+
+    def observed_by_side(self, metric: str) -> list[list[list[Observed]]]:
+        """The same with lower bounds, as `observed_by_run` has them."""
+        return _by_side(self.observed_by_run(metric))
 
     def by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[int]]:
         """The values of a metric by labels, coordination and seed, also for runs that have none."""
+        table = self.timeline.table_of(metric)
+        return self._by_run(table, table[metric], where)
+
+    def observed_by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[Observed]]:
+        """The same as pairs (value, open), with the waits that had not ended. If `open`, the value is a lower bound."""
+        table = self.timeline.table_of(metric)
+        return self._by_run(table, observed(table, metric), where)
+
+    def _by_run(self, table: Table, values: Iterable[Any], where: Mapping[str, Any]) -> dict[tuple[Any, ...], list[Any]]:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
         for name in where:
             if name not in names[:-1]:
                 raise KeyError(name)
             if where[name] not in (there := list(dict.fromkeys(self.runs[name]))):
                 raise ValueError(f"{name} is {' or '.join(map(repr, there))} in this sweep, never {where[name]!r}")
-        self.samples(metric)  # refuses what is no metric
-        table = next(table for table in self.timeline.values() if metric in table)
-        runs: dict[tuple[Any, ...], list[int]] = {key: [] for key in zip(*(self.runs[name] for name in names))}
-        for key, value in zip(zip(*(table[name] for name in names)), table[metric]):
+        runs: dict[tuple[Any, ...], list[Any]] = {key: [] for key in zip(*(self.runs[name] for name in names))}
+        for key, value in zip(zip(*(table[name] for name in names)), values):
             if value is not None:
                 runs[key].append(value)
         return {key: values for key, values in runs.items()
@@ -174,7 +218,8 @@ class Sweep:
         ax: the Matplotlib Axes to draw on; None: new ones, as wide as a column of a paper. where: which lines to draw:
         `coordination="kraft"`, or a value of the grid by its column; by default all.
 
-        A line shows which share of the values is at most so large. It ends below 1 if some runs never got there. The dot is
+        A line shows which share of the values is at most so large. It ends below 1 if some runs never got there;
+        a quantile that is only a lower bound is written as "> 49.9 s". The dot is
         the median, the triangle the 99th percentile. The band holds the whole true line with 95 % confidence.
 
         Returns the Axes. Raises KeyError for an unknown metric; ValueError if there is nothing to draw, or too many lines
@@ -203,7 +248,8 @@ class Sweep:
     def to_xarray(self) -> Any:
         """An xarray.Dataset. Its dimensions are the grid's pointers, the coordination and the seed.
 
-        Its variables are the verdict and each metric; if a run has several values of a metric, their mean. Raises
+        Its variables are the verdict and each metric; if a run has several values of a metric, their mean. A metric
+        that is only a lower bound in some runs also has the variable `NAME_at_least`, which is NaN in the others. Raises
         ImportError if xarray is not installed.
         """
         return grid.to_xarray(self)
@@ -218,7 +264,18 @@ class Sweep:
         held = list(self.runs["verdict"]).count("held")
         missing = sum(self.plan.runs(gap) for gap in self.gaps())
         of = f" of {len(self) + missing}" if missing else ""
-        return f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} held, {self.failovers.rows} failovers>"
+        return "\n".join([
+            *self.caveats, *(result.text for result in self.expectations),
+            f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} held, {self.failovers.rows} failovers>"])
+
+
+def _by_side(runs: Mapping[tuple[Any, ...], list[Any]]) -> list[list[list[Any]]]:
+    found: dict[tuple[Any, ...], list[list[Any]]] = {}
+    having = {coordination for (*_, coordination, _), values in runs.items() if values}
+    for (*side, _), values in runs.items():
+        if side[-1] in having:
+            found.setdefault(tuple(side), []).append(values)
+    return list(found.values())
 
 
 def _joined(parts: Iterable[Part]) -> list[Part]:
@@ -247,6 +304,7 @@ def merge(sweeps: Iterable[Sweep]) -> Sweep:
     if not sweeps:
         raise ValueError("nothing to merge")
     for sweep in sweeps[1:]:
+        sweep.plan.expect_same_simulator(sweeps[0].plan)
         if sweep.plan != sweeps[0].plan:
             raise ValueError(f"{sweep!r} is no part of the same sweep as {sweeps[0]!r}: scenario, grid, coordination and "
                              "seeds must be the same")

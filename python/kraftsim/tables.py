@@ -2,12 +2,13 @@
 from __future__ import annotations
 
 import html
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from typing import Any
 
 from . import _core
 from ._core import Column
+from .bounds import at_least_name, warn_of_lower_bounds
 
 
 class Table(Mapping[str, Column]):
@@ -17,15 +18,24 @@ class Table(Mapping[str, Column]):
         table.to_pandas()                    a pandas.DataFrame
         polars.DataFrame(table)              and pyarrow.table(table), DuckDB: numbers are not copied
 
-    All times are nanoseconds since the scenario's time 0.
+    All times are nanoseconds since the scenario's time 0. Where an outage had not ended with its run, the metric is only
+    a lower bound: the column `NAME_at_least` then holds that bound, and is missing otherwise.
     """
 
     def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
         self.name, self.what = name, what
         self._columns = {column.name: column for column in columns}
 
+    _deprecated: Mapping[str, Callable[[], Column]] = {}  # columns that are computed on request, and not listed
+
     def __getitem__(self, name: str) -> Column:
-        return self._columns[name]
+        return self._columns[name] if name not in self._deprecated else self._deprecated[name]()
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._columns
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in self.__dict__.items() if name != "_deprecated"}
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._columns)
@@ -66,10 +76,16 @@ class Table(Mapping[str, Column]):
     def __repr__(self) -> str:
         return f"<table {self.name}[{self.rows}]: {' '.join(self._columns)}>"
 
+    def _cell(self, column: Column, row: int) -> str:
+        bounds = self._columns.get(at_least_name(column.name))
+        if bounds is not None and bounds[row] is not None:
+            return f"> {_shown(bounds[row], column.unit)}"
+        return _shown(column[row], column.unit)
+
     def _repr_html_(self, most: int = 20) -> str:
         head = "".join(f'<th title="{html.escape(column.what)}">{html.escape(name)}</th>' for name, column in self.items())
         body = "".join(
-            "<tr>" + "".join(f"<td>{html.escape(_shown(column[row], column.unit))}</td>" for column in self.values())
+            "<tr>" + "".join(f"<td>{html.escape(self._cell(column, row))}</td>" for column in self.values())
             + "</tr>" for row in range(min(self.rows, most)))
         more = f"<p>{self.rows - most:,} more rows</p>" if self.rows > most else ""
         return f"<p><b>{self.name}</b>: {html.escape(self.what)}</p><table><tr>{head}</tr>{body}</table>{more}"
@@ -104,13 +120,20 @@ class Timeline(Mapping[str, Table]):
         return "\n".join(f"{table.name:12} {table.rows:9,} rows  {table.what}" for table in self.values())
 
     def samples(self, metric: str) -> Column:
-        """Every value of a metric, in order, without missing ones. Raises KeyError for an unknown metric."""
+        """Every value of a metric, in order, without missing ones. Warns if some are only lower bounds. Raises KeyError
+        for an unknown metric."""
+        table = self.table_of(metric)
+        warn_of_lower_bounds(table, metric, stacklevel=3)
+        return table[metric].drop_missing()
+
+    def table_of(self, metric: str) -> Table:
+        """The table that has a metric. Raises KeyError for an unknown metric."""
         known = [name for name, *_ in _core.metrics()]
         if metric not in known:
             like = [name for name in known if metric in name] or get_close_matches(metric, known)
             hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
             raise KeyError(f"there is no metric '{metric}': {hint}")
-        return next(table for table in self.values() if metric in table)[metric].drop_missing()
+        return next(table for table in self.values() if metric in table)
 
 
 def together(tables: Sequence[Table]) -> Table:

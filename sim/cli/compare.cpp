@@ -83,11 +83,6 @@ Design design_of(const std::string& text) {
   return design;
 }
 
-const measure::Metric& metric_named(const char* option, const std::string& name) {
-  if (const measure::Metric* metric = measure::find_metric(name)) return *metric;
-  throw UsageError(fmt::format("--{} {}: there is no such metric; see kraftsim list metrics", option, name));
-}
-
 /// "10%" is 0.1; none for what is no share.
 std::optional<double> share_of(const std::string& text) {
   char* end = nullptr;
@@ -125,8 +120,7 @@ double matters(const Arguments& arguments) {
 }
 
 report::Question question_of(const Arguments& arguments) {
-  report::Question question{.matters = matters(arguments)};
-  for (const std::string& name : texts(arguments, "metric")) question.metrics.push_back(&metric_named("metric", name));
+  report::Question question{.matters = matters(arguments), .metrics = chosen_metrics(arguments)};
   for (const std::string& text : texts(arguments, "limit")) question.limits.push_back(limit_of(text));
   return question;
 }
@@ -139,11 +133,10 @@ void compare_options(Options& options) {
        "/cluster/controllers/count=5,/duration=60s\"; may be repeated")
       ("find", po::value<std::string>()->value_name("10%")->default_value("10%"),
        "run until a difference this large would be found in four of five comparisons")
-      ("metric", po::value<Texts>()->value_name("NAME")->composing(),
-       "judge this metric instead of what clients feel; may be repeated")
       ("limit", po::value<Texts>()->value_name("METRIC=10%")->composing(),
        "exit with 1 if a design is worse than the first by more than this, with 4 if that is open, as it is after "
        "fewer than 20 seeds; may be repeated");
+  add_metric_option(options, "judge this metric instead of what clients feel; may be repeated");
   add_sweep_options(options, {{1, 1000}}, "1-1000, as many as it takes");
 }
 
@@ -189,8 +182,8 @@ Scenario read(const Arguments& arguments, const Design& design, const std::vecto
   }
 }
 
-/// The first is what the others are held against.
-std::vector<Design> designs_of(const Arguments& arguments) {
+/// The first is what the others are held against. `set_note` receives the meaning of --set, if it is given.
+std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note) {
   const std::vector<std::string> files = operands(arguments);
   const std::vector<std::string> stated = texts(arguments, "design");
   std::vector<Override> common = overrides(arguments);
@@ -204,7 +197,9 @@ std::vector<Design> designs_of(const Arguments& arguments) {
     designs.back().path = files.front();
   }
   designs.front().scenario = read(arguments, designs.front(), common);
+  if (!common.empty()) set_note = "note: --set applies to every design; to compare with and without it, use --design";
   if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1 && !common.empty()) {
+    set_note = "note: --set defines the second design, because there is nothing else to compare with";
     designs.push_back({.path = files.front(), .name = name_of(common), .settings = common});  // before and after
     common.clear();
     designs.front().scenario = read(arguments, designs.front(), common);
@@ -276,10 +271,10 @@ std::string said(const Arguments& arguments) {
   return text;
 }
 
-std::string result_text(const std::vector<report::Side>& sides, const report::SweepFacts& what,
-                        const report::Comparison& comparison, const Arguments& arguments) {
+std::string result_text(const std::vector<report::Side>& sides, const std::vector<report::Summary>& summaries,
+                        const report::SweepFacts& what, const report::Comparison& comparison,
+                        const Arguments& arguments) {
   if (format(arguments) == Format::kCsv && what.samples) return report::samples_csv(sides);
-  const std::vector<report::Summary> summaries = summaries_of(sides);
   switch (format(arguments)) {
     case Format::kText:
       return report::compare_text(report::this_build(), what, summaries, comparison, text_options(arguments));
@@ -292,12 +287,11 @@ std::string result_text(const std::vector<report::Side>& sides, const report::Sw
   return {};
 }
 
-int worst_code(const std::vector<SweepResult>& results, const report::Comparison& comparison) {
-  int worst = kHeld;
+int worst_code(const std::vector<report::Summary>& summaries, const report::Comparison& comparison) {
+  int worst = exit_code(summaries);
   const auto add = [&](int code) {
     if (worst != kViolated && code != kHeld) worst = code;
   };
-  for (const SweepResult& result : results) add(exit_code(result.runs));
   for (const report::LimitKept& kept : comparison.limits) {
     add(!kept.held ? kInconclusive : *kept.held ? kHeld : kViolated);
   }
@@ -306,7 +300,8 @@ int worst_code(const std::vector<SweepResult>& results, const report::Comparison
 
 int compare_main(const Arguments& arguments) {
   report::Question question = question_of(arguments);
-  const std::vector<Design> designs = designs_of(arguments);
+  std::string set_note;
+  const std::vector<Design> designs = designs_of(arguments, set_note);
   question.named = named(designs);
   scenario::SeedRange range = seeds(arguments);
   const bool growing = arguments["seeds"].defaulted() || !arguments["find"].defaulted();
@@ -315,10 +310,12 @@ int compare_main(const Arguments& arguments) {
   for (const std::string& file : operands(arguments)) files += " " + scenario::shell_word(file);
   const std::string again = fmt::format("kraftsim compare{}{}{}", files, said_coordination(arguments), said(arguments));
   announce(arguments, again);
+  if (!set_note.empty()) announce(arguments, set_note);
   for (const Design& design : designs) warn(arguments, design.scenario);
 
   std::vector<SweepResult> results(designs.size());
   std::vector<report::Side> sides;
+  std::vector<report::Summary> summaries;
   report::Comparison comparison;
   bool interrupted = false;
   std::uint64_t done = 0;
@@ -336,20 +333,22 @@ int compare_main(const Arguments& arguments) {
       done = upto;
     }
     sides = sides_of(designs, results);
-    comparison = report::compare(summaries_of(sides), question, std::move(comparison.looks),
-                                 interrupted || done == range.count());
+    for (report::Side& side : sides) side.complete = !interrupted;
+    summaries = summaries_of(sides);
+    comparison =
+        report::compare(summaries, question, std::move(comparison.looks), interrupted || done == range.count());
     if (comparison.enough) break;
   }
   range.last = range.first + done - 1;
   report::SweepFacts what = facts(arguments, interrupted);
   what.seeds = range;
-  print(result_text(sides, what, comparison, arguments));
-  if (page) page->write(report::page(summaries_of(sides), again, &comparison));
+  print(result_text(sides, summaries, what, comparison, arguments));
+  if (page) page->write(report::page(summaries, again, &comparison));
   if (interrupted) {
     std::fputs("kraftsim: interrupted; the result holds the runs that had ended\n", stderr);
     return kInterrupted;
   }
-  return worst_code(results, comparison);
+  return worst_code(summaries, comparison);
 }
 
 }  // namespace
@@ -365,6 +364,9 @@ Command compare_command() {
               "scenario with other settings. All run with the same seeds and faults; what they do differently is\n"
               "taken seed by seed. Faults strike at random moments of the nodes' timers. It runs as many seeds as\n"
               "it takes, or those that --seeds names.\n\n"
+              "--set has two meanings, and a note on standard error says which applies. With one file, one\n"
+              "coordination and no --design, its settings define the second design. Otherwise they apply to every\n"
+              "design.\n\n"
               "  kraftsim compare scenarios/demo.json\n"
               "  kraftsim compare scenarios/demo.json --html compared.html   (every run a dot, to look around in)\n"
               "  kraftsim compare scenarios/thesis_wan_same_f0.json scenarios/thesis_wan_same_f2.json\n"

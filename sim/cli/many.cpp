@@ -2,10 +2,12 @@
 // on also draws it, so that no thread is needed for it.
 #include "sim/cli/many.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include <fmt/format.h>
 
+#include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
 
@@ -26,6 +28,35 @@ void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
       ("samples", po::bool_switch(), "with every single sample (json, csv)");
   add_html_option(options);
   add_run_options(options);
+}
+
+void add_metric_option(Options& options, const char* what) {
+  const auto check = [](const std::vector<std::string>& names) {
+    for (const std::string& name : names) static_cast<void>(metric_named("metric", name));
+  };
+  options.add_options()(
+      "metric", po::value<std::vector<std::string>>()->value_name("NAME")->composing()->notifier(check), what);
+}
+
+const measure::Metric& metric_named(const char* option, const std::string& name) {
+  if (const measure::Metric* metric = measure::find_metric(name)) return *metric;
+  throw UsageError(fmt::format("--{} {}: there is no such metric; see kraftsim list metrics", option, name));
+}
+
+std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments) {
+  std::vector<const measure::Metric*> metrics;
+  if (arguments.count("metric") == 0) return metrics;
+  for (const std::string& name : arguments["metric"].as<std::vector<std::string>>()) {
+    metrics.push_back(&metric_named("metric", name));
+  }
+  return metrics;
+}
+
+int exit_code(const std::vector<report::Summary>& sides) {
+  const auto any = [&](scenario::Verdict verdict) {
+    return std::ranges::count(sides, verdict, &report::Summary::verdict) > 0;
+  };
+  return any(scenario::Verdict::kViolated) ? kViolated : any(scenario::Verdict::kInconclusive) ? kInconclusive : kHeld;
 }
 
 int jobs(const Arguments& arguments) {

@@ -16,6 +16,12 @@ namespace kraftsim::cli {
 
 /// --seeds, --jobs, --samples, beside what `run` has.
 void add_sweep_options(Options& options, const Seeds& seeds = {{1, 100}}, const char* said = "1-100");
+/// --metric, with its help text.
+void add_metric_option(Options& options, const char* what);
+/// Throws UsageError.
+[[nodiscard]] const measure::Metric& metric_named(const char* option, const std::string& name);
+/// What --metric says.
+[[nodiscard]] std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments);
 [[nodiscard]] scenario::SeedRange seeds(const Arguments& arguments);
 /// What --jobs says.
 [[nodiscard]] int jobs(const Arguments& arguments);
@@ -40,5 +46,7 @@ class Tally {
 /// `sides` must outlive what is returned.
 [[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);
 [[nodiscard]] report::SweepFacts facts(const Arguments& arguments, bool interrupted);
+/// Of the runs of all sides and of their expectations over the sweep: violated before inconclusive before held.
+[[nodiscard]] int exit_code(const std::vector<report::Summary>& sides);
 
 }  // namespace kraftsim::cli

@@ -9,7 +9,7 @@ namespace kraftsim::cli {
 namespace {
 
 void merge_options(Options& options) {
-  add_table_option(options);
+  add_report_options(options);
   options.add_options()("samples", boost::program_options::bool_switch(), "with every single sample (json, csv)");
   add_result_options(options, 3);
 }
@@ -18,14 +18,16 @@ int merge_main(const Arguments& arguments) {
   const auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
   const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
   if (!not_recorded.empty()) {
-    announce(arguments, fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
+    announce(arguments,
+             fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
   }
-  print(result_text({.seeds = plan.seeds,
+  const SweepReport result(plan, points);
+  print(result.text({.seeds = plan.seeds,
                      .interrupted = !missing.empty(),
                      .samples = flag(arguments, "samples"),
                      .recorded_by = recorded_by},
-                    points, arguments));
-  if (missing.empty()) return exit_code(points);
+                    arguments));
+  if (missing.empty()) return result.exit_code();
   constexpr std::size_t kMostNamed = 10;
   for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
     std::string where;
@@ -35,7 +37,7 @@ int merge_main(const Arguments& arguments) {
     const scenario::SeedRange& seeds = missing[i].seeds;
     std::fputs(fmt::format("kraftsim: no file has seeds {}-{}{}\n", seeds.first, seeds.last, where).c_str(), stderr);
   }
-  const int code = exit_code(points);
+  const int code = result.exit_code();
   return code == kHeld ? kInconclusive : code;
 }
 

@@ -37,17 +37,6 @@ std::size_t place_of(const scenario::Scenario& scenario, const RunResult& run) {
                                   scenario.coordination.begin());
 }
 
-std::vector<report::Side> sides_of(const std::vector<Point>& points) {
-  std::vector<report::Side> sides;
-  for (const Point& point : points) {
-    for (report::Side& side : report::sides_of(point.scenario, point.result)) {
-      side.point = point.values;
-      sides.push_back(std::move(side));
-    }
-  }
-  return sides;
-}
-
 }  // namespace
 
 std::vector<std::string> divided(const std::string& text) {
@@ -168,27 +157,38 @@ void add_runs(Point& point, std::vector<RunResult> runs) {
             all.end());
 }
 
-std::string page_of(const std::vector<Point>& points, const std::string& command) {
-  const std::vector<report::Side> sides = sides_of(points);
-  return report::page(summaries_of(sides), command);
+void add_report_options(Options& options) {
+  add_table_option(options);
+  add_metric_option(options, "show this metric instead of the default ones; may be repeated");
 }
 
-std::string result_text(const report::SweepFacts& facts, const std::vector<Point>& points, const Arguments& arguments) {
+SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : points_(points) {
+  for (const Point& point : points) {
+    for (report::Side& side : report::sides_of(point.scenario, point.result)) {
+      side.point = point.values;
+      side.complete = side.runs.size() == plan.seeds.count();
+      sides_.push_back(std::move(side));
+    }
+  }
+  summaries_ = summaries_of(sides_);
+}
+
+std::string SweepReport::page(const std::string& command) const { return report::page(summaries_, command); }
+
+std::string SweepReport::text(report::SweepFacts facts, const Arguments& arguments) const {
   if (arguments.count("table") > 0) {
     std::string all;
-    for (const Point& point : points) {
+    for (const Point& point : points_) {
       const std::string text = *table_text(arguments, point.result.runs, point.values);
       all += all.empty() ? text : text.substr(text.find('\n') + 1);
     }
     return all;
   }
-  const std::vector<report::Side> sides = sides_of(points);
-  if (format(arguments) == Format::kCsv && facts.samples) return report::samples_csv(sides);
-  const std::vector<report::Summary> summaries = summaries_of(sides);
+  facts.metrics = chosen_metrics(arguments);
   switch (format(arguments)) {
-    case Format::kText: return report::sweep_text(report::this_build(), facts, summaries, text_options(arguments));
-    case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries);
-    case Format::kCsv: return report::sweep_csv(summaries);
+    case Format::kText: return report::sweep_text(report::this_build(), facts, summaries_, text_options(arguments));
+    case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries_);
+    case Format::kCsv: return facts.samples ? report::samples_csv(sides_, facts) : report::sweep_csv(summaries_, facts);
     case Format::kOpenMetrics:
     case Format::kPerfetto:
     case Format::kMermaid: break;
@@ -196,17 +196,10 @@ std::string result_text(const report::SweepFacts& facts, const std::vector<Point
   return {};
 }
 
-int exit_code(const std::vector<Point>& points) {
-  int worst = kHeld;
-  for (const Point& point : points) {
-    int code = exit_code(point.result.runs);
-    for (const report::Side& side : report::sides_of(point.scenario, point.result)) {
-      // Markers that the scenario says its runs meet, and none did.
-      if (code == kHeld && !report::summarise(side).unmet.empty()) code = kInconclusive;
-    }
-    if (worst != kViolated && code != kHeld) worst = code;
-  }
-  return worst;
+int SweepReport::exit_code() const {
+  const int code = cli::exit_code(summaries_);
+  const bool unmet = std::ranges::any_of(summaries_, [](const report::Summary& side) { return !side.unmet.empty(); });
+  return code == kHeld && unmet ? kInconclusive : code;
 }
 
 }  // namespace kraftsim::cli

@@ -61,12 +61,27 @@ struct Piece {
 /// In their places; what is there already stays.
 void add_runs(Point& point, std::vector<scenario::RunResult> runs);
 
-/// The report of all points, as --table, --format and --samples want it.
-[[nodiscard]] std::string result_text(const report::SweepFacts& facts, const std::vector<Point>& points,
-                                      const Arguments& arguments);
-/// The same as a page; `command` makes these runs again.
-[[nodiscard]] std::string page_of(const std::vector<Point>& points, const std::string& command);
-/// The exit code of all their runs; `inconclusive` as well if something that the scenario is about was never met.
-[[nodiscard]] int exit_code(const std::vector<Point>& points);
+/// --table and --metric, which sweep and merge share.
+void add_report_options(Options& options);
+
+/// The reports of a sweep. `points` must outlive it.
+class SweepReport {
+ public:
+  SweepReport(const Plan& plan, const std::vector<Point>& points);
+  SweepReport(const SweepReport&) = delete;
+  SweepReport& operator=(const SweepReport&) = delete;
+
+  /// As --table, --metric, --format and --samples want it.
+  [[nodiscard]] std::string text(report::SweepFacts facts, const Arguments& arguments) const;
+  /// `command` makes these runs again.
+  [[nodiscard]] std::string page(const std::string& command) const;
+  /// Also `inconclusive` if a marker that the scenario asks for was never met.
+  [[nodiscard]] int exit_code() const;
+
+ private:
+  const std::vector<Point>& points_;
+  std::vector<report::Side> sides_;
+  std::vector<report::Summary> summaries_;
+};
 
 }  // namespace kraftsim::cli

@@ -8,6 +8,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/report/saved_digest.hpp"
 #include "sim/scenario/shell_word.hpp"
 
 namespace kraftsim::cli {
@@ -32,9 +33,7 @@ std::string outcome(const Scenario& scenario, const RunResult& run) {
   const std::string broken = fmt::format("breaks {}", *run.invariant);
   if (told.invariant.empty()) return broken;
   if (told.invariant != *run.invariant) return fmt::format("{}, where it broke {}", broken, told.invariant);
-  if (told.digest.empty()) return broken + " again";
-  return broken + (told.digest == kraft::hex(run.digest) ? " again, in the same run to the byte"
-                                                         : " again, in another run: the code or this file has changed");
+  return broken + (told.digest == kraft::hex(run.digest) ? " again, in the same run to the byte" : " again");
 }
 
 int replay_main(const Arguments& arguments) {
@@ -66,6 +65,9 @@ int replay_main(const Arguments& arguments) {
     if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
                       outcome(scenario, last)));
+    if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
+      print(fmt::format("  {}\n", change));
+    }
     if (last.verdict == scenario::Verdict::kViolated) {
       print(fmt::format("  at t={}: {}\n  trace  {} --trace -\n  why    kraftsim explain {}\n", line(last.violated_at),
                         last.detail, report::reproduce_line(scenario, last), scenario::shell_word(path)));

@@ -56,8 +56,10 @@ Document plan_json(const Plan& plan) {
 std::string one_line(const Document& json) { return json.dump(-1, ' ', false, Document::error_handler_t::replace); }
 
 std::string header_line(const RunsHeader& header) {
-  Document json{
-      {"format", header.format}, {"kraftsim", header.build}, {"simulator", header.simulator}, {"path", header.plan.path}};
+  Document json{{"format", header.format},
+                {"kraftsim", header.build},
+                {"simulator", header.simulator},
+                {"path", header.plan.path}};
   json.update(plan_json(header.plan));
   json["scenario_hashes"] = header.scenario_hashes;
   json["recorded"] = header.recorded;
@@ -199,7 +201,8 @@ RunsFile::RunsFile(const OutputFile& file, const Plan& plan, std::vector<Point>&
   if (theirs.simulator != ours.simulator || theirs.format != ours.format) {
     throw OutputError(fmt::format(
         "'{}' holds results of a different simulator (kraftsim {}; this is {}), which cannot be mixed with new ones. "
-        "The file is unchanged.\nto report on it: kraftsim merge {}\nto run the sweep again: name a new file with --keep",
+        "The file is unchanged.\nto report on it: kraftsim merge {}\nto run the sweep again: name a new file with "
+        "--keep",
         path, theirs.build, ours.build, scenario::shell_word(path)));
   }
   expect_same_sweep(path, theirs, ours);
@@ -228,12 +231,17 @@ MergedRuns merge_files(const std::vector<std::string>& paths) {
                     .points = points_of(first.plan),
                     .recorded_by = first.simulator == report::simulator_id() ? "" : first.build,
                     .not_recorded = not_recorded_in(first)};
+  for (std::size_t i = 0; i < std::min(first.scenario_hashes.size(), merged.points.size()); ++i) {
+    const std::string& hash = first.scenario_hashes[i];  // the profile may have changed since
+    std::from_chars(hash.data(), hash.data() + hash.size(), merged.points[i].scenario.hash, 16);
+  }
   for (const std::string& path : paths) {
     const RunsHeader header = read_header(path);
     if (header.simulator != first.simulator) {
-      throw OutputError(fmt::format("'{}' (kraftsim {}) and '{}' (kraftsim {}) hold results of different simulators, "
-                                    "which cannot be mixed",
-                                    paths.front(), first.build, path, header.build));
+      throw OutputError(
+          fmt::format("'{}' (kraftsim {}) and '{}' (kraftsim {}) hold results of different simulators, "
+                      "which cannot be mixed",
+                      paths.front(), first.build, path, header.build));
     }
     expect_same_sweep(path, header, first);
     read_runs(path, header, merged.points);

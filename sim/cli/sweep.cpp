@@ -32,7 +32,7 @@ Shard parse_shard(const std::string& text) {
 
 void sweep_options(Options& options) {
   add_grid_option(options);
-  add_table_option(options);
+  add_report_options(options);
   add_sweep_options(options);
   options.add_options()
       ("fail-fast", po::bool_switch(), "end with the first violated seed")
@@ -93,8 +93,9 @@ int sweep_main(const Arguments& arguments) {
       if (stopped || (failed && flag(arguments, "fail-fast"))) break;
     }
   }
-  print(result_text(facts(arguments, stopped), points, arguments));
-  if (page) page->write(page_of(points, command));
+  const SweepReport result(plan, points);
+  print(result.text(facts(arguments, stopped), arguments));
+  if (page) page->write(result.page(command));
   if (file) file->close();
   if (stopped) {
     std::fprintf(stderr, "kraftsim: interrupted after %llu of %llu runs%s\n", static_cast<unsigned long long>(done),
@@ -102,7 +103,7 @@ int sweep_main(const Arguments& arguments) {
                  keep ? "; the same command goes on from there" : "");
     return kInterrupted;
   }
-  return exit_code(points);
+  return result.exit_code();
 }
 
 }  // namespace
@@ -117,6 +118,8 @@ Command sweep_command() {
       .help = "Runs a scenario with each seed of a range on each of its coordinations. With --grid it does so for\n"
               "every combination of some settings, and shows a line for each. Ctrl-C keeps what has ended; with\n"
               "--keep the same command goes on from there.\n\n"
+              "Expectations with \"over\": \"sweep\" are evaluated on all seeds together. A shard cannot pass them\n"
+              "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
               "  kraftsim sweep scenarios/election_leader_killed.json --seeds 1-1000\n"
               "  kraftsim sweep scenarios/demo.json --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
               "  kraftsim sweep scenarios/crash_leader_60s_r3.json --seeds 1-100000 --jobs 2 --fail-fast\n"

@@ -27,6 +27,7 @@ struct FaultSeen {
   bool struck_leader = false;            // it hit who led, or took away the majority
   std::vector<cluster::DirectedLink> unreachable{};  // links that take no new connections as long as it lasts
   std::vector<NodeId> started{};         // who was down and started as it ended
+  std::optional<std::size_t> planned{};  // index into Scenario::faults
 };
 using FaultsSeen = std::vector<FaultSeen>;  // in order of time
 

@@ -102,6 +102,8 @@ struct Struck {
   std::vector<NodeId> nodes;
   Time at{};
   std::optional<Time> to;  // none: it has no end of its own, or lasted until the end
+  std::optional<std::size_t> planned{};  // index into Scenario::faults
+  std::optional<NodeId> controller{};    // the active controller at that moment
 };
 
 /// A broker could lead nothing, because the controller had thrown it out or let it go.

@@ -64,6 +64,13 @@ Value ensemble_failover(const Measures& measures, std::size_t) {
 constexpr auto kKraft = cluster::Coordination::kKraft;
 constexpr auto kZookeeper = cluster::Coordination::kZookeeper;
 
+constexpr Metric kUnavailableController =
+    Metric{"unavailable_controller", Unit::kNanoseconds, "run",
+           "time without a controller that could commit: there was none, or it was paused or without a majority",
+           "kafka.controller:type=KafkaController,name=ActiveControllerCount",
+           [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
+        .open_if(so_far::controller);
+
 constexpr std::array kMetrics{
     // After the fault, until ...
     Metric{"controller_failover", Unit::kNanoseconds, "failover",
@@ -134,11 +141,7 @@ constexpr std::array kMetrics{
            commit_median<When::kDuring>},
     Metric{"commit_latency_after", Unit::kNanoseconds, "run",
            "median of commit_latency after the faults", "", commit_median<When::kAfter>},
-    Metric{"unavailable_controller", Unit::kNanoseconds, "run",
-           "time without a controller that could commit: there was none, or it was paused or without a majority",
-           "kafka.controller:type=KafkaController,name=ActiveControllerCount",
-           [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
-        .open_if(so_far::controller),
+    kUnavailableController,
     Metric{"unavailable_controller_longest", Unit::kNanoseconds, "run",
            "the longest time in one go without a controller that could commit", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller_longest.count()); }}
@@ -238,6 +241,7 @@ constexpr std::array kMetrics{
     Metric{"topics_lost", Unit::kCount, "run",
            "topics that clients had created and that a return to ZooKeeper lost, since ZooKeeper never got them", "",
            [](const Measures& m, std::size_t) { return Value(m.topics_lost); }, cluster::Coordination::kMigration},
+    kUnavailableController.deprecated_as("unavailable_commits", "deprecated: the same as unavailable_controller"),
 };
 
 }  // namespace
@@ -303,7 +307,8 @@ std::span<const Metric> metrics() { return kMetrics; }
 
 const Metric* find_metric(std::string_view name) {
   const auto found = std::ranges::find(kMetrics, name, &Metric::name);
-  return found == kMetrics.end() ? nullptr : &*found;
+  if (found == kMetrics.end()) return nullptr;
+  return found->alias_of.empty() ? &*found : find_metric(found->alias_of);
 }
 
 Sorted commit_latency(const Measures& measures, When when) {

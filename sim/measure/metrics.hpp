@@ -40,10 +40,19 @@ struct Metric {
   std::optional<cluster::Coordination> only{};  // under which there is such a thing; none: under both
   bool more_is_better = false;
   Getter so_far = nullptr;  // a lower bound, if the value was still growing at the end (lower_bounds.hpp)
+  std::string_view alias_of{};  // of a deprecated name: data formats keep it, reports for people omit it
 
   [[nodiscard]] constexpr Metric open_if(Getter lower_bound) const {
     Metric metric = *this;
     metric.so_far = lower_bound;
+    return metric;
+  }
+  /// The same metric under a name that an earlier release used.
+  [[nodiscard]] constexpr Metric deprecated_as(std::string_view old_name, std::string_view note) const {
+    Metric metric = *this;
+    metric.alias_of = name;
+    metric.name = old_name;
+    metric.what = note;
     return metric;
   }
   /// False for a saved result of a release that did not store this metric.
@@ -62,7 +71,7 @@ struct Metric {
 [[nodiscard]] std::span<const Metric> metrics();
 /// Whether designs are compared by this failover of a run; see Metric::compared.
 [[nodiscard]] bool is_compared(const Measures& measures, const Failover& failover);
-/// nullptr if there is none of that name.
+/// nullptr if there is none of that name. A deprecated name gives the metric that replaces it.
 [[nodiscard]] const Metric* find_metric(std::string_view name);
 /// The samples of commit_latency of one time, as against the faults.
 [[nodiscard]] Sorted commit_latency(const Measures& measures, When when);

@@ -36,6 +36,8 @@ Known know(const Pairs& pairs, double matters) {
   Known known;
   const std::size_t count = pairs.baseline.size();
   known.judged.pairs = count;
+  known.judged.baseline_open = pairs.baseline_open;
+  known.judged.design_open = pairs.design_open;
   double better = 0;
   double sums[2] = {0, 0};
   for (std::size_t i = 0; i < count; ++i) {
@@ -86,7 +88,36 @@ void find(std::vector<Known>& all, std::span<const Pairs> family, std::span<cons
   }
 }
 
+/// Whether a finding holds for any true values above the lower bounds.
+bool survives_lower_bounds(Finding finding, const Pairs& pairs) {
+  switch (finding) {
+    case Finding::kBetter: return !pairs.may_be_worse();
+    case Finding::kWorse: return !pairs.may_be_better();
+    case Finding::kAlike: return !pairs.may_be_worse() && !pairs.may_be_better();
+    case Finding::kOpen: break;
+  }
+  return true;
+}
+
 }  // namespace
+
+std::optional<RunValue> run_value(std::span<const Sample> samples) {
+  if (samples.empty()) return std::nullopt;
+  RunValue value;
+  for (const Sample& sample : samples) {
+    value.mean += static_cast<double>(sample.value);
+    value.open = value.open || sample.open;
+  }
+  value.mean /= static_cast<double>(samples.size());
+  return value;
+}
+
+void Pairs::add(RunValue of_baseline, RunValue of_design) {
+  baseline.push_back(of_baseline.mean);
+  design.push_back(of_design.mean);
+  baseline_open += of_baseline.open ? 1 : 0;
+  design_open += of_design.open ? 1 : 0;
+}
 
 std::string line(Finding finding) {
   switch (finding) {
@@ -128,6 +159,11 @@ Judgement judge(std::span<const Pairs> family, std::vector<Look> before, std::ui
     judgement.each.push_back(judged);
   }
   judgement.enough = judgement.enough || all_found;
+  // After the decision to stop, because more seeds do not close an open interval.
+  for (std::size_t i = 0; i < family.size(); ++i) {
+    Finding& finding = judgement.each[i].finding;
+    if (!survives_lower_bounds(finding, family[i])) finding = Finding::kOpen;
+  }
   return judgement;
 }
 

@@ -12,16 +12,32 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/censored.hpp"
 #include "sim/measure/looks.hpp"
 #include "sim/measure/statistics.hpp"
 
 namespace kraftsim::measure {
+
+/// The value of one run: the mean of its samples.
+struct RunValue {
+  double mean = 0;
+  bool open = false;  // a lower bound
+};
+/// None if there is no sample.
+[[nodiscard]] std::optional<RunValue> run_value(std::span<const Sample> samples);
 
 /// A metric, once for each seed in which both have it.
 struct Pairs {
   std::vector<double> baseline;
   std::vector<double> design;
   bool more_is_better = false;
+  std::uint64_t baseline_open = 0;  // how many of the values are lower bounds
+  std::uint64_t design_open = 0;
+
+  void add(RunValue of_baseline, RunValue of_design);
+  /// The design's true values may be worse, relative to the baseline, than the recorded ones.
+  [[nodiscard]] bool may_be_worse() const { return (more_is_better ? baseline_open : design_open) > 0; }
+  [[nodiscard]] bool may_be_better() const { return (more_is_better ? design_open : baseline_open) > 0; }
 };
 
 /// Fewer may all miss what happens in one run of ten: nobody is said to be alike by them, or within a limit.
@@ -31,7 +47,7 @@ enum class Finding : std::uint8_t {
   kBetter,  // the design, against the baseline
   kWorse,
   kAlike,   // the difference, if there is one, is too small to matter
-  kOpen,    // too few seeds to tell
+  kOpen,    // too few seeds to tell, or lower bounds that leave it undecided
 };
 [[nodiscard]] std::string line(Finding finding);  // "better"
 
@@ -41,6 +57,9 @@ struct Judged {
   std::optional<double> better{};        // how likely the design has the better run of a pair; ties count half
   Finding finding = Finding::kOpen;
   std::uint64_t wanted = 0;  // pairs after which a difference that matters is found in four of five comparisons
+  std::uint64_t baseline_open = 0;  // as in Pairs
+  std::uint64_t design_open = 0;
+  [[nodiscard]] bool has_lower_bounds() const { return baseline_open + design_open > 0; }
 };
 
 struct Judgement {

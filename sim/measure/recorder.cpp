@@ -89,7 +89,7 @@ void Recorder::begin(Time at) {
 
 // ---- faults, processes, links ----
 
-std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at) {
+std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std::optional<std::size_t> planned) {
   const auto hits = [&](const std::optional<NodeId>& node) {
     return node && std::ranges::count(fault.nodes, *node) > 0;
   };
@@ -101,7 +101,8 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at) {
                                .lasts = cluster::length(fault.action) > Duration{},
                                .controller = command_.active(),
                                .ensemble_leader = ensemble_.leader(),
-                               .struck_leader = hits(failovers_.leader()) || hits(command_.active())});
+                               .struck_leader = hits(failovers_.leader()) || hits(command_.active()),
+                               .planned = planned});
   const cluster::FaultEffects effects = cluster::effects(fault.action);
   if (effects.ends_processes) told_to_end_.insert(fault.nodes.begin(), fault.nodes.end());
   if (effects.asks_first) {
@@ -633,7 +634,12 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   }
   measures.fencings = fencings();
   for (const FaultSeen& fault : chronicle_.faults) {
-    measures.faults.push_back({.fault = fault.text, .nodes = fault.nodes, .at = fault.at, .to = fault.ended});
+    measures.faults.push_back({.fault = fault.text,
+                               .nodes = fault.nodes,
+                               .at = fault.at,
+                               .to = fault.ended,
+                               .planned = fault.planned,
+                               .controller = fault.controller});
   }
   measures.roles = roles_.since(began_);
   measures.processes = processes_.since(began_);

@@ -38,7 +38,7 @@ class Recorder {
 
   void observe(const cluster::Observation& observation);
   /// A fault strikes, and has not yet had any effect. Returns a number for `fault_ended`.
-  std::size_t fault_started(const cluster::Injected& fault, Time at);
+  std::size_t fault_started(const cluster::Injected& fault, Time at, std::optional<std::size_t> planned = {});
   void fault_ended(std::size_t fault, Time at);
   /// Those of a scenario that wait for a state of the migration driver: it is told which of them never strike. To be
   /// called once measuring has begun.

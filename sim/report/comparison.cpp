@@ -27,58 +27,18 @@ struct Felt {
   std::string_view words;
 };
 constexpr std::array kFelt{
+    Felt{"metadata_lost", "metadata lost"},
+    Felt{"records_lost", "records lost"},
     Felt{"unavailable_controller", "time without a controller"},
     Felt{"unavailable_changes", "time without metadata changes"},
     Felt{"unavailable_partitions_longest", "a partition without a leader"},
     Felt{"unavailable_writing_longest", "a partition not writable"},
     Felt{"unavailable_reading_longest", "a partition not readable"},
-    Felt{"records_lost", "records lost"},
     Felt{"operation_latency", "time of a metadata change"},
 };
 
-/// The phase that a failover reaches unless the run ends before; none of metrics that are no such phase.
-std::optional<Phase> awaited(const Metric& metric) {
-  if (metric.name == "controller_failover") return Phase::kActive;
-  for (const Phase phase : {Phase::kActive, Phase::kBrokersServed}) {
-    if (&measure::phase_metric(phase) == &metric) return phase;
-  }
-  return std::nullopt;
-}
-
-/// How long the last failover had been under way when the run ended; none if it had reached the phase.
-std::optional<std::int64_t> cut_short(const RunResult& run, Phase phase) {
-  const auto& failovers = run.measures.failovers;
-  if (failovers.empty() || failovers.back().at(phase)) return std::nullopt;
-  const kraft::Duration zero = run.began.value_or(kraft::Time{}).time_since_epoch();
-  return (run.simulated - zero - failovers.back().fault_at.time_since_epoch()).count();
-}
-
-/// What would have taken longer, had the run gone on.
-std::vector<std::int64_t> cut_short(const RunResult& run, const Metric& metric) {
-  std::vector<std::int64_t> cut;
-  if (const auto phase = awaited(metric)) {
-    const auto failover = cut_short(run, *phase);
-    if (failover && is_compared(run.measures, run.measures.failovers.back())) cut.push_back(*failover);
-  } else if (metric.name == "operation_latency") {
-    for (const measure::Asked& asked : run.measures.operations.asked) {
-      if (asked.in_vain()) cut.push_back(asked.took.count());
-    }
-  }
-  return cut;
-}
-
-std::vector<std::int64_t> samples_of(const RunResult& run, const Metric& metric) {
-  std::vector<std::int64_t> samples = metric.compared(run.measures);
-  if (awaited(metric)) std::ranges::copy(cut_short(run, metric), std::back_inserter(samples));
-  return samples;
-}
-
-std::optional<double> value_of(const RunResult& run, const Metric& metric) {
-  const std::vector<std::int64_t> samples = samples_of(run, metric);
-  if (samples.empty()) return std::nullopt;
-  double sum = 0;
-  for (const std::int64_t sample : samples) sum += static_cast<double>(sample);
-  return sum / static_cast<double>(samples.size());
+std::optional<measure::RunValue> value_of(const RunResult& run, const Metric& metric) {
+  return measure::run_value(compared_samples(run.measures, metric));
 }
 
 /// `value`: of a run, if it has one.
@@ -90,11 +50,9 @@ measure::Pairs pairs_by(const Side& a, const Side& b, Value value) {
     while (other != b.runs.end() && (*other)->seed < run->seed) ++other;
     if (other == b.runs.end()) break;
     if ((*other)->seed != run->seed) continue;
-    const std::optional<double> of_a = value(*run);
-    const std::optional<double> of_b = value(**other);
-    if (!of_a || !of_b) continue;
-    pairs.baseline.push_back(*of_a);
-    pairs.design.push_back(*of_b);
+    const std::optional<measure::RunValue> of_a = value(*run);
+    const std::optional<measure::RunValue> of_b = value(**other);
+    if (of_a && of_b) pairs.add(*of_a, *of_b);
   }
   return pairs;
 }
@@ -107,7 +65,8 @@ measure::Pairs pairs_of(const Side& a, const Side& b, const Metric& metric) {
 
 bool is_zero(const measure::Pairs& pairs) {
   const auto zero = [](double value) { return value == 0; };
-  return std::ranges::all_of(pairs.baseline, zero) && std::ranges::all_of(pairs.design, zero);
+  return pairs.baseline_open + pairs.design_open == 0 && std::ranges::all_of(pairs.baseline, zero) &&
+         std::ranges::all_of(pairs.design, zero);
 }
 
 /// How often something happens in a run, on average.
@@ -118,8 +77,8 @@ struct Rates {
 /// None unless it happens more often under the design, and that is more than chance.
 template <class Count>
 std::optional<Rates> more_often(const Side& baseline, const Side& design, Count count) {
-  const measure::Pairs pairs =
-      pairs_by(baseline, design, [&](const RunResult& run) { return std::optional(static_cast<double>(count(run))); });
+  const measure::Pairs pairs = pairs_by(
+      baseline, design, [&](const RunResult& run) { return measure::RunValue{static_cast<double>(count(run))}; });
   std::vector<double> more;
   Rates rates;
   for (std::size_t i = 0; i < pairs.baseline.size(); ++i) {
@@ -187,7 +146,7 @@ Outcomes outcomes_of(const Side& side) {
   for (const RunResult* run : side.runs) {
     if (run->measures.failovers.empty()) {
       ++outcomes.none;
-    } else if (cut_short(*run, Phase::kActive)) {
+    } else if (!run->measures.failovers.back().at(Phase::kActive)) {
       ++outcomes.unfinished;
     } else {
       ++outcomes.failovers;
@@ -217,7 +176,8 @@ std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double
     worse.push_back((pairs.more_is_better ? -more : more) - allowed);
   }
   const auto interval = measure::estimate(worse, error);
-  if (interval && interval->low > 0) return false;
+  if (interval && interval->low > 0) return pairs.may_be_better() ? std::nullopt : std::optional(false);
+  if (pairs.may_be_worse()) return std::nullopt;
   if (!interval || interval->high > 0 || worse.size() < measure::kLeastPairs) return std::nullopt;
   return true;
 }
@@ -257,7 +217,8 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
       comparison.limits.push_back({.side = i,
                                    .limit = limit.text,
                                    .held = held(limit, pairs, error_of(comparison)),
-                                   .has_values = !pairs.baseline.empty()});
+                                   .has_values = !pairs.baseline.empty(),
+                                   .has_lower_bounds = pairs.baseline_open + pairs.design_open > 0});
     }
   }
   return comparison;
@@ -314,12 +275,13 @@ std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides, const 
 }
 
 std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison) {
-  const Metric& metric = comparison.versus.empty() ? *felt().front() : *comparison.versus.front().metric;
+  const Metric& metric = comparison.versus.empty() ? *measure::find_metric("unavailable_controller")
+                                                    : *comparison.versus.front().metric;
   std::vector<WorstRun> found;
   for (std::size_t i = 0; i < sides.size(); ++i) {
     const auto badness = [&](const RunResult* run) {
-      const std::optional<double> value = value_of(*run, metric);
-      return !value ? -INFINITY : metric.more_is_better ? -*value : *value;
+      const auto value = value_of(*run, metric);
+      return !value ? -INFINITY : metric.more_is_better ? -value->mean : value->mean;
     };
     const auto& runs = sides[i].side->runs;
     if (runs.empty()) continue;
@@ -330,16 +292,19 @@ std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Compar
   return found;
 }
 
-Restricted restricted(const Side& side, const Metric& metric) {
-  Restricted result;
-  std::vector<std::int64_t> all;
+measure::Censored compared_on(const Side& side, const Metric& metric) {
+  std::vector<measure::Sample> all;
   for (const RunResult* run : side.runs) {
-    const std::vector<std::int64_t> of_run = samples_of(*run, metric);
-    all.insert(all.end(), of_run.begin(), of_run.end());
-    for (const std::int64_t cut : cut_short(*run, metric)) result.cut = std::min(result.cut.value_or(cut), cut);
+    if (metric.per != "operation") {
+      std::ranges::copy(compared_samples(run->measures, metric), std::back_inserter(all));
+      continue;
+    }
+    for (std::size_t row = 0; row < run->measures.operations.asked.size(); ++row) {
+      const auto sample = metric.sample(run->measures, row);
+      if (sample) all.push_back({sample->value, run->measures.operations.asked[row].in_vain()});
+    }
   }
-  result.all = measure::Sorted(std::move(all));
-  return result;
+  return measure::Censored(all);
 }
 
 }  // namespace kraftsim::report

@@ -1,8 +1,8 @@
 // Comparison: designs against the first of them, over the same seeds: what is shown to be better or worse, how sure
 // that is, and what else is different between them. Text, JSON and pages show this.
 //
-// A run without a failover is an outcome of its own, not a failover of 0 s. Only the end of a run cuts a failover
-// short: until then nobody was back, so that its mean is restricted to the run's length (Royston and Parmar 2013).
+// A run without a failover is an outcome of its own, not a failover of 0 s. An interval that is open at the end of a
+// run counts with its lower bound, and a finding is made only if it holds for every value above that bound.
 #pragma once
 
 #include <cstdint>
@@ -62,10 +62,11 @@ struct LimitKept {
   std::string limit;
   std::optional<bool> held;  // none: the interval holds the limit, and more seeds would tell
   bool has_values = true;    // false: no run of both designs has any, and no number of seeds would tell
+  bool has_lower_bounds = false;
 };
 
 /// Whether the design is within the limit. The whole interval, which misses with `error`, decides; none: it is on both
-/// sides, or there are too few pairs to say that a limit is kept.
+/// sides, there are too few pairs to say that a limit is kept, or lower bounds leave it undecided.
 [[nodiscard]] std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error);
 
 struct Comparison {
@@ -93,11 +94,7 @@ struct Comparison {
 /// The first of them, as sentences call it.
 [[nodiscard]] std::string baseline_of(const std::vector<std::string>& names);
 
-/// The samples of a metric on a side. Of a failover that was cut short by the end of the run, the time until then.
-struct Restricted {
-  measure::Sorted all;
-  std::optional<std::int64_t> cut;  // the shortest that was cut short
-};
-[[nodiscard]] Restricted restricted(const Side& side, const measure::Metric& metric);
+/// The samples of all runs of a side that it is compared by. An operation that timed out is a lower bound, too.
+[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric);
 
 }  // namespace kraftsim::report

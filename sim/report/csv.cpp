@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "sim/report/frame.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -19,6 +20,21 @@ std::string quantiles(const measure::Sorted& samples) {
                      number(samples.quantile(990'000)), number(samples.max()));
 }
 
+/// The columns that qualify those of quantiles(), each with a leading comma.
+std::string qualifier_names(const std::string& prefix) {
+  std::string names = "," + csv_field(prefix + "status") + "," + csv_field(prefix + "open");
+  for (const AtLeast& one : lower_bounds_of({})) names += "," + csv_field(prefix + at_least_name(one.statistic));
+  return names;
+}
+
+std::string qualifiers(const Samples& samples) {
+  const std::size_t open = samples.observed.open();
+  std::string fields =
+      !samples.recorded ? ",not recorded," : fmt::format(",{},{}", open > 0 ? "lower bound" : "", open);
+  for (const AtLeast& one : lower_bounds_of(samples.observed)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
+  return fields;
+}
+
 }  // namespace
 
 std::string csv_field(std::string_view text) {
@@ -28,14 +44,20 @@ std::string csv_field(std::string_view text) {
   return quoted + '"';
 }
 
-std::string samples_csv(const std::vector<Side>& sides) {
+std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts) {
   std::string csv = "side,coordination,seed,metric,unit,sample\n";
   for (const Side& side : sides) {
     const std::string prefix = fmt::format("{},{}", csv_field(side.label), line(side.coordination));
     for (const scenario::RunResult* run : side.runs) {
       for (const measure::Metric& metric : measure::metrics()) {
+        if (!facts.shows(metric)) continue;
         for (const std::int64_t sample : metric.samples(run->measures)) {
           csv += fmt::format("{},{},{},{},{}\n", prefix, run->seed, metric.name, line(metric.unit), sample);
+        }
+        for (const measure::Sample& sample : metric.observed(run->measures)) {
+          if (!sample.open) continue;
+          csv += fmt::format("{},{},{},{},{}\n", prefix, run->seed, at_least_name(metric.name), line(metric.unit),
+                             sample.value);
         }
       }
     }
@@ -43,19 +65,19 @@ std::string samples_csv(const std::vector<Side>& sides) {
   return csv;
 }
 
-std::string sweep_csv(const std::vector<Summary>& sides) {
+std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts) {
   std::string csv;
   for (const PointValue& value : sides.front().side->point) csv += csv_field(value.name) + ",";
-  csv += "side,coordination,metric,unit,per,count,mean,min,p50,p90,p99,max\n";
+  csv += "side,coordination,metric,unit,per,count,mean,min,p50,p90,p99,max" + qualifier_names("") + "\n";
   for (const Summary& summary : sides) {
     std::string point;
     for (const PointValue& value : summary.side->point) point += csv_field(value.value) + ",";
     for (const Samples& samples : summary.metrics) {
-      if (!exists(*samples.metric, *summary.side)) continue;
+      if (!exists(*samples.metric, *summary.side) || !facts.shows(*samples.metric)) continue;
       csv += fmt::format("{}{},{},{},{},{},{}\n", point, csv_field(summary.side->label),
                          line(summary.side->coordination),
                          samples.metric->name, line(samples.metric->unit), samples.metric->per,
-                         quantiles(samples.all));
+                         quantiles(samples.all) + qualifiers(samples));
     }
   }
   return csv;
@@ -75,6 +97,7 @@ std::string compare_csv(const std::vector<Summary>& sides, double error) {
       csv += "," + (alone ? std::string(column) : csv_field(fmt::format("{} {}", sides[i].side->label, column)));
     }
   }
+  for (const Summary& summary : sides) csv += qualifier_names(summary.side->label + " ");
   csv += '\n';
   for (const measure::Metric& metric : measure::metrics()) {
     csv += fmt::format("{},{},{}", metric.name, line(metric.unit), metric.per);
@@ -86,6 +109,7 @@ std::string compare_csv(const std::vector<Summary>& sides, double error) {
                     : ",,,";
       csv += d.ks ? fmt::format(",{:.6f}", *d.ks) : ",";
     }
+    for (const Summary& summary : sides) csv += qualifiers(summary.of(metric.name));
     csv += '\n';
   }
   return csv;

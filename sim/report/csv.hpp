@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/report/json.hpp"
 #include "sim/report/summary.hpp"
 
 namespace kraftsim::report {
@@ -13,9 +14,9 @@ namespace kraftsim::report {
 /// A field as it stands in a line: quoted when it must be.
 [[nodiscard]] std::string csv_field(std::string_view text);
 /// One line per sample: side,coordination,seed,metric,unit,sample. What `run` and `sweep --samples` print.
-[[nodiscard]] std::string samples_csv(const std::vector<Side>& sides);
+[[nodiscard]] std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts = {});
 /// One line per side and metric, with quantiles: what `sweep` prints.
-[[nodiscard]] std::string sweep_csv(const std::vector<Summary>& sides);
+[[nodiscard]] std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts = {});
 /// One line per metric, all sides in it, and how each differs from the first: what `compare` prints. `error`: how often
 /// an interval may miss.
 [[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, double error = 0.05);

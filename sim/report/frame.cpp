@@ -82,6 +82,26 @@ Column filled(const ColumnCard& card, const measure::TableCard& table, Runs runs
   return column;
 }
 
+Column lower_bounds(const measure::Metric& metric, const measure::TableCard& table, Runs runs) {
+  Column::Numbers numbers;
+  std::vector<std::uint8_t> valid;
+  for (const RunResult* run : runs) {
+    const std::size_t rows = table.rows(run->measures);
+    for (std::size_t row = 0; row < rows; ++row) {
+      const auto sample = metric.sample(run->measures, row);
+      const bool open = sample && sample->open;
+      numbers.push_back(open ? sample->value : 0);
+      valid.push_back(open ? 1 : 0);
+    }
+  }
+  if (std::ranges::count(valid, 0) == 0) valid.clear();
+  return {.name = at_least_name(metric.name),
+          .unit = line(metric.unit),
+          .what = fmt::format("lower bound of {}, if it was still open at the end of the run", metric.name),
+          .values = std::move(numbers),
+          .valid = std::move(valid)};
+}
+
 /// Whose each row is.
 std::vector<Column> owners(const measure::TableCard& table, Runs runs) {
   Column::Texts coordinations;
@@ -99,6 +119,17 @@ Frame frame(const measure::TableCard& table, Runs runs, std::vector<Column> firs
   Frame frame{.name = std::string(table.name), .what = std::string(table.what), .columns = std::move(first)};
   if (table.per == "run") std::ranges::move(endings(runs), std::back_inserter(frame.columns));
   for (const ColumnCard& card : columns_of(table)) frame.columns.push_back(filled(card, table, runs));
+  if (table.per == "failover") {
+    const ColumnCard compared{"compared", Unit::kNone,
+                              "1 if comparisons count it: a fault caused it, or the run has none",
+                              +[](const measure::Measures& m, std::size_t i) -> std::optional<std::int64_t> {
+                                return is_compared(m, m.failovers[i]) ? 1 : 0;
+                              }};
+    frame.columns.push_back(filled(compared, table, runs));
+  }
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.per == table.per && metric.so_far != nullptr) frame.columns.push_back(lower_bounds(metric, table, runs));
+  }
   return frame;
 }
 
@@ -117,6 +148,8 @@ std::string_view Column::Texts::at(std::size_t row) const {
 std::size_t Column::size() const {
   return visit([](const auto& some) { return some.size(); }, values);
 }
+
+std::string at_least_name(std::string_view metric) { return fmt::format("{}_at_least", metric); }
 
 std::string qualified_name(const measure::TableCard& table, const ColumnCard& column) {
   return fmt::format("{}.{}", table.name, column.name);

@@ -44,6 +44,8 @@ struct Frame {
   [[nodiscard]] std::size_t rows() const { return columns.front().size(); }
 };
 
+/// "active_at_least": the column that holds the lower bound of a metric, in the rows where that is all that is known.
+[[nodiscard]] std::string at_least_name(std::string_view metric);
 /// "story.kind": how Measures::not_recorded names a column that is not a metric.
 [[nodiscard]] std::string qualified_name(const measure::TableCard& table, const measure::ColumnCard& column);
 /// One run's rows of a table.

@@ -9,6 +9,7 @@
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/report/sweep_notes.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -109,7 +110,8 @@ Json unavailable_json(const measure::Unavailable& unavailable) {
           {"changes_longest", unavailable.changes_longest.count()},
           {"write_gap", unavailable.write_gap.count()},
           {"partitions", unavailable.partitions.count()},
-          {"partitions_longest", unavailable.partitions_longest.count()}};
+          {"partitions_longest", unavailable.partitions_longest.count()},
+          {"commits", unavailable.controller.count()}};  // deprecated
 }
 
 Json one_run_json(const RunResult& run) {
@@ -182,6 +184,11 @@ Json one_run_json(const RunResult& run) {
 
 Json mean_json(const std::optional<double>& mean) { return mean ? Json::parse(mean_data(*mean)) : Json(); }
 
+/// The first release listed the metrics of failovers for both modes, so they keep their keys even without samples.
+bool has_key(const measure::Metric& metric, const Side& side) {
+  return metric.per == "failover" || exists(metric, side);
+}
+
 Json metric_json(const Samples& samples, const Side& side, bool raw) {
   Json json{{"unit", line(samples.metric->unit)},
             {"per", samples.metric->per},
@@ -191,20 +198,82 @@ Json metric_json(const Samples& samples, const Side& side, bool raw) {
             {"p50", or_null(samples.all.quantile(500'000))},
             {"p90", or_null(samples.all.quantile(900'000))},
             {"p99", or_null(samples.all.quantile(990'000))},
-            {"max", or_null(samples.all.max())}};
+            {"max", or_null(samples.all.max())},
+            {"recorded", samples.recorded},
+            {"open", samples.observed.open()}};
+  for (const auto& [statistic, bound] : lower_bounds_of(samples.observed)) {
+    if (samples.observed.open() > 0) json["at_least"][statistic] = mean_json(bound);
+  }
   if (raw) {
     Json lists = Json::array();
     for (const RunResult* run : side.runs) lists.push_back(samples.metric->samples(run->measures));
     json["samples"] = std::move(lists);
   }
+  if (raw && samples.observed.open() > 0) {
+    for (const RunResult* run : side.runs) {
+      Json& bounds = json["open_samples"].emplace_back(Json::array());
+      for (const measure::Sample& sample : samples.metric->observed(run->measures)) {
+        if (sample.open) bounds.push_back(sample.value);
+      }
+    }
+  }
   return json;
 }
 
-Json side_json(const Summary& summary, bool raw) {
+void add_caveats(Json& side, const std::vector<Caveat>& caveats) {
+  Json losses = Json::array();
+  Json gaps = Json::array();
+  for (const Caveat& caveat : caveats) {
+    if (caveat.is_loss) {
+      losses.push_back({{"metric", caveat.name},
+                        {"runs", caveat.runs},
+                        {"most", or_null(caveat.amount)},
+                        {"worst_seed", std::to_string(caveat.seed)}});
+    } else {
+      gaps.push_back({{"mechanism", caveat.name}, {"text", caveat.text}, {"runs", caveat.runs}});
+    }
+  }
+  side["losses"] = std::move(losses);
+  side["not_modelled"] = std::move(gaps);
+}
+
+Json sweep_expectations_json(const Summary& summary) {
+  Json list = Json::array();
+  for (const scenario::ExpectationResult& result : summary.expect) {
+    list.push_back({{"text", result.text},
+                    {"observed_ns", or_null(result.observed_ns)},
+                    {"observed", text_or_null(result.observed)},
+                    {"held", result.held ? Json(*result.held) : Json()},
+                    {"lower_bound", result.lower_bound}});
+  }
+  return list;
+}
+
+Json different_roles_json(const std::vector<Summary>& sides) {
+  const auto roles = [&](std::size_t side, const RolesHit& hit) {
+    return Json{{"side", side},
+                {"times", hit.times},
+                {"broker", hit.broker},
+                {"dedicated_controller", hit.dedicated_controller},
+                {"active_controller", hit.active_controller}};
+  };
+  Json list = Json::array();
+  for (const SidesDiffer& one : different_roles(sides)) {
+    list.push_back({{"fault", line(sides[one.baseline].side->scenario->faults[one.roles.baseline.fault].action)},
+                    {"baseline", roles(one.baseline, one.roles.baseline)},
+                    {"variant", roles(one.variant, one.roles.variant)},
+                    {"text", one.text}});
+  }
+  return list;
+}
+
+Json side_json(const Summary& summary, const SweepFacts& facts) {
+  const bool raw = facts.samples;
   const Side& side = *summary.side;
   Json metrics = Json::object();
   for (const Samples& samples : summary.metrics) {
-    if (exists(*samples.metric, side)) metrics[samples.metric->name] = metric_json(samples, side, raw);
+    if (!has_key(*samples.metric, side) || !facts.shows(*samples.metric)) continue;
+    metrics[samples.metric->name] = metric_json(samples, side, raw);
   }
   Json seeds = Json::array();
   Json failures = Json::array();
@@ -223,7 +292,8 @@ Json side_json(const Summary& summary, bool raw) {
     happened[line(what.kind)] = Json{{"runs", what.runs},
                                      {"times", what.times},
                                      {"longest_ns", what.longest ? Json(what.longest->count()) : Json()},
-                                     {"worst_seed", std::to_string(what.worst_seed)}};
+                                     {"worst_seed", std::to_string(what.worst_seed)},
+                                     {"open", what.open}};
   }
   Json unmet = Json::array();
   for (const check::Marker marker : summary.unmet) unmet.push_back(line(marker));
@@ -247,16 +317,19 @@ Json side_json(const Summary& summary, bool raw) {
             {"unmet", std::move(unmet)}};
   if (raw) json["sample_seeds"] = std::move(seeds);  // whose samples the lists are, in their order
   json["metrics"] = std::move(metrics);
+  add_caveats(json, summary.caveats);
+  json["expect"] = sweep_expectations_json(summary);
   return json;
 }
 
 Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
   Json list = Json::array();
-  for (const Summary& side : sides) list.push_back(side_json(side, facts.samples));
+  for (const Summary& side : sides) list.push_back(side_json(side, facts));
   return {{"kraftsim", build_json(build)},
           {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
           {"interrupted", facts.interrupted},
-          {"sides", std::move(list)}};
+          {"sides", std::move(list)},
+          {"recorded_by", text_or_null(facts.recorded_by)}};
 }
 
 Json difference_json(const Difference& difference) {
@@ -265,7 +338,8 @@ Json difference_json(const Difference& difference) {
           {"mean", mean ? mean_json(mean->mean) : Json()},
           {"low", mean ? mean_json(mean->low) : Json()},
           {"high", mean ? mean_json(mean->high) : Json()},
-          {"ks", difference.ks ? Json(std::round(*difference.ks * 1e6) / 1e6) : Json()}};
+          {"ks", difference.ks ? Json(std::round(*difference.ks * 1e6) / 1e6) : Json()},
+          {"open", difference.open}};
 }
 
 }  // namespace
@@ -297,7 +371,9 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
 }
 
 std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
-  return dump(sweep_object(build, facts, sides));
+  Json json = sweep_object(build, facts, sides);
+  json["different_roles"] = different_roles_json(sides);
+  return dump(json);
 }
 
 Json comparison_json(const std::vector<Summary>& sides, const Comparison& comparison) {
@@ -333,7 +409,9 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
                         {"low", rounded(&measure::Estimate::low)},
                         {"high", rounded(&measure::Estimate::high)},
                         {"wins", judged.better ? Json(share(*judged.better)) : Json()},
-                        {"pairs_wanted", judged.wanted}});
+                        {"pairs_wanted", judged.wanted},
+                        {"baseline_open", judged.baseline_open},
+                        {"design_open", judged.design_open}});
   }
   Json limits = Json::array();
   for (const LimitKept& kept : comparison.limits) {
@@ -351,14 +429,15 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
           {"enough", comparison.enough},  {"outcomes", std::move(outcomes)},        {"findings", std::move(findings)},
           {"limits", std::move(limits)},  {"also_different", std::move(also)},
           {"to_be_weighed", to_be_weighed(sides, labels)},
-          {"worst", std::move(worst)}};
+          {"worst", std::move(worst)},
+          {"different_roles", different_roles_json(sides)}};
 }
 
 std::string compare_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                          const Comparison& comparison) {
   Json differences = Json::object();
   for (const measure::Metric& metric : measure::metrics()) {
-    if (!exists(metric, *sides[0].side) || !exists(metric, *sides[1].side)) continue;
+    if (!has_key(metric, *sides[0].side) || !has_key(metric, *sides[1].side)) continue;
     differences[metric.name] = difference_json(difference(sides[0], sides[1], metric, error_of(comparison)));
   }
   Json json = sweep_object(build, facts, sides);

@@ -5,6 +5,7 @@
 // digits, and what did not happen is null.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,11 @@ struct SweepFacts {
   bool interrupted = false;
   bool samples = false;  // with the raw lists, run by run
   std::string recorded_by{};  // the build that made the runs, if its simulator is not this one
+  std::vector<const measure::Metric*> metrics{};  // that were asked for; none: the default of each format
+
+  [[nodiscard]] bool shows(const measure::Metric& metric) const {
+    return metrics.empty() || std::ranges::count(metrics, measure::find_metric(metric.name)) > 0;
+  }
 };
 /// `sweep`: one entry of "sides" per side.
 [[nodiscard]] std::string sweep_json(const Build& build, const SweepFacts& facts,

@@ -37,7 +37,7 @@ KRAFTSIM_KEPT(measure::NotModelled, mechanism, text, hides_client_outages);
 KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
 KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);
-KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to);
+KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to, planned, controller);
 KRAFTSIM_KEPT(measure::Term, controller, from, to);
 KRAFTSIM_KEPT(measure::Turned, broker, heartbeats, forwarding);
 KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, changes_longest, write_gap, partitions,

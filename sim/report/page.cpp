@@ -10,6 +10,7 @@
 #include "core/base/check.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/json.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/shell_word.hpp"
 
@@ -57,18 +58,20 @@ std::vector<Notable> notable(const Side& side) {
 Document side_for_page(const Summary& summary, Document& examples) {
   const Side& side = *summary.side;
   Document seeds = Document::array(), broken = Document::object(), values = Document::object();
+  Document open = Document::object();
   for (const RunResult* run : side.runs) {
     seeds.push_back(std::to_string(run->seed));
     if (run->verdict == scenario::Verdict::kHeld) continue;
     broken[std::to_string(run->seed)] = run->invariant.value_or(line(run->verdict)) + ": " + run->detail;
   }
   for (const Samples& samples : summary.metrics) {
-    if (!exists(*samples.metric, side) || samples.all.count() == 0) continue;
+    if (!exists(*samples.metric, side) || samples.observed.count() == 0) continue;
     Document& list = values[samples.metric->name] = Document::array();
-    for (const auto& mean : samples.means) list.push_back(mean ? Document::parse(mean_data(*mean)) : Document());
+    for (const auto& mean : samples.means) list.push_back(mean ? Document::parse(mean_data(mean->mean)) : Document());
+    if (samples.observed.open() == 0) continue;
+    for (const auto& mean : samples.means) open[samples.metric->name].push_back(mean && mean->open);
   }
-  std::string label = title_of(side);
-  for (const PointValue& value : side.point) label += ", " + value.name + " " + value.value;
+  const std::string label = label_of(side);
   for (const auto& [place, why] : notable(side)) {
     const RunResult& run = *side.runs[place];
     examples.push_back({{"side", label},
@@ -82,7 +85,8 @@ Document side_for_page(const Summary& summary, Document& examples) {
                                   line(side.coordination), side.scenario->arguments)},
           {"seeds", std::move(seeds)},
           {"broken", std::move(broken)},
-          {"values", std::move(values)}};
+          {"values", std::move(values)},
+          {"open", std::move(open)}};
 }
 
 }  // namespace
@@ -109,6 +113,11 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   const Document about{{"name", scenario.name}, {"description", scenario.description}, {"command", command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
+  Document& notes = many["notes"] = caveat_sentences(sides);
+  for (const Summary& side : sides) {
+    for (const scenario::ExpectationResult& result : side.expect) notes.push_back(expectation_sentence(side, result));
+  }
+  for (const std::string& sentence : role_sentences(sides)) notes.push_back(sentence);
   if (comparison != nullptr) many["comparison"] = comparison_json(sides, *comparison);
   std::string page(scenario::report_page());
   put(page, "about", compact(about));
@@ -119,6 +128,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
 Document metrics_for_page() {
   Document list = Document::array();
   for (const measure::Metric& metric : measure::metrics()) {
+    if (!metric.alias_of.empty()) continue;
     list.push_back({{"name", metric.name}, {"what", metric.what}, {"unit", line(metric.unit)}, {"per", metric.per}});
   }
   return list;
@@ -127,12 +137,19 @@ Document metrics_for_page() {
 Document values_for_page(const RunResult& run) {
   Document values = Document::object();
   for (const measure::Metric& metric : measure::metrics()) {
-    const std::vector<std::int64_t> samples = metric.samples(run.measures);
     if (metric.only && metric.only != run.coordination) continue;
-    const auto mean = measure::Sorted(samples).mean();
-    values[metric.name] = mean ? Document::parse(mean_data(*mean)) : Document();
+    const auto value = measure::run_value(metric.observed(run.measures));
+    values[metric.name] = value ? Document::parse(mean_data(value->mean)) : Document();
   }
   return values;
+}
+
+Document open_for_page(const RunResult& run) {
+  Document names = Document::array();
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (std::ranges::any_of(metric.observed(run.measures), &measure::Sample::open)) names.push_back(metric.name);
+  }
+  return names;
 }
 
 }  // namespace kraftsim::report

@@ -28,5 +28,7 @@ namespace kraftsim::report {
 [[nodiscard]] scenario::Document metrics_for_page();
 /// {metric: value}; of a metric with several samples their mean, null without any.
 [[nodiscard]] scenario::Document values_for_page(const scenario::RunResult& run);
+/// The names of those values that are lower bounds.
+[[nodiscard]] scenario::Document open_for_page(const scenario::RunResult& run);
 
 }  // namespace kraftsim::report

@@ -123,7 +123,8 @@ Json run() {
                                  {"changes_longest", count()},
                                  {"write_gap", count()},
                                  {"partitions", count()},
-                                 {"partitions_longest", count()}})},
+                                 {"partitions_longest", count()},
+                                 {"commits", {{"type", "integer"}, {"deprecated", true}}}})},
       {"partitions_unserved_most", count()},
       {"expect",
        list_of(object({{"text", text()},
@@ -180,6 +181,10 @@ Json metric() {
       pers.push_back(table.per);
     }
   }
+  Json at_least = Json::object();
+  for (const AtLeast& one : lower_bounds_of({})) at_least[one.statistic] = mean();
+  at_least = object(std::move(at_least));
+  at_least["description"] = "lower bounds, given the `open` intervals that had not ended; null: the statistic is exact";
   return object({{"unit", {{"enum", Json::array({line(measure::Unit::kNanoseconds),
                                                 line(measure::Unit::kPartitionNanoseconds),
                                                 line(measure::Unit::kCount)})}}},
@@ -191,8 +196,12 @@ Json metric() {
                  {"p90", value()},
                  {"p99", value()},
                  {"max", value()},
-                 {"samples", list_of(list_of(integer()))}},
-                {"samples"});
+                 {"recorded", flag()},
+                 {"open", count()},
+                 {"at_least", std::move(at_least)},
+                 {"samples", list_of(list_of(integer()))},
+                 {"open_samples", list_of(list_of(integer()))}},
+                {"at_least", "samples", "open_samples"});
 }
 
 Json side() {
@@ -202,8 +211,14 @@ Json side() {
                          {"detail", maybe(text())},
                          {"digest", ref("digest")},
                          {"reproduce", text()}});
-  Json happened =
-      object({{"runs", count()}, {"times", count()}, {"longest_ns", value()}, {"worst_seed", ref("seed")}});
+  Json happened = object(
+      {{"runs", count()}, {"times", count()}, {"longest_ns", value()}, {"worst_seed", ref("seed")}, {"open", count()}});
+  Json loss = object({{"metric", text()}, {"runs", count()}, {"most", value()}, {"worst_seed", ref("seed")}});
+  Json expectation = object({{"text", text()},
+                             {"observed_ns", value()},
+                             {"observed", maybe(text())},
+                             {"held", maybe(flag())},
+                             {"lower_bound", flag()}});
   return object({{"label", text()},
                  {"point", {{"type", "object"},
                             {"description", "the values of a grid at this point, by JSON pointer; else empty"}}},
@@ -220,8 +235,20 @@ Json side() {
                  {"markers", ref("markers")},
                  {"unmet", list_of(text())},
                  {"sample_seeds", list_of(ref("seed"))},
-                 {"metrics", by_name(metrics(), ref("metric"))}},
+                 {"metrics", by_name(metrics(), ref("metric"))},
+                 {"losses", list_of(std::move(loss))},
+                 {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}, {"runs", count()}}))},
+                 {"expect", list_of(std::move(expectation))}},
                 {"sample_seeds"});
+}
+
+Json different_roles_schema() {
+  const Json roles = object({{"side", count()},
+                             {"times", count()},
+                             {"broker", count()},
+                             {"dedicated_controller", count()},
+                             {"active_controller", count()}});
+  return list_of(object({{"fault", text()}, {"baseline", roles}, {"variant", roles}, {"text", text()}}));
 }
 
 Json comparison() {
@@ -246,7 +273,9 @@ Json comparison() {
                                     {"low", mean()},
                                     {"high", mean()},
                                     {"wins", {{"type", Json::array({"number", "null"})}}},
-                                    {"pairs_wanted", count()}}))},
+                                    {"pairs_wanted", count()},
+                                    {"baseline_open", count()},
+                                    {"design_open", count()}}))},
        {"limits", list_of(object({{"design", text()}, {"limit", text()}, {"kept", maybe(flag())}}))},
        {"also_different",
         list_of(object({{"design", text()}, {"what", text()}, {"baseline", text()}, {"here", text()}}))},
@@ -254,7 +283,8 @@ Json comparison() {
        {"worst", list_of(object({{"design", text()},
                                  {"metric", {{"enum", metrics()}}},
                                  {"seed", ref("seed")},
-                                 {"reproduce", text()}}))}});
+                                 {"reproduce", text()}}))},
+       {"different_roles", different_roles_schema()}});
 }
 
 /// Of a sweep or, with what follows from it, of a comparison.
@@ -263,14 +293,17 @@ Json sweep() {
                             {"mean", mean()},
                             {"low", mean()},
                             {"high", mean()},
-                            {"ks", {{"type", Json::array({"number", "null"})}, {"minimum", 0}, {"maximum", 1}}}});
+                            {"ks", {{"type", Json::array({"number", "null"})}, {"minimum", 0}, {"maximum", 1}}},
+                            {"open", count()}});
   return object({{"kraftsim", ref("build")},
                  {"seeds", object({{"first", ref("seed")}, {"last", ref("seed")}})},
                  {"interrupted", flag()},
                  {"sides", list_of(ref("side"))},
+                 {"recorded_by", maybe(text())},
+                 {"different_roles", different_roles_schema()},
                  {"differences", by_name(metrics(), std::move(difference))},
                  {"comparison", comparison()}},
-                {"differences", "comparison"});
+                {"different_roles", "differences", "comparison"});
 }
 
 }  // namespace

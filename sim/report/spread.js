@@ -11,6 +11,16 @@ function medianOf(sorted) {
   return isEnough ? {median, low: sorted[low], high: sorted[high]} : {median, low: null, high: null};
 }
 
+/// The same of dots, some of which may be lower bounds (`open`). The median is exact only if it stays the same when
+/// these never end, and only then is its interval known.
+function medianOfDots(dots) {
+  const least = medianOf(dots.map(({value}) => value));
+  const most = medianOf([...dots.filter(({open}) => !open).map(({value}) => value),
+                         ...dots.filter(({open}) => open).map(() => Infinity)]);
+  const isOpen = most.median !== least.median;
+  return isOpen || most.high === Infinity ? {...least, isOpen, low: null, high: null} : {...least, isOpen, high: most.high};
+}
+
 class Spread {
   /// `pick(side, seed)` is called when somebody chooses a run.
   constructor(pick) {
@@ -48,7 +58,7 @@ class Spread {
   }
 
   /// `metrics`: [{name, unit}]. `sides`: [{label, seeds, values: {metric: a number or null per seed},
-  /// broken: {seed: what}}].
+  /// open: {metric: per seed, whether the value is a lower bound}, broken: {seed: what}}].
   tell(metrics, sides) {
     this.metrics = metrics.filter(({name}) => sides.some((side) => side.values[name]?.some((value) => value !== null)));
     this.sides = sides;
@@ -66,7 +76,8 @@ class Spread {
     const liked = ["unavailable_controller_longest", "controller_failover"];
     return liked.find((name) => this.metrics.some((one) => one.name === name)) ?? this.metrics[0]?.name;
   }
-  text(value) {
+  text(value, isOpen = false) {
+    if (isOpen) return `> ${this.text(value)}`;
     const {unit} = this.metrics.find(({name}) => name === this.select.value);
     if (unit.endsWith("ns")) return value === 0 ? "0 s" : duration(value);
     return value.toLocaleString("en", {maximumFractionDigits: 1});
@@ -75,9 +86,10 @@ class Spread {
   draw() {
     const name = this.select.value;
     this.rows = this.sides.map((side) => {
-      const dots = side.seeds.map((seed, i) => ({side, seed, value: side.values[name]?.[i] ?? null}))
-          .filter(({value}) => value !== null).sort((a, b) => a.value - b.value);
-      return {side, dots, missing: side.seeds.length - dots.length, ...medianOf(dots.map(({value}) => value))};
+      const dots = side.seeds
+          .map((seed, i) => ({side, seed, value: side.values[name]?.[i] ?? null, open: side.open[name]?.[i] ?? false}))
+          .filter(({value}) => value !== null).sort((a, b) => a.value - b.value || a.open - b.open);
+      return {side, dots, missing: side.seeds.length - dots.length, ...medianOfDots(dots)};
     });
     const scale = devicePixelRatio || 1, width = this.width = this.canvas.clientWidth || 600;
     const tall = this.sides.length > 6 ? 34 : 96, height = tall * this.rows.length + 22;
@@ -128,20 +140,22 @@ class Spread {
       pen.fillStyle = ink["--ink"];
       pen.fillRect(0, base, width, 1);
       if (row.dots.length) pen.fillRect(x(row.median) - 1, base - tall + 20, 2, tall - 20);
-      const median = row.dots.length ? `${medianWord} ${this.text(row.median)}` : "in no run";
-      pen.fillText(`${row.side.label}: ${median}`, 4, base - tall + 12);
+      const median = row.dots.length ? `${medianWord} ${this.text(row.median, row.isOpen)}` : "in no run";
+      const bounds = row.dots.filter(({open}) => open).length;
+      pen.fillText(`${row.side.label}: ${median}${bounds ? `; only a lower bound in ${bounds} of ${row.dots.length} runs` : ""}`, 4, base - tall + 12);
     });
     const sure = ({low, high}) => low === null ? "–" : `${this.text(low)} to ${this.text(high)}`;
     const open = (dot) => {
       const button = element("button", {type: "button", title: "Open this run"},
-          `${this.text(dot.value)}, seed ${dot.seed}`);
+          `${this.text(dot.value, dot.open)}, seed ${dot.seed}`);
       button.addEventListener("click", () => this.pick(dot.side, dot.seed));
       return button;
     };
     this.found.append(tableOf(["runs", "median", "95 % interval", "in the middle", "greatest", "did not happen"],
         this.rows.map((row) => {
           const {dots, side, missing} = row, middle = dots[(dots.length - 1) >> 1];
-          const told = middle ? [this.text(row.median), sure(row), open(middle), open(dots.at(-1))] : Array(4).fill("–");
+          const told = middle ? [this.text(row.median, row.isOpen), sure(row), open(middle), open(dots.at(-1))]
+                              : Array(4).fill("–");
           return [side.label, String(side.seeds.length), ...told, missing ? String(missing) : "–"];
         })));
   }
@@ -160,6 +174,6 @@ class Spread {
     this.chosen = dot;
     this.draw();
     const broken = dot?.side.broken?.[dot.seed], more = broken ? `; ${broken}` : "";
-    this.said.textContent = dot ? `${dot.side.label}, seed ${dot.seed}: ${this.text(dot.value)}${more}` : "";
+    this.said.textContent = dot ? `${dot.side.label}, seed ${dot.seed}: ${this.text(dot.value, dot.open)}${more}` : "";
   }
 }

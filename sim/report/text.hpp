@@ -23,6 +23,8 @@ struct TextOptions {
                                    const std::vector<scenario::RunResult>& runs, const TextOptions& options);
 [[nodiscard]] std::string sweep_text(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                                      const TextOptions& options);
+/// The part of it that shows the points of a grid.
+[[nodiscard]] std::string grid_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint);
 /// What `make demo` prints.
 [[nodiscard]] std::string compare_text(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                                        const Comparison& comparison, const TextOptions& options);

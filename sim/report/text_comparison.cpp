@@ -9,6 +9,7 @@
 #include "core/base/check.hpp"
 #include "sim/report/comparison.hpp"
 #include "sim/report/layout.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/report/text.hpp"
 
 namespace kraftsim::report {
@@ -42,9 +43,17 @@ std::string amount_text(double value, Unit unit) {
 /// "+17.291 s".
 std::string signed_text(double value, Unit unit) { return (value < 0 ? "" : "+") + amount_text(value, unit); }
 
+/// "+17.291 s", or a bound on it where a side has lower bounds: "at least +17.291 s".
+std::string mean_difference_text(const measure::Judged& judged, Unit unit) {
+  if (judged.baseline_open > 0 && judged.design_open > 0) return "unknown";
+  const char* bound = judged.design_open > 0 ? "at least " : judged.baseline_open > 0 ? "at most " : "";
+  return bound + signed_text(judged.difference->mean, unit);
+}
+
 /// "+4.700 s [4.650 s, 4.750 s]".
 std::string difference_text(const measure::Judged& judged, Unit unit) {
   if (!judged.difference) return "-";
+  if (judged.has_lower_bounds()) return mean_difference_text(judged, unit);
   const auto& [mean, low, high] = *judged.difference;
   return fmt::format("{} [{}, {}]", signed_text(mean, unit), amount_text(low, unit), amount_text(high, unit));
 }
@@ -59,22 +68,15 @@ std::string finding_text(Finding finding, const Paint& paint) {
   return {};
 }
 
-/// "> 38.000 s" where the run ended before it was known.
-std::string quantile_text(const Restricted& samples, std::uint32_t millionths, Unit unit) {
-  const auto value = samples.all.quantile(millionths);
-  const std::string text = value_text(value, unit);
-  return value && samples.cut && *value >= *samples.cut ? "> " + text : text;
-}
-
 std::string numbers_text(const std::vector<Summary>& sides, const Comparison& comparison,
                          const std::vector<std::string>& names, const Paint& paint) {
   Table table({kLeft, kRight, kRight, kLeft, kRight, kLeft});
   table.row({"", "p50", "p99", "difference of the means", "wins", ""});
   const Metric* shown = nullptr;
   const auto quantiles = [&](std::size_t side, const Metric& metric) {
-    const Restricted samples = restricted(*sides[side].side, metric);
-    return std::array{"  " + names[side], quantile_text(samples, 500'000, metric.unit),
-                      quantile_text(samples, 990'000, metric.unit)};
+    const measure::Censored samples = compared_on(*sides[side].side, metric);
+    return std::array{"  " + names[side], sample_text(samples.quantile(500'000), metric.unit),
+                      sample_text(samples.quantile(990'000), metric.unit)};
   };
   for (const Versus& versus : comparison.versus) {
     const Metric& metric = *versus.metric;
@@ -87,7 +89,7 @@ std::string numbers_text(const std::vector<Summary>& sides, const Comparison& co
     const auto [name, p50, p99] = quantiles(versus.side, metric);
     const measure::Judged& judged = versus.judged;
     table.row({name, p50, p99, difference_text(judged, metric.unit),
-               judged.better ? fmt::format("{:.0f} %", 100 * *judged.better) : "-",
+               judged.better && !judged.has_lower_bounds() ? fmt::format("{:.0f} %", 100 * *judged.better) : "-",
                finding_text(judged.finding, paint)});
   }
   return table.text();
@@ -103,7 +105,8 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
   const std::string alike = fmt::format("within {:g} %", 100 * comparison.question.matters);
   const auto same = [&](const Versus& versus) {
     const auto& difference = versus.judged.difference;
-    return versus.side != side || (difference && difference->low == 0 && difference->high == 0);
+    return versus.side != side ||
+           (difference && difference->low == 0 && difference->high == 0 && !versus.judged.has_lower_bounds());
   };
   std::string text;
   double seeds = 0;  // that it takes
@@ -114,8 +117,8 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
       const measure::Judged& judged = versus.judged;
       if (versus.side != side || judged.finding != said.finding) continue;
       list += (list.empty() ? "" : ", ") + words(*versus.metric);
-      if (judged.difference) list += fmt::format(" ({})", signed_text(judged.difference->mean, versus.metric->unit));
-      if (said.finding != Finding::kOpen || judged.pairs == 0) continue;
+      if (judged.difference) list += fmt::format(" ({})", mean_difference_text(judged, versus.metric->unit));
+      if (said.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
       const double runs_per_pair =
           static_cast<double>(sides.front().side->runs.size()) / static_cast<double>(judged.pairs);
       seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
@@ -125,7 +128,9 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
   if (text.empty()) {
     text = "nothing that could be compared";
   } else if (std::ranges::all_of(comparison.versus, same)) {
-    text = "no difference in any run, so that nothing in this scenario depends on what was changed";
+    const bool is_decided = seeds == 0;  // no row is open
+    text = is_decided ? "no difference in any run, so that nothing in this scenario depends on what was changed"
+                      : "not clear: no run differs, but there are too few to conclude that the designs are alike";
   }
   text += '.';
   if (seeds > static_cast<double>(sides.front().side->runs.size())) {
@@ -175,6 +180,8 @@ std::string limits_text(const Comparison& comparison, const std::vector<std::str
   std::string text;
   for (const LimitKept& kept : comparison.limits) {
     const std::string verdict = !kept.has_values ? paint.doubtful("cannot be judged, there is no such value")
+                                : !kept.held && kept.has_lower_bounds
+                                    ? paint.doubtful("not decided, a value is only a lower bound")
                                 : !kept.held ? paint.doubtful("not decided, more seeds would tell")
                                 : *kept.held ? paint.good("kept")
                                              : paint.bad("broken");
@@ -238,6 +245,10 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
     if (names[i] != title) text += paragraph(names[i] + ": " + title);
   }
   for (std::size_t i = 1; i < names.size(); ++i) text += answer_text(sides, comparison, names, i);
+  for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence);
+  if (std::ranges::any_of(comparison.versus, [](const Versus& versus) { return versus.judged.has_lower_bounds(); })) {
+    text += paragraph(kLowerBoundNote);
+  }
   text += beside_text(sides, names) + outcomes_text(comparison, names) + also_text(comparison, names) +
           limits_text(comparison, names, paint);
   return text + '\n' + numbers_text(sides, comparison, names, paint) + '\n' + method_text(sides, comparison) +

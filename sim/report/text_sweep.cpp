@@ -9,6 +9,7 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/report/layout.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/report/text.hpp"
 #include "sim/scenario/reader.hpp"
 
@@ -58,6 +59,14 @@ std::string head_text(const SweepFacts& facts, const std::vector<Summary>& sides
     const bool same = other.name == scenario.name && other.description == scenario.description;
     if (!same) text += paragraph("Beside it: " + other.name + ". " + other.description);
   }
+  if (!facts.recorded_by.empty()) {
+    text += paragraph(fmt::format("These runs were recorded by kraftsim {}. Its simulator differs from this one, so "
+                                  "running a seed again may give another result.",
+                                  facts.recorded_by));
+  }
+  const std::vector<std::string> caveats = caveat_sentences(sides);
+  if (!caveats.empty()) text += '\n';
+  for (const std::string& sentence : caveats) text += paragraph(sentence);
   return text;
 }
 
@@ -80,22 +89,33 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
                                  count_text(events, "event", "events"));
   if (facts.interrupted) text += " Interrupted: these are the runs that had ended.";
   text += '\n';
-  if (all.held == runs) {
+  std::string over_sweep;
+  for (const Summary& summary : sides) {
+    for (const scenario::ExpectationResult& result : summary.expect) {
+      over_sweep += paragraph(expectation_sentence(summary, result));
+    }
+  }
+  if (all.held == runs && !over_sweep.empty()) {
+    text += "All invariants and per-run expectations held.\n";
+  } else if (all.held == runs) {
     text += paint.good("All invariants and expectations held in every run.") + '\n';
   } else {
     text += fmt::format("{} held, {} violated, {} inconclusive.\n", count_text(all.held), count_text(all.violated),
                         count_text(all.inconclusive));
   }
-  return text;
+  return text + over_sweep;
 }
 
 std::string met_text(const std::vector<Summary>& sides, const Paint& paint) {
   std::string text;
   for (const Summary& summary : sides) {
-    text += markers_text(summary.markers, 0);
+    const std::string label = sides.size() > 1 ? label_of(*summary.side) : "";
+    text += markers_text(summary.markers, 0, label);
     std::string unmet;
     for (const check::Marker marker : summary.unmet) unmet += (unmet.empty() ? "" : ", ") + line(marker);
-    if (!unmet.empty()) text += paint.doubtful("markers that the scenario asks for and no run met: " + unmet) + '\n';
+    if (unmet.empty()) continue;
+    text += paint.doubtful(label + (label.empty() ? "" : ", ") +
+                           "markers that the scenario asks for and no run met: " + unmet) + '\n';
   }
   return text;
 }
@@ -126,15 +146,16 @@ std::string digest_text(const std::vector<Summary>& sides) {
 
 // ---- tables ----
 
-void quantile_row(Table& table, std::string name, const Sorted& samples, Unit unit, std::string note) {
-  table.row({std::move(name), value_text(samples.quantile(kMedian), unit), value_text(samples.quantile(900'000), unit),
-             value_text(samples.quantile(990'000), unit), value_text(samples.max(), unit), std::move(note)});
+void quantile_row(Table& table, std::string name, const measure::Censored& samples, Unit unit, std::string note) {
+  const auto cell = [&](std::uint32_t millionths) { return sample_text(samples.quantile(millionths), unit); };
+  table.row({std::move(name), cell(kMedian), cell(900'000), cell(990'000), cell(1'000'000), std::move(note)});
 }
 
 /// The failovers of a side that one fault of the scenario began, over all runs.
 struct Group {
   std::string fault;
   std::vector<const measure::Failover*> failovers;
+  std::vector<std::pair<const measure::Measures*, std::size_t>> rows;  // the same, as metrics address them
 };
 
 /// By fault, in the scenario's order; last, those that no fault began. Groups without a failover are left out.
@@ -146,23 +167,25 @@ std::vector<Group> groups_of(const Side& side) {
   }
   groups.back().fault = "without a fault";
   for (const RunResult* run : side.runs) {
-    for (const measure::Failover& failover : run->measures.failovers) {
+    for (std::size_t row = 0; row < run->measures.failovers.size(); ++row) {
+      const measure::Failover& failover = run->measures.failovers[row];
       // A failover knows its fault with roles resolved; the moment is the same in every run.
       const auto fault = std::ranges::find(faults, failover.fault_at, &cluster::Fault::at);
-      groups[static_cast<std::size_t>(fault - faults.begin())].failovers.push_back(&failover);
+      Group& group = groups[static_cast<std::size_t>(fault - faults.begin())];
+      group.failovers.push_back(&failover);
+      group.rows.emplace_back(&run->measures, row);
     }
   }
   std::erase_if(groups, [](const Group& group) { return group.failovers.empty(); });
   return groups;
 }
 
-Sorted phase_samples(const Group& group, cluster::Phase phase) {
-  std::vector<std::int64_t> samples;
-  for (const measure::Failover* failover : group.failovers) {
-    const auto& reached = failover->at(phase);
-    if (reached) samples.push_back(reached->count());
+measure::Censored phase_samples(const Group& group, const Metric& metric) {
+  std::vector<measure::Sample> samples;
+  for (const auto& [measures, row] : group.rows) {
+    if (const auto sample = metric.sample(*measures, row)) samples.push_back(*sample);
   }
-  return Sorted(std::move(samples));
+  return measure::Censored(samples);
 }
 
 /// From the first who stood to the leadership that lasted. `several`: where that took more than one election.
@@ -194,10 +217,10 @@ std::string group_text(const Group& group, cluster::Coordination coordination) {
   table.row({"", "p50", "p90", "p99", "max", "until"});
   for (const cluster::Phase phase : phases_of(coordination)) {
     const Metric& metric = measure::phase_metric(phase);
-    const Sorted samples = phase_samples(group, phase);
+    const measure::Censored samples = phase_samples(group, metric);
     std::string note(metric.what);
-    if (samples.count() < group.failovers.size()) {
-      note += fmt::format(" ({} of {})", count_text(samples.count()), count_text(group.failovers.size()));
+    if (const std::size_t reached = samples.count() - samples.open(); reached < group.failovers.size()) {
+      note += fmt::format(" ({} of {})", count_text(reached), count_text(group.failovers.size()));
     }
     quantile_row(table, line(phase), samples, metric.unit, std::move(note));
   }
@@ -227,80 +250,34 @@ std::string happened_text(const Summary& summary, const Paint& paint) {
   Table table({kLeft, kRight, kRight, kRight, kRight});
   table.row({"", "runs", "times", "longest", "worst seed"});
   for (const Happened& what : summary.happened) {
-    table.row({title(what.kind), fmt::format("{} of {}", count_text(what.runs), count_text(summary.side->runs.size())),
-               count_text(what.times), what.longest ? duration_text(what.longest->count()) : "",
-               fmt::format("{}", what.worst_seed)});
+    table.row(
+        {title(what.kind), fmt::format("{} of {}", count_text(what.runs), count_text(summary.side->runs.size())),
+         count_text(what.times),
+         what.longest ? sample_text(measure::Sample{what.longest->count(), what.open > 0}, Unit::kNanoseconds) : "",
+         fmt::format("{}", what.worst_seed)});
   }
   return heading(title_of(*summary.side) + ": what happened", paint) + table.text();
 }
 
-/// The metrics that are not phases, those that have samples.
-std::string other_metrics_text(const Summary& summary) {
+/// The metrics that were asked for, or else those that are not phases and have samples.
+std::string other_metrics_text(const SweepFacts& facts, const Summary& summary) {
   Table table({kLeft, kRight, kRight, kRight, kRight, kLeft});
   table.row({"", "p50", "p90", "p99", "max", ""});
   for (const Samples& samples : summary.metrics) {
-    if (samples.metric->per == "failover" || samples.all.count() == 0) continue;
-    if (!exists(*samples.metric, *summary.side)) continue;
-    quantile_row(table, std::string(samples.metric->name), samples.all, samples.metric->unit,
-                 fmt::format("{} {}{}", count_text(samples.all.count()), samples.metric->per,
-                             samples.metric->per == "batch" ? "es" : "s"));
+    const Metric& metric = *samples.metric;
+    const std::size_t count = samples.observed.count();
+    if (!metric.alias_of.empty() || !facts.shows(metric) || !exists(metric, *summary.side)) continue;
+    if (facts.metrics.empty() && (metric.per == "failover" || (count == 0 && samples.recorded))) continue;
+    quantile_row(table, std::string(metric.name), samples.observed, metric.unit,
+                 samples.recorded
+                     ? fmt::format("{} {}{}", count_text(count), metric.per, metric.per == "batch" ? "es" : "s")
+                     : "not recorded");
   }
   return table.text();
 }
 
-// ---- points of a grid ----
-
-struct PointColumn {
-  std::string_view metric;
-  std::string_view words;
-};
-constexpr std::array kPointColumns{
-    PointColumn{"unavailable_controller", "no controller acted"},
-    PointColumn{"unavailable_changes", "no change got done"},
-    PointColumn{"unavailable_partitions_longest", "partition without leader"},
-};
-
-/// A line per point and coordination: what clients went through.
-std::string points_text(const std::vector<Summary>& sides, const Paint& paint) {
-  const bool both = std::ranges::any_of(
-      sides, [&](const Summary& summary) { return summary.side->coordination != sides.front().side->coordination; });
-  std::vector<std::string> names;
-  for (const PointValue& value : sides.front().side->point) names.push_back(value.name);
-  if (both) names.emplace_back();
-  std::vector<Table::Align> columns(names.size(), kLeft);
-  std::vector<std::string> heads(names.size());
-  std::vector<const Metric*> metrics;
-  for (const PointColumn& column : kPointColumns) {
-    const auto has = [&](const Summary& summary) { return summary[column.metric].max().value_or(0) > 0; };
-    if (std::ranges::none_of(sides, has)) continue;
-    metrics.push_back(measure::find_metric(column.metric));
-    heads.insert(heads.end(), {"|", std::string(column.words), ""});
-    names.insert(names.end(), {"|", "p50", "p99"});
-    columns.insert(columns.end(), {kLeft, kRight, kRight});
-  }
-  heads.insert(heads.end(), {"|", "runs"});
-  names.insert(names.end(), {"|", "held"});
-  columns.insert(columns.end(), {kLeft, kRight});
-  Table table(columns);
-  table.row(heads);
-  table.row(names);
-  for (const Summary& summary : sides) {
-    std::vector<std::string> cells;
-    for (const PointValue& value : summary.side->point) cells.push_back(value.value);
-    if (both) cells.push_back(title(summary.side->coordination));
-    for (const Metric* metric : metrics) {
-      const Sorted& samples = summary[metric->name];
-      cells.insert(cells.end(), {"|", value_text(samples.quantile(kMedian), metric->unit),
-                                 value_text(samples.quantile(990'000), metric->unit)});
-    }
-    const std::size_t runs = summary.side->runs.size();
-    const std::uint64_t held = summary.verdicts.held;
-    cells.insert(cells.end(), {"|", held == runs ? "all " + count_text(runs)
-                                                 : fmt::format("{} of {}", count_text(held), count_text(runs))});
-    table.row(std::move(cells));
-  }
-  return heading("Point by point", paint) + table.text() +
-         paragraph("Medians and 99th percentiles over the failovers, or over the runs, of a point.");
+bool has_lower_bounds(const Summary& summary) {
+  return std::ranges::any_of(summary.metrics, [](const Samples& samples) { return samples.observed.open() > 0; });
 }
 
 // ---- the chart ----
@@ -322,10 +299,11 @@ std::string bar(std::uint64_t count, std::uint64_t greatest, std::size_t width) 
 std::string chart_text(const Summary& a, const Summary& b, const Paint& paint) {
   constexpr std::size_t kBar = 30;
   constexpr std::int64_t kBins = 16;
-  const auto compared = [](const Summary& summary) {
+  const Metric& metric = *measure::find_metric("controller_failover");
+  const auto compared = [&](const Summary& summary) {
     std::vector<std::int64_t> all;
     for (const RunResult* run : summary.side->runs) {
-      const auto of_run = measure::find_metric("controller_failover")->compared(run->measures);
+      const auto of_run = metric.compared(run->measures);
       all.insert(all.end(), of_run.begin(), of_run.end());
     }
     return Sorted(std::move(all));
@@ -352,6 +330,9 @@ std::string chart_text(const Summary& a, const Summary& b, const Paint& paint) {
     table.row({duration_text((first + static_cast<std::int64_t>(i)) * width), "| " + bar(bins[i][0], greatest, kBar),
                cell(bins[i][0]), "| " + bar(bins[i][1], greatest, kBar), cell(bins[i][1])});
   }
+  const std::size_t open_left = compared_on(*a.side, metric).open();
+  const std::size_t open_right = compared_on(*b.side, metric).open();
+  if (open_left + open_right > 0) table.row({"not over", "|", count_text(open_left), "|", count_text(open_right)});
   return text + table.text();
 }
 
@@ -362,13 +343,15 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   ENSURE(!sides.empty());
   const Paint paint(options.colour);
   std::string text = head_text(facts, sides, paint) + '\n';
+  for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence) + '\n';
   const bool grid = !sides.front().side->point.empty();
-  if (grid) text += points_text(sides, paint) + '\n';
+  if (grid) text += grid_text(facts, sides, paint) + '\n';
   for (const Summary& summary : sides) {
     if (grid) break;
     if (const std::string happened = happened_text(summary, paint); !happened.empty()) text += happened + '\n';
-    text += phases_text(summary, paint) + '\n' + other_metrics_text(summary) + '\n';
+    text += phases_text(summary, paint) + '\n' + other_metrics_text(facts, summary) + '\n';
   }
+  if (std::ranges::any_of(sides, has_lower_bounds)) text += paragraph(kLowerBoundNote) + '\n';
   text += verdicts_text(facts, sides, paint) + met_text(sides, paint) + digest_text(sides);
   return text + failures_text(build, sides, options);
 }

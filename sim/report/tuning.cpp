@@ -2,6 +2,7 @@
 #include "sim/report/tuning.hpp"
 
 #include <algorithm>
+#include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -29,8 +30,8 @@ std::string curve_text(const Tuned& tuned) {
   table.row({"", "false", "failovers", "", "|", "noticed", "after", "|", "replaced", "after", ""});
   table.row({"time-out", "seen", "in hours", "an hour, at most", "|", "p50", "p99", "|", "p50", "p99", ""});
   for (const Trade& trade : tuned.curve) {
-    const auto quantile = [](const measure::Sorted& samples, std::uint32_t millionths) {
-      return duration_text(samples.quantile(millionths));
+    const auto quantile = [](const measure::Censored& samples, std::uint32_t millionths) {
+      return sample_text(samples.quantile(millionths), measure::Unit::kNanoseconds);
     };
     const bool none = trade.not_ready == trade.runs;
     table.row({length_text(trade.timeout), none ? "-" : count_text(trade.failovers), fmt::format("{:.0f}", trade.hours),
@@ -62,12 +63,23 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
     if (!found || shown++ == kMostInfluences) break;
     const auto& [mean, low, high] = *influence.judged.difference;
     const auto amount = [&](double value) { return value_text(std::llround(value), metric.unit); };
+    const std::string change = (mean < 0 ? "" : "+") + amount(mean);
     table.row({influence.setting, fmt::format("{}, {}", influence.usual, influence.tried),
-               fmt::format("{}{} [{}, {}]", mean < 0 ? "" : "+", amount(mean), amount(low), amount(high)),
+               influence.judged.has_lower_bounds()
+                   ? fmt::format("at {} {}", influence.judged.design_open > 0 ? "least" : "most", change)
+                   : fmt::format("{} [{}, {}]", change, amount(low), amount(high)),
                fmt::format("{}, {}", count_text(influence.false_usual), count_text(influence.false_tried))});
   }
-  if (shown == 0) return text + "None of them, by half or by double.\n";
-  return text + table.text() +
+  const auto undecided = static_cast<std::uint64_t>(std::ranges::count_if(tuned.influences, [](const auto& influence) {
+    return influence.judged.has_lower_bounds() && influence.judged.finding == measure::Finding::kOpen;
+  }));
+  const std::string open =
+      undecided == 0
+          ? ""
+          : paragraph(fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
+                                  count_text(undecided, "change", "changes"), metric.name));
+  if (shown == 0) return text + (open.empty() ? "None of them, by half or by double.\n" : open);
+  return text + table.text() + open +
          paragraph(fmt::format("Each of {} was halved and doubled by itself, with the time-outs chosen above; a "
                                "controller was killed in each run. Shown is what is more than chance (Holm 1979), and "
                                "how often controllers that lived were replaced in {} runs of {}.",
@@ -76,7 +88,16 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
 }
 
 Document trade_json(const Trade& trade) {
-  const auto value = [](const std::optional<std::int64_t>& ns) { return ns ? Document(*ns) : Document(); };
+  const auto quantiles = [](const measure::Censored& samples) {
+    const auto value = [&](std::uint32_t millionths, bool open) {
+      const auto sample = samples.quantile(millionths);
+      return sample && sample->open == open ? Document(sample->value) : Document();
+    };
+    return Document{{"p50", value(500'000, false)},
+                    {"p99", value(990'000, false)},
+                    {"p50_at_least", value(500'000, true)},
+                    {"p99_at_least", value(990'000, true)}};
+  };
   Document settings = Document::object();
   for (const scenario::Override& set : trade.settings) settings[set.pointer] = Document::parse(set.value);
   return {
@@ -87,9 +108,8 @@ Document trade_json(const Trade& trade) {
       {"false_failovers", trade.failovers},
       {"hours", trade.hours},
       {"most_per_hour", std::isfinite(trade.most_per_hour) ? Document(trade.most_per_hour) : Document()},
-      {"noticed_ns",
-       {{"p50", value(trade.noticed.quantile(500'000))}, {"p99", value(trade.noticed.quantile(990'000))}}},
-      {"replaced_ns", {{"p50", value(trade.back.quantile(500'000))}, {"p99", value(trade.back.quantile(990'000))}}}};
+      {"noticed_ns", quantiles(trade.noticed)},
+      {"replaced_ns", quantiles(trade.back)}};
 }
 
 }  // namespace
@@ -136,7 +156,9 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
                           {"finding", line(influence.judged.finding)},
                           {"mean", rounded(&measure::Estimate::mean)},
                           {"low", rounded(&measure::Estimate::low)},
-                          {"high", rounded(&measure::Estimate::high)}});
+                          {"high", rounded(&measure::Estimate::high)},
+                          {"open_from", influence.judged.baseline_open},
+                          {"open_to", influence.judged.design_open}});
   }
   const Document result{{"scenario", scenario.name},
                         {"coordination", line(scenario.coordination.front())},

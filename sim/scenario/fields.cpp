@@ -29,7 +29,7 @@ std::vector<std::string_view> metric_names() {
   std::vector<std::string_view> names;
   for (const measure::Metric& metric : measure::metrics()) {
     const bool bounded = metric.unit == measure::Unit::kNanoseconds || metric.unit == measure::Unit::kCount;
-    if (bounded) names.push_back(metric.name);
+    if (bounded && metric.alias_of.empty()) names.push_back(metric.name);
   }
   return names;
 }

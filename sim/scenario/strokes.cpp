@@ -69,7 +69,7 @@ const cluster::Injected& Strokes::strike(std::size_t index, cluster::ControlPlan
   const cluster::Injected& injected = stroke.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);
   if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
-  stroke.fault = recorder.fault_started(injected, world.now());
+  stroke.fault = recorder.fault_started(injected, world.now(), index);
   if (!injected.nodes.empty()) {
     const Time at(world.now() - start_);
     executed_.push_back({.at = at, .action = injected.action, .latest = at});

@@ -100,8 +100,8 @@ class Tuner {
     Trade trade{.timeout = std::chrono::milliseconds(kTimeoutsMs[which]),
                 .settings = settings_for(coordination_, kTimeoutsMs[which])};
     const Scenario scenario = scenario_with(trade.settings, kWatched);
-    std::vector<std::int64_t> noticed;
-    std::vector<std::int64_t> back;
+    std::vector<measure::Sample> noticed;
+    std::vector<measure::Sample> back;
     const std::uint64_t most = std::max(hours_, kLeastRuns);
     while (trade.runs < most && going()) {
       if (how_.tell) how_.tell(fmt::format("{}, {} of up to {} hours", kraft::line(trade.timeout), trade.runs, most));
@@ -112,22 +112,23 @@ class Tuner {
           return;
         }
         trade.hours += std::chrono::duration<double, std::ratio<3600>>(kWatched).count();
-        for (const measure::Failover& failover : run.measures.failovers) {
-          const auto after_kill = [&](cluster::Phase phase) -> std::optional<Duration> {
-            const auto& at = failover.at(phase);
-            return at ? std::optional(failover.fault_at + *at - Time(kWatched)) : std::nullopt;
+        for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
+          const auto after_kill = [&](cluster::Phase phase) {
+            auto sample = measure::phase_metric(phase).sample(run.measures, i);
+            if (sample) sample->value += (run.measures.failovers[i].fault_at - Time(kWatched)).count();
+            return sample;
           };
           // A controller that is killed during a pause was lost when the pause began. So only the time of the next
           // controller tells whether a failover came before the kill.
           const auto active = after_kill(cluster::Phase::kActive);
-          if (active && *active < Duration{}) {
+          if (active && active->value < 0) {
             ++trade.failovers;
             continue;
           }
           const auto seen = after_kill(coordination_ == Coordination::kKraft ? cluster::Phase::kDetected
                                                                              : cluster::Phase::kSessionExpired);
-          if (seen) noticed.push_back(seen->count());
-          if (active) back.push_back(active->count());
+          if (seen) noticed.push_back(*seen);
+          if (active) back.push_back(*active);
           break;
         }
       });
@@ -137,8 +138,8 @@ class Tuner {
       if (!all && clearly_not && trade.runs >= kLeastRuns) break;
     }
     trade.most_per_hour = trade.hours > 0 ? measure::most_events(trade.failovers, 0.95) / trade.hours : INFINITY;
-    trade.noticed = measure::Sorted(std::move(noticed));
-    trade.back = measure::Sorted(std::move(back));
+    trade.noticed = measure::Censored(noticed);
+    trade.back = measure::Censored(back);
     return trade;
   }
 
@@ -194,7 +195,7 @@ class Tuner {
   }
 
   struct Values {
-    std::map<std::uint64_t, double> of_metric;  // by seed
+    std::map<std::uint64_t, measure::RunValue> of_metric;  // by seed
     std::uint64_t false_failovers = 0;
   };
   [[nodiscard]] Values values(const std::vector<Override>& settings) const {
@@ -206,16 +207,14 @@ class Tuner {
         return !active || failover.fault_at + *active >= Time(kBeforeKill);
       });
       values.false_failovers += failovers.size() - (of_kill == failovers.end() ? 0 : 1);
-      std::vector<std::int64_t> samples;
+      std::vector<measure::Sample> samples;
       if (how_.metric->per != "failover") {
-        samples = how_.metric->samples(run.measures);
+        samples = how_.metric->observed(run.measures);
       } else if (of_kill != failovers.end()) {
-        const auto value = how_.metric->value(run.measures, static_cast<std::size_t>(of_kill - failovers.begin()));
+        const auto value = how_.metric->sample(run.measures, static_cast<std::size_t>(of_kill - failovers.begin()));
         if (value) samples.push_back(*value);
       }
-      double sum = 0;
-      for (const std::int64_t sample : samples) sum += static_cast<double>(sample);
-      if (!samples.empty()) values.of_metric[run.seed] = sum / static_cast<double>(samples.size());
+      if (const auto value = measure::run_value(samples)) values.of_metric[run.seed] = *value;
     });
     return values;
   }
@@ -237,8 +236,7 @@ class Tuner {
         for (const auto& [seed, value] : now.of_metric) {
           const auto before = usual.of_metric.find(seed);
           if (before == usual.of_metric.end()) continue;
-          pairs.baseline.push_back(before->second);
-          pairs.design.push_back(value);
+          pairs.add(before->second, value);
         }
         family.push_back(std::move(pairs));
         tuned.influences.push_back({.setting = setting.name,

@@ -28,8 +28,8 @@ struct Trade {
   std::uint64_t failovers = 0;    // of controllers that lived
   double hours = 0;               // in which they could have happened
   double most_per_hour = 0;       // upper bound of their rate, with 95 % confidence
-  measure::Sorted noticed{};      // ns, after a controller was killed
-  measure::Sorted back{};         // until another one could act
+  measure::Censored noticed{};    // ns, after a controller was killed
+  measure::Censored back{};       // until another one could act
   [[nodiscard]] bool keeps(double wanted_per_hour) const { return not_ready == 0 && most_per_hour < wanted_per_hour; }
 };
 

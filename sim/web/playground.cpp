@@ -12,6 +12,7 @@
 #include "sim/report/events.hpp"
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
+#include "sim/report/saved_digest.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
@@ -105,7 +106,16 @@ Document measure(const std::string& text, std::uint64_t seed, const std::string&
   const RunResult run = scenario::run(scenario, *found, seed, {});
   return {{"verdict", line(run.verdict)},
           {"invariant", run.invariant ? Document(*run.invariant) : Document()},
-          {"values", report::values_for_page(run)}};
+          {"values", report::values_for_page(run)},
+          {"open", report::open_for_page(run)}};
+}
+
+Document replay(const std::string& text) {
+  const Scenario scenario = scenario::read_text(text, kPath);
+  scenario::RunOptions options;
+  options.shuffle_ties = scenario.replay.shuffle_ties;
+  const RunResult run = scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options);
+  return {{"change", report::digest_change_text(scenario, run)}};
 }
 
 std::string result(const Simulation& simulation, RunResult run) {
@@ -140,6 +150,7 @@ std::string Playground::answer(std::string_view request) {
     if (what == "scenario") return built_in(text_at(asked, "name")).dump();
     if (what == "check") return check(text_at(asked, "text")).dump();
     if (what == "whole") return whole(text_at(asked, "text"), seed_of(asked));
+    if (what == "replay") return replay(text_at(asked, "text")).dump();
     if (what == "measure") {
       return measure(text_at(asked, "text"), seed_of(asked), text_at(asked, "coordination")).dump();
     }

@@ -20,7 +20,9 @@ class Playground {
   ///   scenario name                    {"text"}: one that comes with kraftsim
   ///   check    text                    {"problems", "coordination", "duration_ns"}; null: it cannot be read
   ///   whole    text seed               as `kraftsim run --format json` prints it
-  ///   measure  text seed coordination  {"verdict", "invariant", "values": {metric: number or null}} of one whole run
+  ///   measure  text seed coordination  {"verdict", "invariant", "values": {metric: number or null}} of one whole run,
+  ///                                    and "open": the metrics whose values are lower bounds
+  ///   replay   text                    {"change"}: why its run no longer has the saved digest; empty if it has
   ///   start    text seed coordination  {"run"}, a number that names it from now on, and its state, at time 0
   ///   go       run until_ns            its state
   ///   inject   run fault               its state and "did": what the fault did, which is one of a scenario's "faults"

@@ -358,16 +358,19 @@ async function runMany(mine) {
   const {coordination} = isUntouched ? await ask({do: "check", text: source.text}) : {coordination: source.coordinations};
   const text = isUntouched ? source.text : JSON.stringify({...JSON.parse(await keep()), coordination}, null, 2);
   const sides = coordination.map((one) =>
-      ({label: spelled(one), coordination: one, text, seeds: [], values: {}, broken: {}}));
+      ({label: spelled(one), coordination: one, text, seeds: [], values: {}, open: {}, broken: {}}));
   if (!spread.element.isConnected) at("spread-here").append(spread.element);
   askCrowd ??= simulator();
   let shownAt = 0;
   for (let seed = 1; seed <= most && mine === crowds; ++seed) {
     for (const side of sides) {
       const run = {text, seed: String(seed), coordination: side.coordination};
-      const {values, verdict, invariant} = await askCrowd({do: "measure", ...run});
+      const {values, open: bounds, verdict, invariant} = await askCrowd({do: "measure", ...run});
       side.seeds.push(String(seed));
-      for (const {name} of metrics) (side.values[name] ??= []).push(values[name] ?? null);
+      for (const {name} of metrics) {
+        (side.values[name] ??= []).push(values[name] ?? null);
+        (side.open[name] ??= []).push(bounds.includes(name));
+      }
       if (verdict !== "held") side.broken[seed] = invariant ?? verdict;
     }
     if (mine !== crowds || performance.now() - shownAt < 100 && seed < most) continue;
@@ -521,7 +524,8 @@ async function open() {
   if (shared) {
     const text = await fromFragment(shared);
     await take(text, JSON.parse(text).replay?.seed ?? "1", "kraft");
-    return say("This is the run that somebody shared with you. Press play.");
+    const {change} = await ask({do: "replay", text});
+    return say(`This is the run that somebody shared with you. ${change && `Note: ${change}. `}Press play.`);
   }
   await choose("demo");
 }

@@ -18,7 +18,7 @@ def test_intervals_and_findings_are_scipys():
         first = [luck.lognormvariate(0, 1) for _ in range(size)]
         other = [one * luck.uniform(0.9, 1.4) for one in first]
         differences = [b - a for a, b in zip(first, other)]
-        [(finding, pairs, mean, low, high, _, _)], _, _ = _core.judge([("controller_failover", first, other)], [], size, 0.1, True)
+        [(finding, pairs, mean, low, high, _, _)], _, _ = _core.judge([("controller_failover", first, other, 0, 0)], [], size, 0.1, True)
         test = stats.ttest_1samp(differences, 0)
         assert pairs == size and (low, high) == pytest.approx(tuple(test.confidence_interval(0.95)), rel=1e-6)
         assert (finding == "worse") == (test.pvalue < 0.05 and mean > 0)

@@ -152,11 +152,11 @@ def test_a_line_ends_where_the_others_never_got(leader_killed):
     leader_killed["cluster"]["brokers"]["config"] = {}
     leader_killed["duration"] = "22800ms"  # 18.8 s after the fault
     sweep = kraftsim.sweep(leader_killed, seeds="1-20", coordination="zookeeper")
-    there = len(sweep.samples("controller_failover"))
+    there = len(sweep.failovers["controller_failover"].drop_missing())
     assert 0 < there < 20
     axes = sweep.plot("controller_failover")
     assert max(axes.lines[0].get_ydata()) == there / 20
-    assert any(f"{20 - there} never" in text for text in texts(axes))
+    assert any(f"{20 - there} not ended" in text for text in texts(axes))
 
 
 def test_lines_of_a_grid_are_named_by_its_values():

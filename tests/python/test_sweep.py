@@ -57,6 +57,7 @@ def test_rows_are_those_of_single_runs(sweep):
                             for one in table.to_dicts()], name
 
 
+@pytest.mark.filterwarnings("ignore:.*only lower bounds")
 def test_every_metric_has_samples_and_a_column(sweep):
     for metric in kraftsim.metrics():
         [table] = [table for table in sweep.timeline.values() if metric.name in table]
@@ -85,6 +86,7 @@ def test_any_number_of_jobs_gives_the_same(sweep):
     (iter([2**64 - 1]), [2**64 - 1]),
     ({7: "x"}, [7]),
 ])
+@pytest.mark.filterwarnings("ignore:.*runs these two seeds")
 def test_forms_of_seeds(leader_killed, seeds, expected):
     swept = kraftsim.sweep(leader_killed | {"duration": "1s", "faults": []}, seeds, coordination="kraft")
     assert list(swept.runs["seed"]) == expected

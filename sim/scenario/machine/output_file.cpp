@@ -102,8 +102,8 @@ bool is_stream(const fs::path& path) {
 }
 
 bool is_redirected_to(int descriptor, const fs::path& path) {
-  struct stat stream {};
-  struct stat file {};
+  struct stat stream{};
+  struct stat file{};
   return ::fstat(descriptor, &stream) == 0 && ::stat(path.c_str(), &file) == 0 && S_ISREG(file.st_mode) &&
          stream.st_dev == file.st_dev && stream.st_ino == file.st_ino;
 }
@@ -115,7 +115,7 @@ bool is_prefix_of(const fs::path& file, const fs::path& other) {
 
 void replace_atomically(const fs::path& target, const fs::path& path,
                         const std::function<void(const OutputFile::Sink&)>& produce) {
-  struct stat old {};
+  struct stat old{};
   const bool replaces = ::stat(target.c_str(), &old) == 0;
   fs::path temporary;
   int descriptor = -1;

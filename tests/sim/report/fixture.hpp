@@ -50,6 +50,8 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
   run.events = 1000 + seed;
   run.simulated = 60s;
   run.wall = 7ms;
+  run.measures.coordination = coordination;
+  run.measures.end = kraft::Time(60s);
   measure::Failover failover{
       .fault = "crash controller:1",
       .fault_at = kraft::Time(30s),

@@ -137,8 +137,9 @@ TEST_CASE("results have the metrics of their coordination, and differences those
     std::vector<std::string> names;
     for (const measure::Metric& metric : measure::metrics()) {
       const bool has = !metric.only || *metric.only == side.coordination;
-      if (has) names.emplace_back(metric.name);
-      if (i == 0 && !metric.only) both.emplace_back(metric.name);
+      const bool is_released_key = metric.per == "failover";
+      if (has || is_released_key) names.emplace_back(metric.name);
+      if (i == 0 && (!metric.only || is_released_key)) both.emplace_back(metric.name);
       const std::string row = "\n" + side.label + "," + line(side.coordination) + "," + std::string(metric.name) + ",";
       CHECK((csv.find(row) != std::string::npos) == has);
     }
@@ -188,9 +189,8 @@ TEST_CASE("no failover is an outcome; one that the run's end cut short counts un
   CHECK(comparison.outcomes[0].unfinished == 1);
   CHECK(comparison.outcomes[0].failovers == 14);
   CHECK(comparison.versus.at(0).judged.pairs == 15);
-  const Restricted samples = restricted(swept.sides[0], failover);
-  CHECK(samples.cut == 30'000'000'000);  // the run lasts 60 s, and the controller was killed at 30 s
-  CHECK(samples.all.max() == 30'000'000'000);
+  // The run lasts 60 s, and the controller was killed at 30 s.
+  CHECK(compared_on(swept.sides[0], failover).max() == measure::Sample{30'000'000'000, true});
   const std::string page = compare_text(fixture::build(), fixture::facts(kSeeds), swept.summaries, comparison, {});
   CHECK(page.find("KRaft: a failover in 15 of 20 runs, 1 not over at the end") != std::string::npos);
   CHECK(page.find("> 30.000 s") != std::string::npos);

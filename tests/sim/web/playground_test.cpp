@@ -26,6 +26,17 @@ struct Page {
 
 }  // namespace
 
+TEST_CASE("a link of an earlier release runs, and says that the simulator has changed") {
+  Page page;
+  Document link = Document::parse(R"({"version": 1, "description": "A shared run.", "duration": "10s",
+      "coordination": ["kraft"], "faults": [{"at": "2s", "crash": {"node": "controller:1"}}],
+      "replay": {"seed": "7", "digest": "0123456789abcdef"}})");
+  const std::string change = page.ask({{"do", "replay"}, {"text", link.dump()}}).at("change");
+  CHECK(change.find("saved 0123456789abcdef: the simulator has changed") != std::string::npos);
+  link["replay"]["digest"] = page.ask({{"do", "whole"}, {"text", link.dump()}, {"seed", "7"}})["runs"][0]["digest"];
+  CHECK(page.ask({{"do", "replay"}, {"text", link.dump()}}).at("change") == "");
+}
+
 TEST_CASE("what is done by hand ends as a scenario that gives the same run") {
   Page page;
   const Document begun = page.start();

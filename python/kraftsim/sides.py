@@ -1,0 +1,102 @@
+"""The sides of a sweep, one for each grid point and metadata mode, and the statements that qualify their figures."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from . import _core
+from .scenarios import Scenario
+from .tables import Table
+
+if TYPE_CHECKING:
+    from .sweeps import Sweep
+
+TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
+
+
+class Expectation(NamedTuple):
+    """The result of an expectation with `"over": "sweep"`, for one metadata mode and one point of the grid."""
+
+    coordination: str
+    settings: dict[str, Any]  #: the values of the grid, by JSON pointer
+    held: bool | None  #: None: inconclusive, because of a lower bound, missing runs or no samples
+    observed_ns: int | None
+    lower_bound: bool  #: the observed value is only a lower bound
+    text: str  #: the result as a sentence
+
+
+class Side:
+    """The runs of one metadata mode at one point of the grid."""
+
+    def __init__(self, sweep: Sweep, point: int, coordination: str) -> None:
+        self.point, self.coordination = point, coordination
+        self.title = TITLES[coordination]
+        labels = sweep.plan.points[point].labels
+        self.label = ", ".join([self.title, *(f"{name} {value}" for name, value in labels.items())])
+        self.scenario: Scenario = sweep.plan.points[point].scenario
+        self._settings = sweep.plan.points[point].settings
+        self._tables: list[Table] = [table for part in sweep.parts if part.gap.point == point for table in part.tables]
+        self._runs = len(self.rows("runs"))
+        self._complete = self._runs == sweep.plan.seeds
+
+    def rows(self, name: str) -> list[tuple[Any, ...]]:
+        """This side's rows of a table: the seed, then the private columns (python/bindings/details.cpp)."""
+        return [
+            row[1:]
+            for table in self._tables
+            if table.name == name
+            for row in zip(table["coordination"], table["seed"], *(table[key] for key in table if key.startswith("_")))
+            if row[0] == self.coordination
+        ]
+
+    def caveats(self, label: str) -> list[tuple[bool, str]]:
+        """Whether it is a loss, and a sentence."""
+        return _core.caveats(self.rows("_caveats"), label, self._runs)
+
+    def different_roles(self, name: str, other: Side, other_name: str) -> list[str]:
+        """A sentence for each fault that hits different roles on the other side."""
+        return _core.different_roles(
+            self.scenario._checked, name, self.rows("_roles"), other_name, other.rows("_roles")
+        )
+
+    def expectations(self) -> list[Expectation]:
+        """The results of the expectations over the sweep."""
+        rows = self.rows("_expectation_samples")
+        return [
+            Expectation(self.coordination, self._settings, held, observed, bound, f"{self.label}: {text}")
+            for held, observed, bound, text in _core.judge_sweep(
+                self.scenario._checked, self.coordination, rows, self._complete
+            )
+        ]
+
+    def worst_seed(self, expectation: int) -> int | None:
+        """The seed with the largest sample for one of `expectations`."""
+        rows = self.rows("_expectation_samples")
+        return max(((value, seed) for seed, which, value, _ in rows if which == expectation), default=(0, None))[1]
+
+
+def sides_of(sweep: Sweep) -> list[Side]:
+    """In the order of the plan, including sides that have no run yet."""
+    plan = sweep.plan
+    return [
+        Side(sweep, number, coordination)
+        for number, point in enumerate(plan.points)
+        for coordination in ([plan.coordination] if plan.coordination else point.scenario.coordination)
+    ]
+
+
+def caveats(sides: Iterable[tuple[str, Side]]) -> list[str]:
+    """Lost data first, then what is not modelled. Each side comes with its label."""
+    found = [caveat for label, side in sides for caveat in side.caveats(label)]
+    return [text for _, text in sorted(found, key=lambda caveat: not caveat[0])]
+
+
+def different_roles(sides: Iterable[Side]) -> list[str]:
+    """Each side against the first one of its grid point."""
+    first: dict[int, Side] = {}
+    texts: list[str] = []
+    for side in sides:
+        baseline = first.setdefault(side.point, side)
+        texts += baseline.different_roles(baseline.title, side, side.title)
+    return list(dict.fromkeys(texts))

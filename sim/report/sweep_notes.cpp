@@ -1,0 +1,52 @@
+// The sides of one grid point are adjacent. Without a grid, all sides belong to the same point.
+#include "sim/report/sweep_notes.hpp"
+
+#include <algorithm>
+
+#include "sim/scenario/sweep_expect.hpp"
+
+namespace kraftsim::report {
+
+std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
+  std::vector<std::string> sentences;
+  for (const bool losses : {true, false}) {
+    for (const Summary& summary : sides) {
+      for (const Caveat& caveat : summary.caveats) {
+        if (caveat.is_loss != losses) continue;
+        sentences.push_back(caveat_text(caveat, label_of(*summary.side), summary.side->runs.size()));
+      }
+    }
+  }
+  return sentences;
+}
+
+std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {
+  std::vector<SidesDiffer> found;
+  std::size_t baseline = 0;
+  for (std::size_t i = 1; i < sides.size(); ++i) {
+    const Side& first = *sides[baseline].side;
+    if (!std::ranges::equal(first.point, sides[i].side->point, {}, &PointValue::value, &PointValue::value)) {
+      baseline = i;
+      continue;
+    }
+    for (const RoleDifference& roles : role_differences(sides[baseline].roles, sides[i].roles)) {
+      found.push_back({baseline, i, roles,
+                       role_difference_text(roles, *first.scenario, title_of(first), title_of(*sides[i].side))});
+    }
+  }
+  return found;
+}
+
+std::vector<std::string> role_sentences(const std::vector<Summary>& sides) {
+  std::vector<std::string> sentences;
+  for (SidesDiffer& difference : different_roles(sides)) {
+    if (std::ranges::count(sentences, difference.text) == 0) sentences.push_back(std::move(difference.text));
+  }
+  return sentences;
+}
+
+std::string expectation_sentence(const Summary& side, const scenario::ExpectationResult& result) {
+  return label_of(*side.side) + ": " + scenario::sweep_result_text(result);
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,34 @@
+// The statements that qualify the figures of a sweep or a comparison, for its text, JSON and HTML reports.
+// They are computed from the summaries, so a merged sweep has the same ones.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/report/summary.hpp"
+
+namespace kraftsim::report {
+
+inline constexpr std::string_view kLowerBoundNote =
+    "\">\" marks a lower bound: an outage had not ended when its run did, or depends on behaviour that is not "
+    "modelled. More seeds do not change that; a longer duration may.";
+
+/// The caveats of all sides, losses first.
+[[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);
+
+struct SidesDiffer {
+  std::size_t baseline = 0;  // indices of sides
+  std::size_t variant = 0;
+  RoleDifference roles;
+  std::string text;
+};
+/// Each side against the first one of its grid point.
+[[nodiscard]] std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides);
+/// Their texts, without repetitions.
+[[nodiscard]] std::vector<std::string> role_sentences(const std::vector<Summary>& sides);
+
+/// "KRaft: controller_failover p99 below 4s over all seeds: passed (observed 3.1s)".
+[[nodiscard]] std::string expectation_sentence(const Summary& side, const scenario::ExpectationResult& result);
+
+}  // namespace kraftsim::report

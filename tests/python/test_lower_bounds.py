@@ -1,0 +1,170 @@
+"""An outage that is open at the end of a run is a lower bound in every report of many runs."""
+
+from __future__ import annotations
+
+import csv
+import json
+import re
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import kraftsim
+import pytest
+
+WRITING = "unavailable_writing_longest"
+NODES = "/faults/0/crash/node"
+# Each partition has a replica in each rack, and brokers 1 and 4 share a rack.
+FOR_GOOD, RECOVERS = '["broker:1","broker:2"]', '["broker:1","broker:4"]'
+SCENARIO: dict[str, Any] = {
+    "version": 1,
+    "description": "Two brokers are lost, so that some partitions stay below min.insync.replicas.",
+    "duration": "40s",
+    "cluster": {
+        "brokers": {"count": 6, "racks": ["a", "b", "c"], "config": {"min.insync.replicas": 2}},
+        "topics": [{"count": 2, "partitions": 6, "replication": 3}],
+    },
+    "workload": [{"clients": {"producers": 1, "consumers": 1}}],
+    "faults": [{"at": "2s", "crash": {"node": json.loads(FOR_GOOD)}}],
+}
+NO_QUORUM = SCENARIO | {"duration": "12s", "faults": [{"at": "2s", "crash": {"node": "coordinators"}}]}
+Cli = Callable[..., subprocess.CompletedProcess[str]]
+
+
+@pytest.fixture
+def cli(command: Path, tmp_path: Path) -> Cli:
+    def run(verb: str, *options: str, scenario: dict[str, Any] = SCENARIO) -> subprocess.CompletedProcess[str]:
+        (tmp_path / "s.json").write_text(json.dumps(scenario))
+        return subprocess.run(
+            [command, verb, "s.json", *options], cwd=tmp_path, check=False, capture_output=True, text=True
+        )
+
+    return run
+
+
+def page_data(page: str) -> Any:
+    return json.loads(page.split('id="many">')[1].split("</script>")[0])
+
+
+def test_a_sweep_marks_it_in_every_format(cli: Cli, tmp_path: Path) -> None:
+    text = cli("sweep", "--seeds", "1-2", "--html", "page.html").stdout
+    assert re.search(rf"^{WRITING}( +> 3[78]\.\d+ s){{4}} +2 runs$", text, re.MULTILINE)
+    assert re.search(r"^unavailable_partitions_longest( +[\d.]+ s){4} +2 runs$", text, re.MULTILINE)
+    metrics = json.loads(cli("sweep", "--seeds", "1-2", "--format", "json").stdout)["sides"][0]["metrics"]
+    assert metrics[WRITING]["open"] == 2 and metrics[WRITING]["at_least"]["max"] == metrics[WRITING]["max"]
+    assert metrics["unavailable_partitions_longest"]["open"] == 0
+    [row] = csv.DictReader(cli("sweep", "--seeds", "1-2", "--format", "csv", "--metric", WRITING).stdout.splitlines())
+    assert (row["status"], row["open"], row["max_at_least"]) == ("lower bound", "2", str(metrics[WRITING]["max"]))
+    for page in ((tmp_path / "page.html").read_text(), kraftsim.sweep(SCENARIO, "1-2").to_html()):
+        assert page_data(page)["sides"][0]["open"][WRITING] == [True, True]
+
+
+def test_a_failover_that_never_ends_is_not_left_out(cli: Cli) -> None:
+    text = cli("sweep", "--seeds", "1-2", scenario=NO_QUORUM).stdout
+    assert re.search(r"^active( +> 10\.000 s){4} .*\(0 of 2\)$", text, re.MULTILINE)
+    sweep = kraftsim.sweep(NO_QUORUM, "1-2")
+    assert list(sweep.failovers["active"]) == [None] * 2 and list(sweep.failovers["active_at_least"]) == [10**10] * 2
+    assert "> 10.000000 s" in sweep.failovers._repr_html_().replace("&gt;", ">")
+    assert "median > 10 s" in " ".join(text.get_text() for text in sweep.plot("active").texts)
+
+
+def test_xarray_has_the_lower_bounds() -> None:
+    pytest.importorskip("xarray")
+    dataset = kraftsim.sweep(NO_QUORUM, "1-2").to_xarray()
+    assert dataset["active"].isnull().all() and (dataset["active_at_least"] == 10**10).all()
+    assert "commit_latency_at_least" not in dataset
+
+
+def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
+    grid = ["--seeds", "1", "--grid", f"{NODES}={FOR_GOOD},{RECOVERS}"]
+    text = cli("sweep", *grid).stdout
+    assert re.search(r"records lost.*not writable.*not readable", text)
+    lost, recovered = (
+        next(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
+    )
+    assert re.search(r"> 3[78]\.", lost) and ">" not in recovered
+    chosen = cli("sweep", *grid, "--metric", "brokers_fenced").stdout
+    assert "not writable" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
+    markers = cli("sweep", *grid, "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}').stdout
+    assert re.findall(r"^(.*)markers met", markers, re.MULTILINE) == [
+        f"KRaft, {NODES} {nodes}, " for nodes in (FOR_GOOD, RECOVERS)
+    ]
+
+
+def test_python_says_that_a_value_is_a_lower_bound() -> None:
+    sweep = kraftsim.sweep(SCENARIO, "1-8")
+    with pytest.warns(UserWarning, match=f"[5-8] of 8 values of {WRITING} are only lower bounds"):
+        sweep.samples(WRITING)
+    median = sweep.interval(WRITING)
+    assert median.lower_bound and median.high is None and median.value in list(sweep.runs[f"{WRITING}_at_least"])
+    assert not sweep.interval("unavailable_partitions_longest").lower_bound and sweep.seeds_for(WRITING) is None
+    with pytest.warns(UserWarning, match="only a lower bound"):
+        stopped = kraftsim.sweep(NO_QUORUM | {"workload": []}, "1-200", until={"unavailable_controller": 0.05})
+    assert (len(stopped), stopped.reached) == (50, False)
+
+
+@pytest.mark.parametrize(
+    ("baseline", "variant", "finding", "kept"),
+    [
+        ((RECOVERS, "40s"), (RECOVERS, "6s"), "open", None),  # shorter only because the run ended
+        ((RECOVERS, "6s"), (RECOVERS, "40s"), "open", None),
+        ((FOR_GOOD, "20s"), (FOR_GOOD, "20s"), "open", None),
+        ((RECOVERS, "20s"), (FOR_GOOD, "20s"), "worse", False),  # already longer than the baseline
+        ((FOR_GOOD, "20s"), (RECOVERS, "20s"), "better", True),
+    ],
+)
+def test_compare_concludes_only_what_holds_for_every_true_value(
+    cli: Cli, baseline: tuple[str, str], variant: tuple[str, str], finding: str, kept: bool | None
+) -> None:
+    first, second = (
+        kraftsim.load(SCENARIO).with_({NODES: json.loads(nodes), "/duration": duration})
+        for nodes, duration in (baseline, variant)
+    )
+    options = ["--seeds", "1-20", "--design", f"b: {NODES}={variant[0]},/duration={variant[1]}"]
+    done = cli("compare", *options, "--limit", f"{WRITING}=10%", "--format", "json", scenario=first.to_dict())
+    result = json.loads(done.stdout)["comparison"]
+    found = {row["metric"]: (row["finding"], row["baseline_open"], row["design_open"]) for row in result["findings"]}
+    assert found[WRITING][0] == finding and result["limits"][0]["kept"] is kept
+    assert done.returncode == {True: 0, False: 1, None: 4}[kept]
+    comparison = kraftsim.compare(first, second, "1-20")
+    assert comparison.within(WRITING, 0.1) is kept and not comparison[WRITING].exact
+    assert found == {
+        row["metric"]: (row["finding"], row["baseline_open"], row["design_open"])
+        for row in comparison.findings.to_dicts()
+    }
+
+
+def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
+    done = cli(
+        "compare", "--seeds", "1-2", "--set", "/duration=20s", "--metric", "unavailable_controller", scenario=NO_QUORUM
+    )
+    assert re.search(r"^  duration=20s +> 18\.000 s +> 18\.000 s +unknown +- +open$", done.stdout, re.MULTILINE)
+    assert "--set defines the second design" in done.stderr
+    assert (
+        "--set applies to every design"
+        in cli("compare", "--seeds", "1", "--set", "/duration=3s", "--design", "/jmx=1s").stderr
+    )
+
+
+@pytest.mark.parametrize(("seeds", "conclusion", "finding"), [("1-4", "too few", "open"), ("1-20", "depends", "alike")])
+def test_identical_designs_have_one_conclusion(cli: Cli, seeds: str, conclusion: str, finding: str) -> None:
+    scenario = NO_QUORUM | {"faults": [{"at": "2s", "crash": {"node": "active_controller"}}], "workload": []}
+    text = " ".join(
+        cli("compare", "--seeds", seeds, "--set", "/cluster/brokers/count=6", scenario=scenario).stdout.split()
+    )
+    assert [words for words in ("too few", "depends") if words in text] == [conclusion]
+    assert set(re.findall(r"% (open|alike)", text)) == {finding}
+
+
+def test_losses_lead_the_reports(cli: Cli, tmp_path: Path) -> None:
+    scenario = kraftsim.load("clients_broker_paused").to_dict()
+    sweep = kraftsim.sweep(scenario, "1-2")
+    most = max(sweep.runs["records_lost"])
+    assert sweep.caveats[0].startswith(f"KRaft: acknowledged records were lost in 2 of 2 runs, up to {most:,} (seed")
+    assert repr(sweep).startswith(sweep.caveats[0])
+    for verb in ("sweep", "compare"):
+        text = cli(verb, "--seeds", "1-2", "--html", "page.html", scenario=scenario).stdout
+        assert text.index("acknowledged records were lost") < text.index("p50")
+        assert "records were lost" in page_data((tmp_path / "page.html").read_text())["notes"][0]
+    assert "records were lost" in kraftsim.compare(scenario, seeds="1-2").caveats[0]
