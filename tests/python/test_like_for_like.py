@@ -1,0 +1,65 @@
+"""Reports say when a fault hits different roles in the variants, and the README's headline is like for like."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import kraftsim
+import pytest
+
+DEMO = (
+    "Not like for like: 'crash active_controller restart after 30s' hits different roles. {}: a dedicated controller, "
+    "which leads no partitions (the active controller). {}: a broker, with the partitions that it leads (the active "
+    "controller)."
+)
+
+
+def output(*arguments: str | Path) -> str:
+    return subprocess.run(list(map(str, arguments)), capture_output=True, text=True, check=True).stdout
+
+
+@pytest.mark.parametrize("verb", ["sweep", "compare"])
+@pytest.mark.parametrize(("scenario", "differs"), [("demo", True), ("demo_like_for_like", False)])
+def test_every_format_names_the_roles(command: Path, tmp_path: Path, verb: str, scenario: str, differs: bool) -> None:
+    sentence, page = DEMO.format("KRaft", "ZooKeeper"), tmp_path / "page.html"
+    text = " ".join(output(command, verb, scenario, "--seeds", "1-2", "--html", page).split())
+    assert ("Not like for like" in text, sentence in text, sentence in page.read_text()) == (differs,) * 3
+    result = json.loads(output(command, verb, scenario, "--seeds", "1-2", "--format", "json"))
+    found = result.get("comparison", result)["different_roles"]
+    assert [(one["baseline"]["broker"], one["variant"]["broker"]) for one in found] == [(0, 2)] * differs
+    if verb == "sweep":
+        assert kraftsim.sweep(scenario, "1-2").different_roles == [sentence] * differs
+    else:
+        assert kraftsim.compare(scenario, seeds="1-2").different_roles == [DEMO.format("kraft", "zookeeper")] * differs
+
+
+def test_combined_nodes_differ_from_dedicated_ones() -> None:
+    comparison = kraftsim.compare("demo", "demo_like_for_like", "1-2", coordination="kraft")
+    assert comparison.different_roles == [DEMO.format("a", "b")]
+
+
+def test_the_same_broker_differs_where_it_is_the_zookeeper_controller() -> None:
+    demo = kraftsim.load("demo")
+    controller = kraftsim.run(demo, coordination="zookeeper").timeline.controllers["controller"][0]
+    for broker in range(1, 6):
+        sweep = kraftsim.sweep(demo.with_({"/faults/0/crash/node": f"broker:{broker}"}), [1])
+        assert len(sweep.different_roles) == (controller == f"broker {broker}")
+
+
+def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
+    arguments = output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo").split()
+    demo = output(command, arguments[0], repository / arguments[1], "--seeds", "1-20")
+    assert "Not like for like" not in demo
+    for text in (demo, (repository / "README.md").read_text()):
+        medians = re.search(
+            r"^a partition without a leader\n  KRaft +([\d.]+) s.*\n  ZooKeeper +([\d.]+) s", text, re.MULTILINE
+        )
+        assert medians and [float(median) for median in medians.groups()] == pytest.approx([12, 19], abs=1)
+    same_timeout = kraftsim.load("demo_like_for_like").with_(
+        {"/cluster/brokers/config/zookeeper.session.timeout.ms": 9000}
+    )
+    median = kraftsim.compare(same_timeout, seeds="1-20").b.interval("unavailable_partitions_longest").value
+    assert median == pytest.approx(10.5e9, abs=1e9)
