@@ -127,8 +127,8 @@ class CowMap {
     return true;
   }
 
-  /// Calls `changed(mine, theirs)` in key order for each key whose values differ; a missing value is nullptr. Subtrees
-  /// that the two maps share are skipped.
+  /// Calls `changed(key, mine, theirs)` in key order for each key whose values differ; a missing value is nullptr.
+  /// Subtrees that the two maps share are skipped.
   template <class Changed>
   void diff(const CowMap& other, Changed changed) const {
     if (root_ == other.root_) return;
@@ -146,9 +146,10 @@ class CowMap {
     for (auto a = left.begin(), b = right.begin(); a != left.end() || b != right.end();) {
       const bool only_a = b == right.end() || (a != left.end() && Less{}((*a)->key, (*b)->key));
       const bool only_b = !only_a && (a == left.end() || Less{}((*b)->key, (*a)->key));
+      const auto& key = (only_b ? *b : *a)->key;
       const V* const before = only_b ? nullptr : &(*a++)->value;
       const V* const after = only_a ? nullptr : &(*b++)->value;
-      if (only_a || only_b || *before != *after) changed(before, after);
+      if (only_a || only_b || *before != *after) changed(key, before, after);
     }
   }
 

@@ -114,7 +114,8 @@ class Run:
     @property
     def story(self) -> list[dict[str, Any]]:
         """What happened, in order of time. Each entry is a dict: at_ns, kind, nodes (their names), text, cause (the index
-        of the entry that caused it, or None) and duration_ns (or None)."""
+        of the entry that caused it, or None), duration_ns (or None), open (True: the duration is a lower bound), count,
+        total, and reasons (the timeouts and errors behind it, with their configuration keys and error codes)."""
         return self._facts["story"]
 
     @property

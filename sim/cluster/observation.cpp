@@ -97,6 +97,7 @@ std::string line(const Fact& fact) {
           [](const OperatorActed& f) { return f.what; },
           [](const TopicVanished& f) { return fmt::format("a topic vanished partitions={}", f.partitions); },
           [](const Reason& f) { return line(f); },
+          [](const LeadersMoved& f) { return fmt::format("leaders changed partitions={}", f.moves.size()); },
           [](const TopicsCounted& f) { return fmt::format("topics {} partitions={}", f.topics, f.partitions); },
           [](const IsrChanged& f) {
             return fmt::format("isr {} partitions={} last={}", f.joined ? "joined" : "left", f.partitions,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/ids.hpp"
@@ -88,6 +89,17 @@ struct PartitionsLed {
   std::int64_t partitions = 0;
   std::int64_t unreadable = 0;  // of these: their log directory has failed
   friend bool operator==(const PartitionsLed&, const PartitionsLed&) = default;
+};
+/// The partitions behind a change of PartitionsLed and LeaderlessPartitions, observed at the same time.
+struct LeadersMoved {
+  static constexpr NodeId kNone{-1};    // the partition has no leader
+  static constexpr NodeId kAbsent{-2};  // it does not exist
+  struct Move {
+    std::pair<std::uint64_t, std::int32_t> partition;  // any identity of the topic, and the partition's index
+    NodeId from;
+    NodeId to;
+  };
+  std::vector<Move> moves;
 };
 /// The committed metadata now contain this many topics and partitions.
 struct TopicsCounted {
@@ -231,7 +243,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             CommitAdvanced, PartitionStands, PartitionFlows, ClientError, RecordsFailed, RecordsLost,
                             PartitionLed, MigrationEntered, MigrationWorked, MigrationAwaits, MigrationStuck,
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
-                            IsrChanged, LeadersElected, MetadataLost>;
+                            IsrChanged, LeadersElected, MetadataLost, LeadersMoved>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

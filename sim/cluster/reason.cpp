@@ -13,6 +13,11 @@ std::string line(Reason::Kind kind) {
   return {};
 }
 
+bool is_session_expiry(const Reason& reason) {
+  return reason.kind == Reason::Kind::kTimeout &&
+         (reason.key == "broker.session.timeout.ms" || reason.key == "zookeeper.session.timeout.ms");
+}
+
 std::string line(const Reason& reason) {
   std::string text = line(reason.kind);
   if (!reason.request.empty()) text += " request=" + reason.request;

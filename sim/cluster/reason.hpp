@@ -2,6 +2,7 @@
 // The models emit them as observations; the event narrative attaches them to the entries that they explain.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,8 +29,11 @@ struct Reason {
   std::optional<kraft::NodeId> peer{};       // the node that did not respond, or that rejected the request
   std::optional<std::int32_t> client{};      // index into Workload::data_clients
   std::optional<std::int32_t> partition{};   // index among the partitions that clients use
-  friend bool operator==(const Reason&, const Reason&) = default;
+  friend auto operator<=>(const Reason&, const Reason&) = default;
 };
+
+/// The observed broker's session with the KRaft controller or with ZooKeeper has expired.
+[[nodiscard]] bool is_session_expiry(const Reason& reason);
 
 [[nodiscard]] std::string line(Reason::Kind kind);  // "timeout": the JSON name
 [[nodiscard]] std::string line(const Reason& reason);

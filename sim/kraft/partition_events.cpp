@@ -18,10 +18,18 @@ struct PartitionChangeSummary {
   std::map<std::pair<bool, kraft::NodeId>, cluster::IsrChanged> isrs{};
   cluster::LeadersElected preferred{.type = cluster::LeadersElected::Type::kPreferred};
   cluster::LeadersElected unclean{.type = cluster::LeadersElected::Type::kUnclean};
+  cluster::LeadersMoved moved{};
 
-  void add_topic(const Topic* before, const Topic* after) {
+  void add_topic(const kraft::TopicId& topic, const Topic* before, const Topic* after) {
     const Topic none;
-    const auto add = [this](const Partition* was, const Partition* is) {
+    const auto leader = [](const Partition* partition) {
+      return partition == nullptr ? cluster::LeadersMoved::kAbsent : partition->leader;
+    };
+    const auto add = [&](kraft::PartitionId id, const Partition* was, const Partition* is) {
+      if (leader(was) != leader(is)) {
+        moved.moves.push_back(
+            {.partition = {topic.high ^ topic.low, id.value()}, .from = leader(was), .to = leader(is)});
+      }
       count(was, -1);
       count(is, 1);
       if (was == nullptr || is == nullptr) return;
@@ -75,12 +83,15 @@ PartitionEvents::Facts PartitionEvents::advance(kraft::NodeId controller,
   if (image == image_ || image->migration == kraft::metadata::MigrationPhase::kBefore) return {};
   PartitionChangeSummary summary{.counts = counts_};
   summary.counts.topics = static_cast<std::int64_t>(image->topics.size());
-  image_->topics.diff(image->topics, [&](const auto* before, const auto* after) { summary.add_topic(before, after); });
+  image_->topics.diff(image->topics, [&](const auto& id, const auto* before, const auto* after) {
+    summary.add_topic(id, before, after);
+  });
   image_ = image;
   loss_reported_ = false;
 
   Facts facts;
   if (std::exchange(counts_, summary.counts) != summary.counts) facts.emplace_back(kraft::NodeId(-1), counts_);
+  if (!summary.moved.moves.empty()) facts.emplace_back(kraft::NodeId(-1), std::move(summary.moved));
   for (const auto& [key, change] : summary.isrs) facts.emplace_back(key.second, change);
   for (cluster::LeadersElected* elected : {&summary.preferred, &summary.unclean}) {
     if (elected->partitions > 0) facts.emplace_back(controller, std::move(*elected));

@@ -71,11 +71,12 @@ void Changes::succeeded(Time submitted, Time at) {
   failed_ = 0;
 }
 
-Duration Changes::usual_around(const Standstill& standstill) const {
+Duration Changes::usual_around(Standstill& standstill, Time end) const {
   constexpr std::size_t kNear = 9;
+  constexpr Duration kSoonAfter = std::chrono::seconds(5);
   constexpr std::size_t kQuick = 2;  // of them: the next standstill may be near, and many have waited for its end
   const auto usual = [](std::vector<Duration> took) {
-    if (took.size() < kNear) return Duration{};
+    if (took.size() <= kQuick) return Duration{};
     std::ranges::nth_element(took, took.begin() + kQuick);
     return took[kQuick];
   };
@@ -83,9 +84,10 @@ Duration Changes::usual_around(const Standstill& standstill) const {
   std::vector<Duration> before;
   for (auto i = ended; i != done_.begin() && before.size() < kNear;) before.push_back((--i)->length());
   std::vector<Duration> after;
-  for (auto i = ended; i != done_.end() && after.size() < kNear; ++i) {
+  for (auto i = ended; i != done_.end() && after.size() < kNear && i->to - standstill.to < kSoonAfter; ++i) {
     if (i->from >= standstill.to) after.push_back(i->length());  // who asked earlier had waited for its end
   }
+  if (after.size() < kNear && end - standstill.to < kSoonAfter) standstill.provisional = true;
   return std::max(usual(std::move(before)), usual(std::move(after)));
 }
 
@@ -93,16 +95,24 @@ void Changes::keep_wait(Wait wait) {
   if (wait.length() >= kHangs) waits_.push_back(wait);
 }
 
-void Changes::finish(Time end, Duration floor) {
-  for (const Stretch& stretch : stretches_) standstills_.push_back(stretch.standstill);
+void Changes::finish(Time end, Duration floor, const std::multiset<Time>& pending) {
+  for (const Stretch& stretch : stretches_) {
+    Standstill& standstill = standstills_.emplace_back(stretch.standstill);
+    const auto older = pending.lower_bound(stretch.bound);  // its response would move the start
+    standstill.provisional =
+        end - standstill.to < kServedTogether && older != pending.end() && *older < standstill.from;
+  }
   if (!waiting_.empty()) {
     if (last_done_) gap_ = std::max(gap_, end - *last_done_);
     standstills_.push_back({.from = *waiting_.begin(), .to = end, .failed = failed_, .over = false});
   }
-  std::erase_if(standstills_, [&](const Standstill& standstill) {
-    return standstill.length() < std::max(kLeast, floor) ||
-           (standstill.length() < kSlow && standstill.length() < 4 * usual_around(standstill));
-  });
+  std::vector<Standstill> outages;
+  for (Standstill& standstill : standstills_) {
+    if (standstill.length() < std::max(kLeast, floor)) continue;
+    if (standstill.length() < kSlow && standstill.length() < 4 * usual_around(standstill, end)) continue;
+    outages.push_back(standstill);
+  }
+  standstills_ = std::move(outages);
   for (const Wait& wait : waits_) add_hang(wait, std::max(kHangs, floor));
 }
 

@@ -35,6 +35,7 @@ struct Standstill {
   Time to{};
   std::int64_t failed = 0;  // operations that failed meanwhile
   bool over = true;         // not cut short by the end of the run
+  bool provisional = false;  // it ended so shortly before the run did that later responses may change it
   [[nodiscard]] Duration length() const { return to - from; }
 };
 
@@ -53,7 +54,8 @@ class Changes {
   void done(const cluster::OperationDone& done, Time at);
   /// Counts up to the end of the run. What is shorter than `floor` is no standstill but how long things take; so is
   /// what lasts less than a second where the changes before or after it take a quarter of that.
-  void finish(Time end, Duration floor);
+  /// `pending`: when the requests without a response were sent.
+  void finish(Time end, Duration floor, const std::multiset<Time>& pending = {});
 
   /// Both in order, and complete once finished.
   [[nodiscard]] const std::vector<Standstill>& standstills() const { return standstills_; }
@@ -80,7 +82,8 @@ class Changes {
   /// when the change was asked for.
   [[nodiscard]] bool belongs_to_earlier(Time submitted, Time at);
   /// How long changes took just before the standstill, or just after it if that was longer.
-  [[nodiscard]] Duration usual_around(const Standstill& standstill) const;
+  /// Sets `provisional` if too few have followed it yet.
+  [[nodiscard]] Duration usual_around(Standstill& standstill, Time end) const;
   void keep_wait(Wait wait);
   void add_hang(Wait wait, Duration least);
 

@@ -5,92 +5,58 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
-#include <numeric>
 #include <utility>
 
 #include "sim/cluster/remedy.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/measure/narrative.hpp"
+#include "sim/measure/outage_entries.hpp"
+#include "sim/measure/reason_text.hpp"
+#include "sim/measure/replica_entries.hpp"
+#include "sim/measure/summary_sentence.hpp"
 
 namespace kraftsim::measure {
 namespace {
 
 using cluster::Coordination;
 
-constexpr Duration kSlower = std::chrono::milliseconds(5);      // than before, for a commit to be worth a word
 constexpr std::size_t kManyFaults = 20;                        // of that many, hiccups are not told one by one
 constexpr Duration kTogether = std::chrono::seconds(2);        // things of one kind this close are one thing
 constexpr std::int64_t kUsualAttempts = 10;                     // until somebody wins an election
-constexpr Duration kEffect = std::chrono::seconds(60);         // what comes later than that has another cause
 constexpr std::int64_t kManySessions = 10;                      // fewer are noticed by nobody but their owners
+constexpr Duration kExitDelay = std::chrono::seconds(10);
 constexpr Duration kStands = std::chrono::seconds(30);          // a move that does not go on for less is on its way
-
-std::string plural(std::int64_t count, std::string_view one, std::string_view many) {
-  return grouped(count) + " " + std::string(count == 1 ? one : many);
-}
-
-std::string topics_text(const TopicsGone& gone) {  // "5 topics with 10 partitions"
-  return plural(gone.topics, "topic", "topics") + " with " + plural(gone.partitions, "partition", "partitions");
-}
-
-/// What a controller does with a broker that it no longer hears from. Under ZooKeeper there is no fencing.
-std::string_view out_of_service(Coordination coordination) {
-  return coordination == Coordination::kKraft ? "fenced" : "taken for dead";
-}
-
-std::vector<NodeId> ascending(std::vector<NodeId> nodes) {
-  std::ranges::sort(nodes);
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  return nodes;
-}
-
-bool share_a_node(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
-  return std::ranges::any_of(a, [&](NodeId node) { return std::ranges::count(b, node) > 0; });
-}
-
-/// Of what was not over when the run was.
-std::string until_the_end(const Chronicle& seen) {
-  return seen.cut_short ? "until a broken promise ended the run" : "until the end";
-}
 
 /// It was not over when the run was.
 bool lasts(const DriverWait& wait) { return !wait.to; }
-
-/// "most of them for up to 60 s"; "half of them for up to 9 s, some for 60 s", where most waited for less. `until`:
-/// "until the end", if it was not over.
-std::string who_waited(const UnservedStretch::Noticed& noticed, Duration longest, const std::string& until = {}) {
-  const std::string length = until.empty() ? "for " + about(longest) : until;
-  if (noticed.most == 1) return length;
-  if (4 * noticed.half < 3 * longest) {
-    return fmt::format("half of them for up to {}, some {}", about(noticed.half), length);
-  }
-  return until.empty() ? "most of them for up to " + about(longest) : "the last of them " + until;
-}
 
 /// "a change of 42 partitions", or several, of which this is the largest.
 std::string left_out_text(std::int64_t partitions) {
   return partitions > 1 ? "a change of " + grouped(partitions) + " partitions" : "a change";
 }
 
-class Teller {
+class Teller : Narrative {
  public:
-  Teller(const Chronicle& chronicle, const Facts& facts, Time began, const Measures& measures)
-      : seen_(chronicle), facts_(facts), began_(began), measures_(measures) {}
+  using Narrative::Narrative;
 
   std::vector<Entry> story() {
     tell_faults();
     tell_acts();
     tell_healing();
     tell_ended_processes();
+    add_metadata_losses(*this);
     tell_sessions();
     tell_ensemble();
     tell_outages();
     tell_controllers();
     tell_brokers();
-    tell_partitions();
-    tell_data();
+    add_failed_registrations(*this);
+    add_isr_changes(*this);
+    add_leader_elections(*this);
+    add_partition_outages(*this);
+    add_client_outages(*this);
+    tell_lost_records();
     tell_standstills();
     tell_voters();
     tell_drivers();
@@ -98,6 +64,7 @@ class Teller {
     tell_never_begun();
     tell_waits();
     tell_operators_wait();
+    tell_blocked_registration();
     tell_vanished_topics();
     tell_never_struck();
     return in_order();
@@ -114,7 +81,7 @@ class Teller {
     for (const DriverStuck& stuck : seen_.stuck) {
       const Duration length = stuck.to.value_or(facts_.end) - stuck.from;
       if (length < kNoticed) continue;
-      const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_);
+      const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_, length);
       if (const auto& partitions = stuck.what.left_out) {
         add(fmt::format("{} gave up {}, which ZooKeeper and its brokers lacked {}", name(stuck.controller),
                         left_out_text(*partitions), how_long));
@@ -130,98 +97,6 @@ class Teller {
   }
 
  private:
-  using Cause = std::optional<std::size_t>;
-
-  std::size_t add(Entry entry) {
-    entry.nodes = ascending(std::move(entry.nodes));
-    made_[static_cast<std::size_t>(entry.kind)].push_back(entries_.size());
-    entries_.push_back(std::move(entry));
-    return entries_.size() - 1;
-  }
-  [[nodiscard]] std::string names(const std::vector<NodeId>& nodes) const {
-    return cluster::names(ascending(nodes), seen_.coordination);
-  }
-  [[nodiscard]] std::string name(NodeId node) const { return cluster::name(node, seen_.coordination); }
-
-  /// Whom an effect befell, and those on whom they depend. Neither: it may come from anybody.
-  struct Victims {
-    std::vector<NodeId> nodes{};
-    std::vector<NodeId> others{};
-  };
-  /// How likely such an entry is the cause, by whom it is about; 0: it is none.
-  [[nodiscard]] static int nearness(const Entry& entry, const Victims& victims) {
-    if (entry.kind == Kind::kMove && entry.nodes.empty()) return 0;  // he has restarted nobody
-    if (share_a_node(entry.nodes, victims.nodes)) return 3;
-    if (share_a_node(entry.nodes, victims.others)) return 2;
-    return entry.nodes.empty() || victims.nodes.empty() ? 1 : 0;
-  }
-
-  /// Of the entries of these kinds that can have led to something at `at` the nearest, and of these the latest. To look
-  /// for faults is to look for an operator's acts, too. What was over long before is no cause, but a fault without an
-  /// end still strikes its nodes.
-  [[nodiscard]] Cause cause(Time at, const Victims& victims, std::initializer_list<Kind> kinds) const {
-    constexpr int kFarEnough = 100;  // entries back
-    Cause best;
-    int best_near = 0;
-    const auto look = [&](Kind kind) {
-      const std::vector<std::size_t>& made = made_[static_cast<std::size_t>(kind)];  // ascending in time
-      const auto time = [&](std::size_t i) { return entries_[i].at; };
-      auto next = std::make_reverse_iterator(std::ranges::upper_bound(made, at, {}, time));
-      for (int i = 0; i < kFarEnough && next != made.rend(); ++i, ++next) {
-        const Entry& entry = entries_[*next];
-        const int near = nearness(entry, victims);
-        if (near == 0) continue;
-        const bool stands = near == 3 && !entry.duration && (kind == Kind::kFault || kind == Kind::kBrokersFenced);
-        if (!stands && entry.at + entry.duration.value_or(Duration{}) + kEffect < at) continue;
-        if (best && (best_near > near || (best_near == near && entries_[*best].at >= entry.at))) continue;
-        best = *next;
-        best_near = near;
-      }
-    };
-    for (const Kind kind : kinds) {
-      look(kind);
-      if (kind == Kind::kFault) look(Kind::kMove);
-    }
-    return best;
-  }
-
-  /// A controller depends on the others that vote, or on ZooKeeper's servers.
-  [[nodiscard]] Victims with_quorum(const std::optional<NodeId>& controller) const {
-    if (!controller) return {};
-    return {.nodes = {*controller}, .others = cluster::is_broker(*controller) ? seen_.servers : seen_.controllers};
-  }
-  [[nodiscard]] std::optional<NodeId> active_at(Time at) const {
-    for (const Term& term : measures_.terms) {
-      if (term.from <= at && at <= term.to.value_or(facts_.end)) return term.controller;
-    }
-    return {};
-  }
-  /// Brokers depend on the controller, and on whom that does.
-  [[nodiscard]] Victims with_controller(const std::vector<NodeId>& brokers, Time at) const {
-    Victims victims = with_quorum(active_at(at));
-    victims.others.insert(victims.others.end(), victims.nodes.begin(), victims.nodes.end());
-    victims.nodes = brokers;
-    return victims;
-  }
-  /// Partitions depend on the brokers, and on who says which of them leads.
-  [[nodiscard]] Victims partitions_at(Time at) const {
-    Victims victims{.nodes = {}, .others = seen_.brokers};
-    if (const auto active = active_at(at)) victims.others.push_back(*active);
-    return victims;
-  }
-
-  /// When a record or an answer would have come, is known only as exactly as they come. No effect is told before its
-  /// cause.
-  [[nodiscard]] Time after_its_cause(Time at) const {
-    const auto is_soon = [&](const auto& what) {
-      return !what.nodes.empty() && what.at > at && what.at <= at + 2 * kNoticed;
-    };
-    const auto fault = std::ranges::find_if(seen_.faults, is_soon);
-    if (fault != seen_.faults.end()) return fault->at;
-    const auto act = std::ranges::find_if(seen_.acts, is_soon);
-    return act == seen_.acts.end() ? at : act->at;
-  }
-
   void tell_faults() {
     for (const FaultSeen& fault : seen_.faults) {
       std::optional<Duration> lasted;
@@ -299,7 +174,7 @@ class Teller {
     for (const DriverStuck& stuck : seen_.stuck) {
       const Duration length = stuck.to.value_or(facts_.end) - stuck.from;
       if (length < kNoticed) continue;
-      const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_);
+      const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_, length);
       std::string text;
       if (const auto& partitions = stuck.what.left_out) {
         text = fmt::format(
@@ -320,7 +195,8 @@ class Teller {
            .nodes = {stuck.controller},
            .text = std::move(text),
            .cause = cause(stuck.from, {.nodes = {stuck.controller}, .others = seen_.servers}, {Kind::kFault}),
-           .duration = length});
+           .duration = length,
+           .open = !stuck.to});
     }
   }
 
@@ -360,7 +236,8 @@ class Teller {
            .nodes = std::move(nodes),
            .text = ended_early(ended),
            .cause = why,
-           .duration = ended.over.value_or(facts_.end) - ended.at});
+           .duration = ended.over.value_or(facts_.end) - ended.at,
+           .open = !ended.over});
     }
   }
 
@@ -384,24 +261,29 @@ class Teller {
                                            : "said that they can migrate");
     const std::vector<NodeId> down = down_at(wait.to.value_or(facts_.end), wait.nodes);
     if (!down.empty()) text += fmt::format("; {} {} down", names(down), down.size() == 1 ? "is" : "are");
-    return text;
+    return text + because(wait_reasons(wait), seen_.coordination);
+  }
+  [[nodiscard]] std::vector<Reason> wait_reasons(const DriverWait& wait) const {
+    return registration_reasons(facts_, wait.nodes, wait.from, wait.to.value_or(facts_.end));
   }
 
   static std::string with_flag(const std::vector<NodeId>& nodes) {
     return fmt::format("; restart {} with {}=true", nodes.size() == 1 ? "it" : "them", cluster::kMigrationEnable);
   }
   /// `help`: what to do about it, if it was not over when the run was.
-  void add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why, Cause because,
-                 const std::string& help) {
+  void add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why, Cause caused_by,
+                 const std::string& help, std::vector<Reason> reasons = {}) {
     const Duration length = to.value_or(facts_.end) - from;
     if (!to) stands_ = why;
     add({.at = from,
          .kind = Kind::kMoveStood,
          .nodes = std::move(nodes),
-         .text = fmt::format("the move stands still {}: {}{}", to ? "for " + about(length) : until_the_end(seen_), why,
-                             to ? "" : help),
-         .cause = because,
-         .duration = length});
+         .text = fmt::format("the move stands still {}: {}{}",
+                             to ? "for " + about(length) : until_the_end(seen_, length), why, to ? "" : help),
+         .cause = caused_by,
+         .duration = length,
+         .reasons = std::move(reasons),
+         .open = !to});
   }
 
   /// Of whoever had to wait for these: what struck them before, or else meanwhile.
@@ -446,8 +328,9 @@ class Teller {
       if (to - from < kStands || (!wait.to && seen_.moved)) continue;  // or it is planned so
       std::vector<NodeId> nodes = wait.nodes;
       nodes.push_back(wait.controller);
+      const std::vector<Reason> reasons = wait_reasons(wait);  // a broker that tries to register has the setting
       add_stand(from, wait.to, std::move(nodes), waits(wait), cause_of_wait(from, to, wait.nodes),
-                down_at(to, wait.nodes).empty() ? with_flag(wait.nodes) : "");
+                reasons.empty() && down_at(to, wait.nodes).empty() ? with_flag(wait.nodes) : "", reasons);
     }
   }
 
@@ -482,6 +365,19 @@ class Teller {
               cause_of_wait(from, facts_.end, nodes), forgotten ? with_flag(nodes) : "");
   }
 
+  /// The driver reports no broker as missing until one has registered.
+  void tell_blocked_registration() {
+    if (seen_.acts.empty() || seen_.moved || !stands_.empty()) return;
+    for (const std::size_t index : made_[static_cast<std::size_t>(Kind::kRegistrationFailed)]) {
+      const Entry failed = entries_[index];
+      if (!failed.open || facts_.end - failed.at < kStands) continue;
+      const std::string why = names(failed.nodes) + " cannot register with the KRaft controllers";
+      add_stand(failed.at, {}, failed.nodes, why + because(failed.reasons, seen_.coordination), index, "",
+                failed.reasons);
+      return;
+    }
+  }
+
   void tell_never_struck() {
     for (const FaultWaiting& fault : seen_.waiting) {
       if (!never_struck(fault)) continue;
@@ -505,10 +401,52 @@ class Teller {
            .kind = Kind::kTopicsDeleted,
            .nodes = {gone.controller},
            .text = fmt::format("{} deletes {} from ZooKeeper, which nobody has asked for: its own metadata lack {}",
-                               name(gone.controller), topics_text(gone), gone.topics == 1 ? "it" : "them"),
+                               name(gone.controller), topics_text(gone.topics, gone.partitions),
+                               gone.topics == 1 ? "it" : "them"),
            .cause = {},
            .duration = gone.last - gone.at});
     }
+  }
+
+  /// A process exits some time after it decides to, when its threads have stopped.
+  [[nodiscard]] std::vector<Reason> exit_reasons(NodeId node, Time at) const {
+    Time started = began_;
+    for (const Stretch& stretch : measures_.processes) {
+      if (stretch.node == node && stretch.what == "down" && stretch.to && *stretch.to < at) started = *stretch.to;
+    }
+    return facts_.reasons.distinct(std::max(started, at - kExitDelay), at, [&](NodeId each, const Reason& reason) {
+      return each == node && reason.kind == Reason::Kind::kExit;
+    });
+  }
+
+  void tell_clean_stop(const CleanStop& stop) {
+    const Time end = stop.ended.value_or(facts_.end);
+    const Duration took = end - stop.asked;
+    if (!stop.ended && took < kNoticed) return;
+    std::vector<Reason> reasons;
+    if (took >= kTogether) {
+      reasons = facts_.reasons.behind(stop.asked, end, [&](NodeId node, const Reason& reason) {
+        if (node != stop.node || reason.request == "Fetch") return false;  // replication does not delay a shutdown
+        return !cluster::is_broker(node) || !expired_unsent(reason);
+      });
+    }
+    std::string text = name(stop.node);
+    if (!stop.ended) {
+      text += " has not stopped " + until_the_end(seen_, took);
+    } else if (stop.killed) {
+      text += " has not stopped after " + about(took) + " and is killed";
+    } else {
+      text += took > Duration{} ? " has stopped after " + about(took) : " has stopped";
+    }
+    if (cluster::is_broker(stop.node) && !reasons.empty()) text += ", waiting for a controller to approve its shutdown";
+    add({.at = end,
+         .kind = Kind::kStopped,
+         .nodes = {stop.node},
+         .text = text + because(reasons, seen_.coordination),
+         .cause = cause(stop.asked, {.nodes = {stop.node}}, {Kind::kFault}),
+         .duration = took,
+         .reasons = reasons,
+         .open = !stop.ended});
   }
 
   void tell_ended_processes() {
@@ -529,29 +467,36 @@ class Teller {
            .duration = {}});
     }
     for (const auto& [node, at] : seen_.ended) {
+      const std::vector<Reason> reasons = exit_reasons(node, at);
       add({.at = at,
            .kind = Kind::kProcessEnded,
            .nodes = {node},
-           .text = "the process of " + name(node) + " ends by itself",
+           .text = "the process of " + name(node) + " ends by itself" + because(reasons, seen_.coordination),
            .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound}),
-           .duration = {}});
+           .duration = {},
+           .reasons = reasons});
     }
-    for (const CleanStop& stop : seen_.stops) {
-      if (!stop.ended) continue;
-      const Duration took = *stop.ended - stop.asked;
-      std::string text = name(stop.node);
-      if (stop.killed) {
-        text += " has not stopped after " + about(took) + " and is killed";
-      } else {
-        text += took > Duration{} ? " has stopped after " + about(took) : " has stopped";
-      }
-      add({.at = *stop.ended,
-           .kind = Kind::kStopped,
-           .nodes = {stop.node},
-           .text = std::move(text),
-           .cause = cause(stop.asked, {.nodes = {stop.node}}, {Kind::kFault}),
-           .duration = took});
-    }
+    for (const CleanStop& stop : seen_.stops) tell_clean_stop(stop);
+  }
+
+  [[nodiscard]] std::vector<Reason> expired_sessions(const std::vector<NodeId>& brokers, Time at) const {
+    return facts_.reasons.distinct(at - kTogether, at + kTogether, [&](NodeId node, const Reason& reason) {
+      return is_session_expiry(reason) && std::ranges::count(brokers, node) > 0;
+    });
+  }
+  /// The timeouts that voters or ZooKeeper servers waited out, and the expiry of a controlling broker's session.
+  [[nodiscard]] std::vector<Reason> quorum_timeouts(Time from, Time to, const std::optional<NodeId>& controller) const {
+    return facts_.reasons.behind(from, to, [&](NodeId node, const Reason& reason) {
+      if (reason.kind != Reason::Kind::kTimeout || reason.key == "controller.quorum.request.timeout.ms") return false;
+      return cluster::is_coordinator(node) || (node == controller && is_session_expiry(reason));
+    });
+  }
+  /// What administrative clients, and the brokers that forward their requests, waited for.
+  [[nodiscard]] std::vector<Reason> request_reasons(Time from, Time to) const {
+    return facts_.reasons.behind(from, to, [](NodeId node, const Reason& reason) {
+      if (node == cluster::kClientNode) return !reason.client && reason.key != "default.api.timeout.ms";
+      return reason.key == "controller.socket.timeout.ms" && reason.request != "AlterPartition";
+    });
   }
 
   void tell_sessions() {
@@ -569,6 +514,8 @@ class Teller {
       }
       text += fmt::format(", having heard nothing from {} for {}", what.expired == 1 ? "it" : "them",
                           about(what.timeout));
+      const std::vector<Reason> reasons = expired_sessions(brokers, expiry.at);
+      if (!reasons.empty()) text += " (" + reasons.front().key + ")";
       std::vector<NodeId> nodes = brokers;
       nodes.push_back(expiry.server);
       const Cause why = cause(expiry.at, {.nodes = nodes, .others = seen_.servers}, {Kind::kFault});
@@ -577,7 +524,10 @@ class Teller {
                                     .nodes = nodes,
                                     .text = std::move(text),
                                     .cause = why,
-                                    .duration = {}});
+                                    .duration = {},
+                                    .reasons = reasons,
+                                    .count = what.expired,
+                                    .total = what.open});
       if (!expiry.back || what.expired < kManySessions) continue;
       add({.at = *expiry.back,
            .kind = Kind::kSessionsBack,
@@ -600,7 +550,8 @@ class Teller {
            .text = fmt::format("{} becomes the leader of the ZooKeeper ensemble, after {} without one",
                                name(*failover.leader), about(*established)),
            .cause = cause(failover.fault_at, {.nodes = {}, .others = seen_.servers}, {Kind::kFault}),
-           .duration = *established});
+           .duration = *established,
+           .reasons = quorum_timeouts(failover.fault_at, at, {})});
     }
   }
 
@@ -645,10 +596,11 @@ class Teller {
       if (outage.to) {
         text += " for " + about(length);
       } else if (never && !seen_.cut_short) {
-        text += ", from the start to the end";
+        text += fmt::format(", from the start to the end (at least {})", about(length));
       } else {
-        text += fmt::format("{}, {}", never ? "" : " any more", until_the_end(seen_));
+        text += fmt::format("{}, {}", never ? "" : " any more", until_the_end(seen_, length));
       }
+      const std::vector<Reason> reasons = quorum_timeouts(outage.from, outage.from + length, outage.before);
       std::pair<std::string, Duration> why{"/controller is not deleted yet", named_in_vain(outage)};
       if (why.second < kNoticed && !outage.why.empty()) {
         why = *std::ranges::max_element(outage.why, {}, [](const auto& reason) { return reason.second; });
@@ -659,6 +611,8 @@ class Teller {
       } else if (outage.attempts > kUsualAttempts) {
         text += fmt::format(", although a majority is up and connected: {} attempts to win an election fail",
                             grouped(outage.attempts));
+      } else {
+        text += setting_of(reasons);
       }
       std::vector<NodeId> nodes;
       if (outage.before) nodes.push_back(*outage.before);
@@ -669,7 +623,9 @@ class Teller {
            .cause = is_takeover(outage) ? cause(outage.from, {}, {Kind::kMove})
                                         : cause(outage.from, with_quorum(outage.before),
                                                 {Kind::kFault, Kind::kSessionsExpired, Kind::kGaveUp}),
-           .duration = length});
+           .duration = length,
+           .reasons = reasons,
+           .open = !outage.to || outage.provisional});
     }
   }
 
@@ -744,7 +700,14 @@ class Teller {
     } else if (why && entries_[*why].kind == Kind::kFault && share_a_node(entries_[*why].nodes, brokers)) {
       text += fmt::format(", {} after the fault", about(at - entries_[*why].at));
     }
-    add({.at = at, .kind = Kind::kBrokersFenced, .nodes = brokers, .text = text, .cause = why, .duration = {}});
+    const std::vector<Reason> reasons = expired_sessions(brokers, at);
+    add({.at = at,
+         .kind = Kind::kBrokersFenced,
+         .nodes = brokers,
+         .text = text + setting_of(reasons),
+         .cause = why,
+         .duration = {},
+         .reasons = reasons});
   }
 
   void tell_brokers() {
@@ -788,39 +751,7 @@ class Teller {
     }
   }
 
-  void tell_partitions() {
-    for (const UnservedStretch& stretch : facts_.unserved) {
-      const UnservedStretch::Noticed& noticed = stretch.noticed;
-      if (noticed.most == 0) continue;
-      add({.at = noticed.from,
-           .kind = Kind::kPartitionsUnserved,
-           .nodes = {},
-           .text = fmt::format("{} of {} {} no working leader, {}", grouped(noticed.most),
-                               plural(noticed.of, "partition", "partitions"), noticed.most == 1 ? "has" : "have",
-                               who_waited(noticed, stretch.longest, stretch.over ? "" : until_the_end(seen_))),
-           .cause = cause(noticed.from, partitions_at(noticed.from),
-                          {Kind::kFault, Kind::kSessionsExpired, Kind::kBrokersFenced}),
-           .duration = stretch.longest});
-    }
-  }
-
-  void tell_data() {
-    for (const DataStandstill& standstill : facts_.data) {
-      const cluster::DataClients& clients = seen_.clients[static_cast<std::size_t>(standstill.client)];
-      if (standstill.longest < kNoticed) continue;
-      const Time at = after_its_cause(standstill.from);
-      add({.at = at,
-           .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
-           .nodes = {},
-           .text = fmt::format("{} cannot {} {} of {} {}", who(seen_.clients, standstill.client),
-                               clients.reads ? "read" : "write to", grouped(standstill.partitions),
-                               plural(clients.partitions, "partition", "partitions"),
-                               standstill.over ? (standstill.partitions == 1 ? "for " : "for up to ") +
-                                                     about(standstill.longest)
-                                               : until_the_end(seen_)),
-           .cause = cause(at, partitions_at(at), {Kind::kFault}),
-           .duration = standstill.longest});
-    }
+  void tell_lost_records() {
     for (const RecordsGone& gone : seen_.gone) {
       add({.at = gone.at,
            .kind = Kind::kRecordsLost,
@@ -828,8 +759,10 @@ class Teller {
            .text = fmt::format("{} {} lost although acknowledged, with acks={}",
                                plural(gone.records, "record", "records"), gone.records == 1 ? "is" : "are",
                                line(gone.acks)),
-           .cause = cause(gone.at, partitions_at(gone.at), {Kind::kFault, Kind::kBrokersFenced}),
-           .duration = {}});
+           .cause = cause(gone.at, partitions_at(gone.at),
+                          {Kind::kFault, Kind::kBrokersFenced, Kind::kUncleanElection}),
+           .duration = {},
+           .count = gone.records});
     }
   }
 
@@ -838,27 +771,33 @@ class Teller {
       const Time at = after_its_cause(standstill.from);
       std::string text = standstill.over
                              ? "no metadata change succeeds for " + about(standstill.length())
-                             : fmt::format("no metadata change succeeds any more, {}", until_the_end(seen_));
+                             : "no metadata change succeeds any more, " + until_the_end(seen_, standstill.length());
       if (standstill.failed > 0) {
         text += fmt::format("; {} {}", grouped(standstill.failed), standstill.failed == 1 ? "fails" : "fail");
       }
+      const std::vector<Reason> reasons = request_reasons(standstill.from, standstill.to);
       add({.at = at,
            .kind = Kind::kChangesStood,
            .nodes = {},
-           .text = std::move(text),
+           .text = text + because(reasons, seen_.coordination),
            .cause = cause(at, {}, {Kind::kControllerLost, Kind::kFault}),
-           .duration = standstill.length()});
+           .duration = standstill.length(),
+           .reasons = reasons,
+           .open = !standstill.over || standstill.provisional});
     }
     for (const Hang& hang : facts_.hangs) {
+      const std::vector<Reason> reasons = request_reasons(hang.from, hang.to);
       add({.at = hang.from,
            .kind = Kind::kChangesHung,
            .nodes = {},
-           .text = fmt::format("{} {} for {}{}, while others succeed",
+           .text = fmt::format("{} {} for {}{}, while others succeed{}",
                                plural(hang.changes, "metadata change", "metadata changes"),
                                hang.changes == 1 ? "hangs" : "hang", hang.changes == 1 ? "" : "up to ",
-                               about(hang.longest)),
+                               about(hang.longest), because(reasons, seen_.coordination)),
            .cause = cause(hang.from, {}, {Kind::kControllerLost, Kind::kFault}),
-           .duration = hang.longest});
+           .duration = hang.longest,
+           .reasons = reasons,
+           .count = hang.changes});
     }
   }
 
@@ -880,7 +819,9 @@ class Teller {
            .nodes = {change.controller},
            .text = std::move(text),
            .cause = {},
-           .duration = took});
+           .duration = took,
+           .reasons =
+               succeeded ? std::vector<Reason>{} : request_reasons(change.at, change.ended.value_or(facts_.end))});
     }
     for (const NodeId voter : seen_.behind) {
       add({.at = facts_.end,
@@ -892,180 +833,16 @@ class Teller {
     }
   }
 
-  std::vector<Entry> in_order() {
-    std::vector<std::size_t> order(entries_.size());
-    std::iota(order.begin(), order.end(), 0U);
-    // Who is killed and started again in the same moment was killed first.
-    const auto is_later = [&](std::size_t i) { return entries_[i].kind != Kind::kStopped; };
-    std::ranges::stable_sort(order, {}, [&](std::size_t i) { return std::pair(entries_[i].at, is_later(i)); });
-    std::vector<std::size_t> place(order.size());
-    for (std::size_t i = 0; i < order.size(); ++i) place[order[i]] = i;
-    std::vector<Entry> sorted;
-    for (const std::size_t i : order) {
-      sorted.push_back(std::move(entries_[i]));
-      if (sorted.back().cause) sorted.back().cause = place[*sorted.back().cause];
-    }
-    return sorted;
-  }
-
-  const Chronicle& seen_;
-  const Facts& facts_;
-  Time began_;
-  const Measures& measures_;
-  std::vector<Entry> entries_;
-  std::array<std::vector<std::size_t>, kKinds> made_;  // places in entries_
   std::vector<Cause> faults_told_;                     // the entry of each fault, if it has one
   std::string stands_;                                 // why the move stood still when the run ended
 };
-
-/// "2 metadata changes were refused (POLICY_VIOLATION)"; those that waited in vain are told apart.
-std::vector<std::string> failed_changes(const Operations& operations) {
-  std::int64_t refused = 0;
-  std::string errors;
-  std::int64_t given_up = 0;
-  for (const auto& [error, count] : operations.errors) {
-    if (outcome(error) != Outcome::kFailed) continue;
-    if (error == "REQUEST_TIMED_OUT") {
-      given_up = count;
-      continue;
-    }
-    refused += count;
-    errors += (errors.empty() ? "" : ", ") + error;
-  }
-  std::vector<std::string> parts;
-  const auto add = [&](std::int64_t count, const std::string& what) {
-    if (count == 0) return;
-    parts.push_back(fmt::format("{} {} {}", plural(count, "metadata change", "metadata changes"),
-                                count == 1 ? "was" : "were", what));
-  };
-  add(refused, "refused (" + errors + ")");
-  add(given_up, "given up for want of an answer");
-  return parts;
-}
-
-/// "producers and consumers", or those of them that there are.
-std::string kinds_of(const std::vector<cluster::DataClients>& clients) {
-  const auto reads = std::ranges::count(clients, true, &cluster::DataClients::reads);
-  return reads == 0 ? "producers" : reads == std::ssize(clients) ? "consumers" : "producers and consumers";
-}
-
-/// What became of producers and consumers: of each set of clients its worst stretch.
-std::vector<std::string> data_troubles(const Chronicle& seen, const Facts& facts, const Measures& measures) {
-  std::vector<std::string> parts;
-  const auto add_worst = [&](std::int32_t client, bool over) {
-    std::int64_t most = 0;  // perhaps at another time than the longest
-    Duration longest{};
-    int times = 0;
-    for (const DataStandstill& standstill : facts.data) {
-      if (standstill.client != client || standstill.over != over || standstill.longest < kNoticed) continue;
-      most = std::max<std::int64_t>(most, standstill.partitions);
-      longest = std::max(longest, standstill.longest);
-      ++times;
-    }
-    if (times == 0) return;
-    const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
-    const std::string how_long = over ? fmt::format("for {}{}", most == 1 && times == 1 ? "" : "up to ", about(longest))
-                                      : until_the_end(seen);
-    parts.push_back(fmt::format("{} could not {} {}{} of {} {}{}", who(seen.clients, client),
-                                clients.reads ? "read" : "write to", times > 1 && most > 1 ? "up to " : "",
-                                grouped(most), plural(clients.partitions, "partition", "partitions"),
-                                how_long, times > 1 ? fmt::format(", {} times", times) : ""));
-  };
-  for (std::int32_t client = 0; client < std::ssize(seen.clients); ++client) {
-    add_worst(client, false);
-    add_worst(client, true);
-  }
-  const auto add = [&](std::int64_t records, const std::string& what) {
-    if (records == 0) return;
-    parts.push_back(fmt::format("{} {} {}", plural(records, "record", "records"), records == 1 ? "was" : "were", what));
-  };
-  add(measures.data.lost, "lost although acknowledged");
-  add(measures.data.failed, "given up by producers");
-  return parts;
-}
-
-/// What clients went through, in one sentence without its full stop.
-std::string summary(const Chronicle& seen, const Facts& facts, const Measures& measures) {
-  const Unavailable& unavailable = measures.unavailable;
-  std::string text;
-  const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
-  const auto in_all = [](Duration longest, Duration sum) {
-    return sum > longest + longest / 10 ? fmt::format(" at a time, {} in all", about(sum)) : std::string();
-  };
-
-  for (const TopicsGone& gone : seen.vanished) add(topics_text(gone) + " vanished from ZooKeeper");
-  if (measures.topics_lost > 0) {
-    add(fmt::format("{} that clients had created {} lost on the way back",
-                    plural(measures.topics_lost, "topic", "topics"), measures.topics_lost == 1 ? "was" : "were"));
-  }
-  std::vector<NodeId> out;
-  for (const Fencing& fencing : seen.fencings) {
-    if (!fencing.asked) out.push_back(fencing.broker);
-  }
-  if (out = ascending(std::move(out)); !out.empty()) {
-    add(fmt::format("{} of {} {} {}", out.size(),
-                    plural(std::ssize(seen.brokers), "broker", "brokers"),
-                    out.size() == 1 ? "was" : "were", out_of_service(seen.coordination)));
-  }
-  if (unavailable.partitions_longest >= kNoticed) {
-    // Most were without one at one time, and one of them for longest perhaps at another.
-    const auto most = [](const UnservedStretch& stretch) { return stretch.noticed.most; };
-    const UnservedStretch::Noticed& worst = std::ranges::max_element(facts.unserved, {}, most)->noticed;
-    const bool one = worst.most == 1;
-    add(fmt::format("{}{} of {}{} had no working leader, {}", one ? "" : "up to ", grouped(worst.most),
-                    plural(worst.of, "partition", "partitions"), one ? "" : " at a time",
-                    who_waited(worst, unavailable.partitions_longest)));
-  }
-  const std::vector<std::string> data = data_troubles(seen, facts, measures);
-  for (const std::string& part : data) add(part);
-  if (unavailable.controller_longest >= kNoticed) {
-    add(fmt::format("no controller could act for {}{}", about(unavailable.controller_longest),
-                    in_all(unavailable.controller_longest, unavailable.controller)));
-  }
-  if (unavailable.changes_longest >= kNoticed) {
-    add(fmt::format("no metadata change succeeded for {}{}", about(unavailable.changes_longest),
-                    in_all(unavailable.changes_longest, unavailable.changes)));
-  }
-  if (!facts.hangs.empty()) {
-    std::int64_t changes = 0;
-    for (const Hang& hang : facts.hangs) changes += hang.changes;
-    const auto worst = std::ranges::max_element(facts.hangs, {}, &Hang::longest);
-    add(fmt::format("{} hung for {}{}, while others succeeded",
-                    plural(changes, "metadata change", "metadata changes"),
-                    changes == 1 ? "" : "up to ", about(worst->longest)));
-  }
-  for (const std::string& part : failed_changes(measures.operations)) add(part);
-  const auto before = commit_latency(measures, When::kBefore).quantile(500'000);
-  const bool same_log = seen.coordination != Coordination::kMigration;  // in a move most of it is the copy
-  for (const When when : {When::kDuring, When::kAfter}) {
-    const auto then = commit_latency(measures, when).quantile(500'000);
-    if (!same_log || !before || !then || *then < *before + *before / 2 || Duration(*then - *before) < kSlower) continue;
-    add(fmt::format("{} faults a commit took {} instead of {}", line(when), about(Duration(*then)),
-                    about(Duration(*before))));
-  }
-  if (text.empty()) {  // nothing stood still, but somebody may have waited all the same
-    const Sorted took(measures.operations.latency_ns());
-    const auto longest = took.max();
-    const auto usual = took.quantile(500'000);
-    if (longest && Duration(*longest) >= std::chrono::seconds(1) && *longest >= 10 * *usual) {
-      add(fmt::format("a metadata change took up to {} instead of {}", about(Duration(*longest)),
-                      about(Duration(*usual))));
-    }
-  }
-  if (!text.empty() && data.empty() && !seen.clients.empty()) add(kinds_of(seen.clients) + " went on as usual");
-  if (!text.empty()) return text;
-  if (!seen.clients.empty()) return "clients noticed nothing";
-  return measures.operations.ok + measures.operations.failed == 0 ? "no client asked for anything"
-                                                                  : "clients noticed nothing";
-}
 
 }  // namespace
 
 void tell(const Chronicle& chronicle, const Facts& facts, Time began, Measures& measures) {
   Teller teller(chronicle, facts, began, measures);
   measures.story = teller.story();
-  const std::string headline = teller.headline();
-  measures.summary = headline + (headline.empty() ? "" : "; ") + summary(chronicle, facts, measures);
+  measures.summary = summary_sentence(chronicle, facts, measures, teller.headline());
 }
 
 }  // namespace kraftsim::measure

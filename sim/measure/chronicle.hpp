@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/fault_seen.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/measure/reason_log.hpp"
 #include "sim/measure/unserved.hpp"
 
 namespace kraftsim::measure {
@@ -112,6 +114,32 @@ struct FaultWaiting {
   Duration after{};
   std::optional<Time> since{};  // that state
 };
+/// The end of a process, which may be followed by its next start.
+struct Restart {
+  NodeId node;
+  Time stopped{};
+  bool unclean = false;
+};
+/// `total` is the number of partitions in the cluster at that time.
+struct IsrChange {
+  NodeId broker;
+  Time at{};
+  cluster::IsrChanged what{};
+  std::int64_t total = 0;
+  std::int64_t unreplicated = 0;  // of these: partitions with one replica
+};
+struct LeaderElection {
+  Time at{};
+  Time last{};
+  cluster::LeadersElected what{};
+  std::int64_t total = 0;
+};
+struct MetadataLoss {
+  NodeId node;
+  Time at{};
+  cluster::MetadataLost what{};
+  std::int64_t topics = 0;  // in the cluster before the loss
+};
 struct Chronicle {
   cluster::Coordination coordination{};
   std::vector<NodeId> controllers{};  // KRaft's
@@ -119,6 +147,8 @@ struct Chronicle {
   std::vector<NodeId> brokers{};
   std::vector<NodeId> without_flag{};  // controllers that the scenario keeps from taking part in a move
   std::vector<cluster::DataClients> clients{};
+  std::map<NodeId, NodeId> partners{};  // the two of a process, each to the other
+  bool has_topics = false;
   FaultsSeen faults{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // then these; whatever else stood stands for good
   std::vector<std::pair<NodeId, Time>> ended{};                  // processes, by themselves
@@ -136,6 +166,12 @@ struct Chronicle {
   std::vector<EndedEarly> ended_early{};
   std::vector<FaultWaiting> waiting{};
   std::vector<TopicsGone> vanished{};
+  std::vector<Restart> restarts{};
+  std::map<NodeId, Restart> down{};  // processes that have not started again
+  std::vector<std::pair<NodeId, Time>> unfenced{};
+  std::vector<IsrChange> isr_changes{};
+  std::vector<LeaderElection> elections{};
+  std::vector<MetadataLoss> metadata_losses{};
   std::vector<NodeId> behind{};  // voters that ran and had not caught up at the end
   bool cut_short = false;        // a broken promise ended the run before its time
 };
@@ -147,6 +183,7 @@ struct Facts {
   const std::vector<Standstill>& standstills;  // those worth a word
   const std::vector<Hang>& hangs;
   const std::vector<DataStandstill>& data;
+  const ReasonLog& reasons;
   Time end{};
 };
 

@@ -5,6 +5,14 @@
 #include <utility>
 
 namespace kraftsim::measure {
+namespace {
+
+// A leader that wakes up and finds its session gone a moment later was none in between.
+constexpr Duration kMoment = std::chrono::milliseconds(20);
+// An idle leader may commit nothing. If it has stayed active for this long, it has recovered all the same.
+constexpr Duration kProbation = std::chrono::seconds(5);
+
+}  // namespace
 
 Command::Command(const cluster::ClusterSpec& spec)
     : naming_(spec.coordination), coordination_(spec.coordination), outages_{{}} {
@@ -45,7 +53,7 @@ void Command::set_active(std::optional<NodeId> controller, const Presence& prese
   }
   if (active_) terms_.back().to = at;
   if (controller) terms_.push_back({.controller = *controller, .from = at, .to = {}});
-  if (unproven_) {
+  if (is_unproven(at)) {
     outages_.back().to.reset();
     lost_ = true;
     unproven_ = false;
@@ -72,6 +80,14 @@ void Command::set_ensemble_leader(std::optional<NodeId> server, const Presence& 
   look(presence, at);
 }
 
+bool Command::is_unproven(Time at) const { return unproven_ && at - *outages_.back().to < kProbation; }
+
+void Command::finish(Time end) {
+  count_reason(end);
+  Outage& last = outages_.back();
+  last.provisional = !lost_ && (is_unproven(end) || (last.before == active_ && end - *last.to < kMoment));
+}
+
 void Command::committed() { unproven_ = false; }
 
 void Command::stands() {
@@ -88,14 +104,15 @@ void Command::look(const Presence& presence, Time at) {
   count_reason(at);
   // Who led the ensemble and has died does not lead it when it is back.
   if (ensemble_leader_ && presence.state(*ensemble_leader_) == ProcessState::kDown) ensemble_leader_.reset();
+  const bool ensemble_serves =
+      coordination_ == cluster::Coordination::kKraft || (ensemble_leader_ && has_majority(*ensemble_leader_, presence));
+  ensemble_lost_ = ensemble_serves ? std::nullopt : std::optional(ensemble_lost_.value_or(at));
   const bool can = can_commit(presence);
   if (can && lost_) {
     outages_.back().to = at;
     lost_ = false;
     unproven_ = coordination_ == cluster::Coordination::kKraft;
   } else if (!can && !lost_) {
-    // A leader that wakes up and finds its session gone a moment later was none in between.
-    constexpr Duration kMoment = std::chrono::milliseconds(20);
     if (at - *outages_.back().to < kMoment) {
       outages_.back().to.reset();
     } else {

@@ -29,6 +29,7 @@ struct Outage {
   std::int64_t attempts = 0;           // to win an election
   Duration no_majority{};              // for so long none could come about
   bool one_voter = false;              // there was no more than one in the end
+  bool provisional = false;            // it ended so shortly before the run did that it may yet continue
 };
 
 class Command {
@@ -48,17 +49,20 @@ class Command {
   /// A voter stands for election.
   void stands();
   /// Counts up to the end of the run.
-  void finish(Time end) { count_reason(end); }
+  void finish(Time end);
 
   [[nodiscard]] const std::optional<NodeId>& active() const { return active_; }
   /// Since when nobody could commit, if so.
   [[nodiscard]] std::optional<Time> lost_since() const;
+  /// Since when the ZooKeeper ensemble has had no leader with a quorum, if so.
+  [[nodiscard]] std::optional<Time> ensemble_lost_since() const { return ensemble_lost_; }
   [[nodiscard]] const std::vector<Term>& terms() const { return terms_; }
   /// In order of time; the last one may be under way.
   [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
 
  private:
   void follow(cluster::Coordination coordination);
+  [[nodiscard]] bool is_unproven(Time at) const;
   [[nodiscard]] bool can_commit(const Presence& presence) const;
   [[nodiscard]] bool has_majority(NodeId leader, const Presence& presence) const;
   [[nodiscard]] bool could_have_majority(const Presence& presence) const;
@@ -75,6 +79,7 @@ class Command {
   std::vector<cluster::Problem> mistakes_;     // in the nodes' files
   std::set<std::pair<NodeId, NodeId>> apart_;  // by those: a candidate, and a voter that its requests do not reach
   std::optional<NodeId> ensemble_leader_;
+  std::optional<Time> ensemble_lost_;
   std::optional<NodeId> active_;
   std::vector<Term> terms_;
   std::vector<Outage> outages_;

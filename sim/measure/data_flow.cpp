@@ -1,4 +1,4 @@
-// Partitions that stand at the same time, or one shortly after the other, stand together.
+// An outage ends when the last partition that the clients had reported recovers. Later reports never reopen it.
 #include "sim/measure/data_flow.hpp"
 
 #include <algorithm>
@@ -7,46 +7,43 @@
 namespace kraftsim::measure {
 
 void DataFlow::stands(const cluster::PartitionStands& what) {
-  open_.try_emplace({what.client, what.partition}, what.since);
+  Client& client = clients_[what.client];
+  if (client.open.empty()) client.outages.emplace_back();
+  client.open.try_emplace(what.partition, what.since);
 }
 
 void DataFlow::flows(const cluster::PartitionFlows& what, Time at) {
-  const Partition partition{what.client, what.partition};
-  const auto open = open_.extract(partition);
+  Client& client = clients_[what.client];
+  if (client.open.empty() && client.recovered != at) client.outages.emplace_back();
+  const auto open = client.open.extract(what.partition);
   // Records that were given up meanwhile (delivery.timeout.ms) had waited before the one that got through.
   const Time from = open.empty() ? what.since : std::min(what.since, open.mapped());
-  waits_.push_back({.partition = partition, .from = from, .to = at});
+  client.outages.back().push_back({.from = from, .to = at, .partition = what.partition});
+  client.recovered = at;
 }
 
 std::vector<DataStandstill> DataFlow::standstills(Time began, Time end) const {
-  constexpr Duration kTogether = std::chrono::seconds(1);
-  std::vector<Wait> waits = waits_;
-  for (const auto& [partition, since] : open_) {
-    waits.push_back({.partition = partition, .from = since, .to = end, .over = false});
-  }
-  std::erase_if(waits, [&](const Wait& wait) { return wait.to <= began; });
-  // What never ends is told apart: it is mostly few of those that stand at first.
-  std::ranges::sort(waits, {}, [](const Wait& wait) {
-    return std::tuple(wait.partition.first, wait.over, wait.from, wait.partition.second);
-  });
   std::vector<DataStandstill> standstills;
-  std::set<Partition> partitions;
-  Time latest{};  // that belongs to the last
-  for (const Wait& wait : waits) {
-    const Time from = std::max(wait.from, began);
-    const bool together = !standstills.empty() && standstills.back().client == wait.partition.first &&
-                          standstills.back().over == wait.over && from <= latest + kTogether;
-    if (!together) {
-      standstills.push_back({.client = wait.partition.first, .from = from, .to = wait.to, .over = wait.over});
-      partitions.clear();
-      latest = from;
+  for (auto [index, client] : clients_) {
+    for (const auto& [partition, since] : client.open) {
+      client.outages.back().push_back({.from = since, .to = end, .over = false, .partition = partition});
     }
-    partitions.insert(wait.partition);
-    DataStandstill& last = standstills.back();
-    last.to = std::max(last.to, wait.to);
-    last.partitions = std::ssize(partitions);
-    last.longest = std::max<Duration>(last.longest, wait.to - from);
-    latest = wait.over ? last.to : from;
+    for (std::vector<PartitionWait>& waits : client.outages) {
+      DataStandstill outage{.client = index, .from = end};
+      std::set<std::int32_t> partitions;
+      for (PartitionWait wait : waits) {
+        wait.from = std::max(wait.from, began);
+        if (wait.to <= wait.from) continue;
+        outage.from = std::min(outage.from, wait.from);
+        outage.to = std::max(outage.to, wait.to);
+        outage.longest = std::max(outage.longest, wait.length());
+        outage.over = outage.over && wait.over;
+        outage.waits.push_back(wait);
+        partitions.insert(wait.partition);
+      }
+      outage.partitions = std::ssize(partitions);
+      if (!partitions.empty()) standstills.push_back(std::move(outage));
+    }
   }
   std::ranges::stable_sort(standstills, {}, &DataStandstill::from);
   return standstills;

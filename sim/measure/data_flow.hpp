@@ -11,13 +11,14 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 
 using kraft::Duration;
 using kraft::Time;
 
-/// Some partitions could not be written to, or read, by one set of clients.
+/// One set of clients could not write to, or read, at least one partition.
 struct DataStandstill {
   std::int32_t client = 0;  // its place in Workload::data_clients
   Time from{};
@@ -25,6 +26,7 @@ struct DataStandstill {
   std::int64_t partitions = 0;  // that stood at some time in it
   Duration longest{};           // that one of them stood
   bool over = true;             // not cut short by the end of the run
+  std::vector<PartitionWait> waits{};
 };
 
 class DataFlow {
@@ -35,15 +37,12 @@ class DataFlow {
   [[nodiscard]] std::vector<DataStandstill> standstills(Time began, Time end) const;
 
  private:
-  using Partition = std::pair<std::int32_t, std::int32_t>;  // of which client
-  struct Wait {
-    Partition partition;
-    Time from{};
-    Time to{};
-    bool over = true;
+  struct Client {
+    std::map<std::int32_t, Time> open;                // by partition
+    std::vector<std::vector<PartitionWait>> outages;  // the last one continues while `open` is not empty
+    Time recovered = kraft::kNever;                   // when a partition last did
   };
-  std::map<Partition, Time> open_;
-  std::vector<Wait> waits_;  // that are over
+  std::map<std::int32_t, Client> clients_;
 };
 
 /// "producers", "consumers"; "producers with acks=1" where others differ in that.

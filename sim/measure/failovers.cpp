@@ -71,6 +71,7 @@ void Failovers::reached(const cluster::Observation& observation, const cluster::
     leader_epoch_ = reached.epoch;
     served_.clear();
     forwards_.clear();
+    started_later_.clear();
   }
   if (reached.epoch == won_ && !begins_failover(reached.phase)) {
     if (last_is_won_) reach(failovers_.back(), reached.phase, observation.at);
@@ -87,7 +88,7 @@ void Failovers::reached(const cluster::Observation& observation, const cluster::
 void Failovers::served(NodeId broker, const cluster::BrokerServed& by, Time at) {
   if (by.controller != leader_) return;
   const bool first = by.for_clients ? forwards_.insert(broker).second : served_.emplace(broker, at).second;
-  if (first && kraft_ && last_is_won_ && leader_epoch_ == won_) {
+  if (first && counts(broker) && kraft_ && last_is_won_ && leader_epoch_ == won_) {
     Failover& failover = failovers_.back();
     auto turned = std::ranges::find(failover.brokers, broker, &Turned::broker);
     if (turned == failover.brokers.end()) turned = failover.brokers.insert(turned, {.broker = broker});
@@ -119,7 +120,20 @@ void Failovers::down(NodeId node) {
 }
 
 void Failovers::up(NodeId node) {
-  if (cluster::is_broker(node)) brokers_up_.insert(node);
+  if (!cluster::is_broker(node)) return;
+  brokers_up_.insert(node);
+  started_later_.insert(node);
+}
+
+bool Failovers::counts(NodeId broker) const { return !excused_.contains(broker) && !started_later_.contains(broker); }
+
+std::vector<NodeId> Failovers::awaited_brokers() const {
+  std::vector<NodeId> awaited;
+  if (!last_is_won_ || leader_epoch_ != won_ || failovers_.back().at(Phase::kBrokersServed)) return awaited;
+  for (const NodeId broker : brokers_up_) {
+    if (counts(broker) && broker != leader_ && !served_.contains(broker)) awaited.push_back(broker);
+  }
+  return awaited;
 }
 
 // ---- reading them back ----
@@ -225,7 +239,7 @@ void Failovers::settle_brokers() {
   Time last = failover.fault_at + *active;
   bool any = false;
   for (const NodeId broker : brokers_up_) {
-    if (excused_.contains(broker)) continue;
+    if (!counts(broker)) continue;
     any = true;
     if (broker == *leader_) continue;  // ZooKeeper: the controller is a broker too, and needs nobody to tell it
     const auto served = served_.find(broker);
@@ -244,12 +258,19 @@ bool Failovers::leader_is_struck(const FaultsSeen& faults) const {
 bool Failovers::settled(const FaultsSeen& faults) const {
   if (!last_is_won_ || leader_epoch_ != won_ || leader_is_struck(faults)) return false;
   const Failover& last = failovers_.back();
-  return (brokers_up_.empty() || last.at(Phase::kBrokersServed)) &&
+  const bool nothing_to_serve = std::ranges::includes(started_later_, brokers_up_);
+  return (nothing_to_serve || last.at(Phase::kBrokersServed)) &&
          (!kraft_ || !quorum_ || last.at(Phase::kEstablished));
 }
 
 std::vector<Failover> Failovers::finish(Time end, const FaultsSeen& faults, std::optional<Time> lost_since) const {
   std::vector<Failover> failovers = failovers_;
+  if (kraft_) {
+    for (const NodeId broker : awaited_brokers()) {
+      std::vector<Turned>& brokers = failovers.back().brokers;
+      if (std::ranges::count(brokers, broker, &Turned::broker) == 0) brokers.push_back({.broker = broker});
+    }
+  }
   // One that never ended is one if there is a new leader, or no controller, to show for it.
   const Signal* elected = last_elected();
   if (elected != nullptr) {

@@ -53,6 +53,8 @@ class Failovers {
   /// True once there was a failover after every fault that struck a leader, and the last one has reached every phase
   /// that is to be expected of it.
   [[nodiscard]] bool settled(const FaultsSeen& faults) const;
+  /// Brokers that were up at the last election and have yet to get a response from its winner.
+  [[nodiscard]] std::vector<NodeId> awaited_brokers() const;
   /// With what is open at the end.
   [[nodiscard]] std::vector<Failover> finish(Time end, const FaultsSeen& faults, std::optional<Time> lost_since) const;
 
@@ -75,6 +77,7 @@ class Failovers {
   [[nodiscard]] Origin origin_of(Time until, const FaultsSeen& faults, std::optional<Time> lost_since) const;
   [[nodiscard]] Failover fold(const Origin& origin, std::optional<std::int64_t> won, Time until) const;
   [[nodiscard]] bool leader_is_struck(const FaultsSeen& faults) const;
+  [[nodiscard]] bool counts(NodeId broker) const;
   void settle_brokers();
 
   bool kraft_ = true;
@@ -84,6 +87,7 @@ class Failovers {
 
   std::set<NodeId> brokers_up_;
   std::set<NodeId> excused_;
+  std::set<NodeId> started_later_;  // than the newest leader was elected: their downtime is not part of the failover
   std::optional<NodeId> leader_;  // the newest one elected, while its process lives
   std::int64_t leader_epoch_ = -1;
   std::map<NodeId, Time> served_;  // brokers, by the newest leader

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/measure/model_gaps.hpp"
 #include "sim/measure/statistics.hpp"
 
 namespace kraftsim::measure {
@@ -59,6 +60,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     : command_(spec), failovers_(spec), knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
+  chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
   for (const cluster::NodeSpec& node : spec.coordinators) {
     const bool server = spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id);
     (server ? chronicle_.servers : chronicle_.controllers).push_back(node.id);
@@ -69,7 +71,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     brokers_.push_back(broker.id);
     chronicle_.brokers.push_back(broker.id);
     const auto partner = cluster::partner_of(spec, broker.id);
-    if (partner) partners_.insert({{broker.id, *partner}, {*partner, broker.id}});
+    if (partner) chronicle_.partners.insert({{broker.id, *partner}, {*partner, broker.id}});
   }
 }
 
@@ -84,7 +86,9 @@ void Recorder::begin(Time at) {
                 .servers = std::move(chronicle_.servers),
                 .brokers = std::move(chronicle_.brokers),
                 .without_flag = std::move(chronicle_.without_flag),
-                .clients = std::move(chronicle_.clients)};
+                .clients = std::move(chronicle_.clients),
+                .partners = std::move(chronicle_.partners),
+                .has_topics = chronicle_.has_topics};
 }
 
 // ---- faults, processes, links ----
@@ -173,15 +177,22 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
     roles_.leave(node, at);
     failovers_.down(node);
     if (told_to_end_.erase(node) == 0 && at >= began_) chronicle_.ended.emplace_back(node, at);
+    const auto partner = chronicle_.partners.find(node);
+    bool clean = false;
     for (CleanStop& stop : chronicle_.stops) {
       if (stop.node == node && !stop.ended) stop.ended = at;
+      const bool same_process =
+          stop.node == node || (partner != chronicle_.partners.end() && stop.node == partner->second);
+      clean = clean || (same_process && !stop.back);
     }
+    chronicle_.down[node] = {.node = node, .stopped = at, .unclean = !clean};
     if (cluster::is_broker(node)) not_ready_.insert(node);
   } else if (before == ProcessState::kDown) {
     failovers_.up(node);
+    if (const auto down = chronicle_.down.extract(node)) chronicle_.restarts.push_back(down.mapped());
     for (CleanStop& stop : chronicle_.stops) stop.back = stop.back || stop.node == node;
-    const auto found = partners_.find(node);
-    const NodeId partner = found == partners_.end() ? node : found->second;
+    const auto found = chronicle_.partners.find(node);
+    const NodeId partner = found == chronicle_.partners.end() ? node : found->second;
     for (FaultSeen& fault : chronicle_.faults) {
       const auto struck = [&](NodeId each) { return each == node || each == partner; };
       if (fault.ended == at && std::ranges::any_of(fault.nodes, struck)) fault.started.push_back(node);
@@ -293,6 +304,7 @@ void Recorder::on(const Observation& observation, const cluster::BrokerFenceChan
   failovers_.excused(broker, changed.fenced && !could);
   if (!changed.fenced) {
     not_ready_.erase(broker);
+    chronicle_.unfenced.emplace_back(broker, at);
     look_at_broker(broker, at);
   }
   const auto open = std::find_if(chronicle_.fencings.rbegin(), chronicle_.fencings.rend(),
@@ -354,6 +366,10 @@ void Recorder::on(const Observation& observation, const cluster::LeaderlessParti
 
 void Recorder::on(const Observation& observation, const cluster::PartitionsLed& led) {
   unserved_.led(observation.node, led, observation.at);
+}
+
+void Recorder::on(const Observation& observation, const cluster::LeadersMoved& moved) {
+  unserved_.moved(moved, observation.at);
 }
 
 void Recorder::on(const Observation& observation, const cluster::VotersChanged& changed) {
@@ -453,6 +469,35 @@ void Recorder::on(const Observation& observation, const cluster::RecordsLost& lo
   }
 }
 
+void Recorder::on(const Observation& observation, const cluster::Reason& reason) {
+  reasons_.add(observation.node, reason, observation.at);
+}
+
+void Recorder::on(const Observation&, const cluster::TopicsCounted& counted) { topics_ = counted; }
+
+void Recorder::on(const Observation& observation, const cluster::IsrChanged& changed) {
+  if (observation.at < began_) return;
+  chronicle_.isr_changes.push_back({.broker = observation.node,
+                                    .at = observation.at,
+                                    .what = changed,
+                                    .total = std::max(topics_.partitions, changed.partitions),
+                                    .unreplicated = topics_.unreplicated});
+}
+
+void Recorder::on(const Observation& observation, const cluster::LeadersElected& elected) {
+  if (observation.at < began_) return;
+  chronicle_.elections.push_back({.at = observation.at,
+                                  .last = observation.at,
+                                  .what = elected,
+                                  .total = std::max(topics_.partitions, elected.partitions)});
+}
+
+void Recorder::on(const Observation& observation, const cluster::MetadataLost& lost) {
+  measures_.metadata_lost += lost.records;
+  chronicle_.metadata_losses.push_back(
+      {.node = observation.node, .at = observation.at, .what = lost, .topics = topics_.topics});
+}
+
 // ---- a move from ZooKeeper ----
 
 void Recorder::on(const Observation& observation, const cluster::MigrationEntered& entered) {
@@ -547,6 +592,7 @@ void Recorder::on(const Observation& observation, const cluster::OperatorActed& 
     // Who has nothing to close has ended in the same moment.
     const bool has_ended = std::erase(chronicle_.ended, std::pair(node, observation.at)) > 0;
     if (!has_ended && presence_.state(node) == ProcessState::kDown) continue;
+    if (const auto down = chronicle_.down.find(node); down != chronicle_.down.end()) down->second.unclean = false;
     chronicle_.stops.push_back(
         {.node = node, .asked = observation.at, .ended = has_ended ? std::optional(observation.at) : std::nullopt});
   }
@@ -564,6 +610,8 @@ void Recorder::on(const Observation& observation, const cluster::OperatorActed& 
 Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) const {
   Measures measures = measures_;
   measures.coordination = chronicle_.coordination;
+  measures.end = end - began_.time_since_epoch();
+  measures.cut_short = cut_short;
   measures.failovers = failovers_.finish(end, chronicle_.faults, command_.lost_since());
   measures.ensemble = ensemble_.decided();
   Unavailable& unavailable = measures.unavailable;
@@ -579,8 +627,9 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
     unavailable.controller_longest = std::max(unavailable.controller_longest, to - outage.from);
     measures.missed.push_back({.what = Missed::What::kController,
                                .from = outage.from,
-                               .to = outage.to,
-                               .why = why(outage, to - outage.from, measures.failovers)});
+                               .to = outage.provisional ? std::nullopt : outage.to,
+                               .why = why(outage, to - outage.from, measures.failovers),
+                               .longest = to - outage.from});
     outages.push_back(std::move(outage));
   }
 
@@ -593,11 +642,12 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
     measures.missed.push_back({.what = Missed::What::kPartitions,
                                .from = stretch.from,
                                .to = stretch.over ? std::optional(stretch.to) : std::nullopt,
-                               .partitions = stretch.most});
+                               .partitions = stretch.most,
+                               .longest = stretch.longest});
   }
 
   Changes changes = changes_;
-  changes.finish(end, floor_of(measures.operations));
+  changes.finish(end, floor_of(measures.operations), unanswered_);
   for (const Time asked : unanswered_) {
     if (end - asked < kNoticed) continue;  // as long as any may take
     measures.operations.asked.push_back(
@@ -608,9 +658,11 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   for (const Standstill& standstill : changes.standstills()) {
     unavailable.changes += standstill.length();
     unavailable.changes_longest = std::max(unavailable.changes_longest, standstill.length());
+    const bool ended = standstill.over && !standstill.provisional;
     measures.missed.push_back({.what = Missed::What::kChanges,
                                .from = standstill.from,
-                               .to = standstill.over ? std::optional(standstill.to) : std::nullopt});
+                               .to = ended ? std::optional(standstill.to) : std::nullopt,
+                               .longest = standstill.length()});
   }
 
   measures.data.clients = chronicle_.clients;
@@ -622,7 +674,8 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
     measures.missed.push_back({.what = reads ? Missed::What::kReading : Missed::What::kWriting,
                                .from = standstill.from,
                                .to = standstill.over ? std::optional(standstill.to) : std::nullopt,
-                               .partitions = standstill.partitions});
+                               .partitions = standstill.partitions,
+                               .longest = standstill.longest});
   }
 
   for (const Term& term : command_.terms()) {
@@ -644,6 +697,8 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   measures.roles = roles_.since(began_);
   measures.processes = processes_.since(began_);
   measures.voters_behind = std::ssize(behind);
+  measures.unfinished = unfinished(measures, end);
+  measures.not_modelled = model_gaps(chronicle_, end);
 
   Chronicle chronicle = chronicle_;
   chronicle.behind = std::move(behind);
@@ -654,12 +709,41 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
         .standstills = changes.standstills(),
         .hangs = changes.hangs(),
         .data = data_standstills,
+        .reasons = reasons_,
         .end = end},
        began_, measures);
 
   std::ranges::stable_sort(measures.missed, {}, &Missed::from);
   count_from_zero(measures, began_.time_since_epoch());
   return measures;
+}
+
+Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
+  Unfinished open;
+  for (const CleanStop& stop : chronicle_.stops) {
+    if (stop.ended && !stop.killed) continue;
+    open.shutdown = std::max(open.shutdown.value_or(Duration{}), stop.ended.value_or(end) - stop.asked);
+  }
+  if (const auto lost = command_.ensemble_lost_since()) open.ensemble_failover = end - std::max(*lost, began_);
+  const Sessions& sessions = measures.sessions;
+  if (!sessions.writes_ns.empty() && (open.ensemble_failover || end - sessions.last_write > sessions.write_gap)) {
+    open.zookeeper_write = end - sessions.last_write;
+  }
+  open.brokers = failovers_.awaited_brokers();
+  if (!measures.failovers.empty()) {
+    constexpr Duration kFollowsWithin = std::chrono::seconds(2);  // unless it is stuck, and then it is behind
+    const Failover& last = measures.failovers.back();
+    const Duration active_for = end - last.fault_at - last.at(Phase::kActive).value_or(Duration{});
+    open.established = chronicle_.controllers.size() > 1 && (measures.voters_behind > 0 || active_for < kFollowsWithin);
+  }
+  Duration detection = std::chrono::seconds(1);
+  for (const cluster::DataClients& clients : chronicle_.clients) {
+    detection = std::max(detection, clients.every + kNoticed);
+  }
+  open.recent_fault = std::ranges::any_of(chronicle_.faults, [&](const FaultSeen& fault) {
+    return !fault.ended && !fault.nodes.empty() && end - fault.at < detection;
+  });
+  return open;
 }
 
 /// Whoever was fenced, with the fault that had struck it before that.
@@ -687,7 +771,9 @@ std::vector<Fenced> Recorder::fencings() const {
 /// if there are no others, the quickest tenth of them tells.
 Duration Recorder::floor_of(const Operations& operations) const {
   std::vector<std::int64_t> latencies = operations.latency_ns();
-  if (usual_operations_ > 0) latencies.resize(usual_operations_);
+  constexpr std::size_t kFirstOperations = 50;  // later ones must not change what counted as an outage before them
+  latencies.resize(
+      std::min({latencies.size(), kFirstOperations, usual_operations_ > 0 ? usual_operations_ : SIZE_MAX}));
   const Sorted sorted(std::move(latencies));
   const Duration usual(sorted.quantile(usual_operations_ > 0 ? 500'000 : 100'000).value_or(0));
   return std::max(kNoticed, 4 * usual);

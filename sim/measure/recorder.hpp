@@ -65,7 +65,7 @@ class Recorder {
   [[nodiscard]] bool settled() const { return command_.active() && failovers_.settled(chronicle_.faults); }
 
   /// Closes what is open and hands everything over, with times that count from `begin`. `behind`: the voters that run
-  /// and have not caught up. `cut_short`: a broken promise ended the run before its time.
+  /// and have not caught up. `cut_short`: see Measures.
   [[nodiscard]] Measures finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false) const;
 
  private:
@@ -79,6 +79,7 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::OperationDone& done);
   void on(const cluster::Observation& observation, const cluster::LeaderlessPartitions& partitions);
   void on(const cluster::Observation& observation, const cluster::PartitionsLed& led);
+  void on(const cluster::Observation& observation, const cluster::LeadersMoved& moved);
   void on(const cluster::Observation& observation, const cluster::VotersChanged& changed);
   void on(const cluster::Observation& observation, const cluster::DamageRead& damage);
   void on(const cluster::Observation& observation, const cluster::GaveUp& gave_up);
@@ -93,11 +94,11 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::RecordsFailed& failed);
   void on(const cluster::Observation& observation, const cluster::RecordsLost& lost);
   void on(const cluster::Observation&, const cluster::PartitionLed&) {}
-  void on(const cluster::Observation&, const cluster::Reason&) {}
-  void on(const cluster::Observation&, const cluster::TopicsCounted&) {}
-  void on(const cluster::Observation&, const cluster::IsrChanged&) {}
-  void on(const cluster::Observation&, const cluster::LeadersElected&) {}
-  void on(const cluster::Observation&, const cluster::MetadataLost&) {}
+  void on(const cluster::Observation& observation, const cluster::Reason& reason);
+  void on(const cluster::Observation& observation, const cluster::TopicsCounted& counted);
+  void on(const cluster::Observation& observation, const cluster::IsrChanged& changed);
+  void on(const cluster::Observation& observation, const cluster::LeadersElected& elected);
+  void on(const cluster::Observation& observation, const cluster::MetadataLost& lost);
   void on(const cluster::Observation& observation, const cluster::MigrationEntered& entered);
   void on(const cluster::Observation& observation, const cluster::MigrationWorked& worked);
   void on(const cluster::Observation& observation, const cluster::MigrationAwaits& awaits);
@@ -109,6 +110,7 @@ class Recorder {
 
   [[nodiscard]] When when() const;
   [[nodiscard]] std::vector<Fenced> fencings() const;
+  [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void blame_faults(Time at);
@@ -128,6 +130,8 @@ class Recorder {
   Lanes roles_;
   Lanes processes_;
   Chronicle chronicle_;
+  ReasonLog reasons_;
+  cluster::TopicsCounted topics_;
   FaultsSeen causes_;  // as causes() last gave them
   Measures measures_;
   Time began_{};
@@ -136,7 +140,6 @@ class Recorder {
   std::size_t usual_operations_ = 0;  // that succeeded before the first fault
 
   std::vector<NodeId> brokers_;
-  std::map<NodeId, NodeId> partners_;  // the two of a process, each to the other
   std::set<NodeId> not_ready_;     // brokers that have started and are not yet let in
   std::set<NodeId> told_to_end_;   // by a fault: their end is no news
   std::int64_t new_sessions_ = 0;  // since the last expiry

@@ -43,6 +43,12 @@ std::string line(Kind kind) {
   return {};
 }
 
+Time start_of(const Entry& entry) {
+  const bool at_its_end =
+      entry.kind == Kind::kStopped || entry.kind == Kind::kEnsembleLeader || entry.kind == Kind::kBrokersBack;
+  return at_its_end ? entry.at - entry.duration.value_or(Duration{}) : entry.at;
+}
+
 std::string title(Kind kind) {
   switch (kind) {
     case Kind::kFault: return "fault";

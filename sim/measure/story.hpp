@@ -1,7 +1,8 @@
 // The story of a run: what happened to the cluster, in the order of time and in words that an operator knows. One list
 // of typed entries, made once; text, JSON and Python print the same.
 //
-// An entry says what it was about, when, what set it off and how long it lasted. What lasted is told when it began.
+// An entry says what it was about, when, what set it off and how long it lasted. What lasted is told when it began,
+// with the exceptions that start_of() knows.
 #pragma once
 
 #include <cstdint>
@@ -74,6 +75,9 @@ struct Entry {
   std::optional<std::int64_t> count{};     // affected partitions, sessions, records or changes
   std::optional<std::int64_t> total{};     // how many there were; never less than `count`
 };
+
+/// When it began. A stop, a new ensemble leader and returning brokers are reported at the end of their duration.
+[[nodiscard]] Time start_of(const Entry& entry);
 
 /// Somebody was the active controller.
 struct Term {

@@ -12,7 +12,32 @@ namespace {
 /// Stands for the part of a broker that can no longer read its log.
 NodeId unreadable(NodeId broker) { return NodeId(-broker.value()); }
 
+constexpr NodeId kLeaderless = cluster::LeadersMoved::kNone;
+
+std::int64_t count_of(const std::map<Time, std::int64_t>& cohorts) {
+  std::int64_t count = 0;
+  for (const auto& [since, partitions] : cohorts) count += partitions;
+  return count;
+}
+
+/// Moves up to `wanted` partitions, those that began to wait last first. Returns how many are still wanted.
+std::int64_t move_cohorts(std::map<Time, std::int64_t>& from, std::map<Time, std::int64_t>& to, std::int64_t wanted) {
+  while (wanted > 0 && !from.empty()) {
+    const auto last = std::prev(from.end());
+    const std::int64_t taken = std::min(wanted, last->second);
+    to[last->first] += taken;
+    wanted -= taken;
+    if ((last->second -= taken) == 0) from.erase(last);
+  }
+  return wanted;
+}
+
 }  // namespace
+
+std::int64_t UnservedStretch::total_at(Time at) const {
+  const auto later = std::ranges::upper_bound(totals, at, {}, &std::pair<Time, std::int64_t>::first);
+  return (later == totals.begin() ? later : std::prev(later))->second;
+}
 
 void Unserved::led(NodeId broker, const cluster::PartitionsLed& led, Time at) {
   advance(at);
@@ -26,7 +51,16 @@ void Unserved::led(NodeId broker, const cluster::PartitionsLed& led, Time at) {
 
 void Unserved::leaderless(std::int64_t partitions, Time at) {
   advance(at);
-  leaderless_.partitions = partitions;
+  shares_[kLeaderless].partitions = partitions;
+}
+
+void Unserved::moved(const cluster::LeadersMoved& moved, Time at) {
+  advance(at);
+  const auto fails = [](const auto& entry) {
+    return !entry.second.waiting.empty() || (!entry.second.served && entry.first != kLeaderless);
+  };
+  // Where every leader serves, the counts say all there is to know.
+  if (std::ranges::any_of(shares_, fails)) moves_.insert(moves_.end(), moved.moves.begin(), moved.moves.end());
 }
 
 void Unserved::serves(NodeId broker, bool serves, Time at) {
@@ -40,100 +74,99 @@ void Unserved::begin(Time at) {
   open_ = {};
   sum_ = {};
   stretches_.clear();
-  waited_.clear();
-  all_.clear();
-  leaderless_.since.reset();
-  for (auto& [broker, share] : shares_) share.since.reset();
+  moves_.clear();
+  tracked_since_.clear();
+  for (auto& [broker, share] : shares_) share.waiting.clear();
 }
 
-void Unserved::served_again(Time since, std::int64_t partitions) {
-  if (partitions > 0) waited_.push_back({.length = now_ - since, .partitions = partitions, .over = now_});
+void Unserved::end_waits(const Cohorts& cohorts, bool over) {
+  for (const auto& [since, partitions] : cohorts) {
+    open_.waits.push_back({.from = since, .to = now_, .partitions = partitions, .over = over});
+    open_.longest = std::max(open_.longest, now_ - since);
+  }
 }
 
-void Unserved::settle() {
-  std::vector<std::pair<Time, std::int64_t>> gone;  // from brokers that did not serve: to another, or to nobody
-  for (auto& [broker, share] : shares_) {
-    if (share.since) {
-      if (share.partitions < share.before) gone.emplace_back(*share.since, share.before - share.partitions);
-      if (share.served) served_again(*share.since, std::min(share.before, share.partitions));
-      if (share.served || share.partitions == 0) share.since.reset();
-    } else if (!share.served && share.partitions > 0) {
-      share.since = now_;
+std::optional<Time> Unserved::leave(const Move& move) {
+  const auto tracked = tracked_since_.extract(move.partition);
+  auto share = shares_.find(move.from);
+  if (share == shares_.end()) return std::nullopt;
+  if (share->second.waiting.empty() && move.from != kLeaderless) {
+    share = shares_.find(unreadable(move.from));
+    if (share == shares_.end() || count_of(share->second.waiting) <= share->second.partitions) return std::nullopt;
+  }
+  Cohorts& waiting = share->second.waiting;
+  if (waiting.empty()) return std::nullopt;
+  auto cohort = tracked ? waiting.find(tracked.mapped()) : waiting.end();
+  if (cohort == waiting.end()) cohort = waiting.find(share->second.since);
+  if (cohort == waiting.end()) cohort = waiting.begin();
+  const Time since = cohort->first;
+  if (--cohort->second == 0) waiting.erase(cohort);
+  return since;
+}
+
+void Unserved::settle_moves() {
+  std::map<decltype(Move::partition), Move> net;  // a partition may move twice in one moment
+  for (const Move& move : std::exchange(moves_, {})) net.try_emplace(move.partition, move).first->second.to = move.to;
+  std::vector<std::optional<Time>> waits;
+  waits.reserve(net.size());
+  for (const auto& [partition, move] : net) waits.push_back(leave(move));
+  Cohorts ended;
+  auto since = waits.begin();
+  for (const auto& [partition, move] : net) {
+    const auto share = shares_.find(move.to);
+    if (share != shares_.end() && !share->second.served) {
+      if (share->second.waiting.empty()) share->second.since = now_;
+      ++share->second.waiting[since->value_or(now_)];
+      tracked_since_[partition] = since->value_or(now_);
+    } else if (*since) {
+      ++ended[**since];
     }
-    share.before = share.partitions;
+    ++since;
   }
-  std::ranges::sort(gone);
-  std::int64_t more = leaderless_.partitions - leaderless_.before;
-  for (const auto& [since, partitions] : gone) {
-    const std::int64_t to_nobody = std::clamp<std::int64_t>(more, 0, partitions);
-    if (to_nobody > 0) leaderless_.since = std::min(leaderless_.since.value_or(since), since);
-    more -= to_nobody;
-    served_again(since, partitions - to_nobody);
-  }
-  if (leaderless_.since) served_again(*leaderless_.since, -more);
-  if (leaderless_.partitions == 0) leaderless_.since.reset();
-  if (leaderless_.partitions > 0 && !leaderless_.since) leaderless_.since = now_;
-  leaderless_.before = leaderless_.partitions;
+  end_waits(ended, /*over=*/true);
 }
 
-/// `waited_` is sorted by length.
-UnservedStretch::Noticed Unserved::noticed() const {
-  UnservedStretch::Noticed noticed;
-  const auto first = std::ranges::lower_bound(waited_, kNoticed, {}, &Waits::length);
-  std::int64_t all = 0;
-  std::vector<std::pair<Time, std::int64_t>> changes;  // whoever is served again first
-  for (auto waits = first; waits != waited_.end(); ++waits) {
-    all += waits->partitions;
-    changes.emplace_back(waits->over - waits->length, waits->partitions);
-    changes.emplace_back(waits->over, -waits->partitions);
+/// After the moves, what the counts still differ by has no identity: partitions that left keep waiting if another
+/// share that does not serve has grown.
+void Unserved::settle() {
+  settle_moves();
+  Cohorts left;
+  for (auto& [leader, share] : shares_) move_cohorts(share.waiting, left, count_of(share.waiting) - share.partitions);
+  for (auto& [leader, share] : shares_) {
+    if (share.served) {
+      end_waits(std::exchange(share.waiting, {}), /*over=*/true);
+      continue;
+    }
+    if (share.waiting.empty()) share.since = now_;
+    const std::int64_t added = move_cohorts(left, share.waiting, share.partitions - count_of(share.waiting));
+    if (added > 0) share.waiting[now_] += added;
   }
-  std::int64_t so_far = 0;
-  for (auto waits = first; waits != waited_.end(); ++waits) {
-    if (2 * so_far < all) noticed.half = waits->length;
-    so_far += waits->partitions;
-  }
-  std::ranges::sort(changes);
-  std::int64_t waiting = 0;
-  for (const auto& [at, more] : changes) {
-    waiting += more;
-    if (waiting <= noticed.most) continue;
-    noticed.most = waiting;
-    const auto later = std::ranges::upper_bound(all_, at, {}, &std::pair<Time, std::int64_t>::first);
-    noticed.of = (later == all_.begin() ? later : std::prev(later))->second;
-  }
-  if (!changes.empty()) noticed.from = changes.front().first;
-  noticed.most = std::min(noticed.most, open_.most);  // of a share that changes, all are taken to wait since its start
-  return noticed;
+  end_waits(left, /*over=*/true);
 }
 
 void Unserved::close(bool over) {
-  std::ranges::sort(waited_, {}, &Waits::length);
-  if (!waited_.empty()) open_.longest = waited_.back().length;
-  open_.noticed = noticed();
   open_.from = *open_since_;
   open_.to = now_;
   open_.over = over;
-  stretches_.push_back(open_);
+  stretches_.push_back(std::exchange(open_, {}));
   open_since_.reset();
-  open_ = {};
-  waited_.clear();
-  all_.clear();
+  tracked_since_.clear();
 }
 
 void Unserved::advance(Time at) {
   if (at <= now_) return;
   settle();
-  std::int64_t waiting = leaderless_.partitions;
-  std::int64_t all = leaderless_.partitions;
+  std::int64_t waiting = 0;
+  std::int64_t all = 0;
   for (const auto& [broker, share] : shares_) {
     all += share.partitions;
-    if (share.since) waiting += share.partitions;
+    if (!share.served) waiting += share.partitions;
   }
   if (waiting == 0 && open_since_) close(/*over=*/true);
   if (waiting > 0) {
     if (!open_since_) open_since_ = now_;
     open_.most = std::max(open_.most, waiting);
-    if (all_.empty() || all_.back().second != all) all_.emplace_back(now_, all);
+    if (open_.totals.empty() || open_.totals.back().second != all) open_.totals.emplace_back(now_, all);
     __extension__ using Wide = __int128;
     constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
     const Wide sum = Wide{sum_.count()} + Wide{waiting} * (at - now_).count();
@@ -145,10 +178,7 @@ void Unserved::advance(Time at) {
 void Unserved::finish(Time end) {
   advance(end);
   if (!open_since_) return;
-  for (const auto& [broker, share] : shares_) {
-    if (share.since) served_again(*share.since, share.partitions);
-  }
-  if (leaderless_.since) served_again(*leaderless_.since, leaderless_.partitions);
+  for (auto& [broker, share] : shares_) end_waits(share.waiting, /*over=*/false);
   close(/*over=*/false);
 }
 

@@ -1,12 +1,11 @@
 // Unserved: partitions without a leader that serves: those without a leader, and those whose leader is down, paused,
-// not yet back in its place, cut off, or cannot read its log. Exact for each broker's share of them, not for each
-// partition: what a broker leads is taken to have been without it as long as the broker was away.
+// not yet back in its place, cut off, or cannot read its log. Partitions are counted by leader and by the
+// start of their wait. Only those whose leader changes while they wait are tracked individually.
 //
 // What changes at one moment counts together: a partition that passes from one leader to another within a commit is
 // never without one.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -16,14 +15,13 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 
 using kraft::Duration;
 using kraft::NodeId;
 using kraft::Time;
-
-inline constexpr Duration kNoticed = std::chrono::milliseconds(200);  // shorter is a hiccup
 
 /// A stretch of time in which some partitions were not served.
 struct UnservedStretch {
@@ -32,19 +30,17 @@ struct UnservedStretch {
   std::int64_t most = 0;  // at any moment
   Duration longest{};     // that one of them waited
   bool over = true;       // not cut short by the end of the run
-  /// Of those alone that waited for kNoticed or longer: healthy brokers have their hiccups meanwhile.
-  struct Noticed {
-    Time from{};
-    std::int64_t most = 0;  // at any moment; 0: there were none
-    std::int64_t of = 0;    // partitions in all at that moment
-    Duration half{};        // by then, half of them were served again
-  } noticed{};
+  std::vector<PartitionWait> waits{};
+  std::vector<std::pair<Time, std::int64_t>> totals{};  // partitions in the cluster, and from when on
+
+  [[nodiscard]] std::int64_t total_at(Time at) const;
 };
 
 class Unserved {
  public:
   void led(NodeId broker, const cluster::PartitionsLed& led, Time at);
   void leaderless(std::int64_t partitions, Time at);
+  void moved(const cluster::LeadersMoved& moved, Time at);
   void serves(NodeId broker, bool serves, Time at);
   /// What comes before does not count.
   void begin(Time at);
@@ -56,32 +52,29 @@ class Unserved {
   void finish(Time end);
 
  private:
+  using Move = cluster::LeadersMoved::Move;
+  using Cohorts = std::map<Time, std::int64_t>;  // waiting partitions, by the start of their wait
   struct Share {
     std::int64_t partitions = 0;
     bool served = true;
-    std::int64_t before = 0;    // partitions, when time last passed
-    std::optional<Time> since;  // they wait for it
-  };
-  /// So many partitions that wait, or waited, since then.
-  struct Waits {
-    Duration length{};
-    std::int64_t partitions = 0;
-    Time over{};
+    Cohorts waiting{};
+    Time since{};  // of the partitions that it had when it stopped serving
   };
   void advance(Time at);
   /// Takes up what has changed at this moment.
   void settle();
-  void served_again(Time since, std::int64_t partitions);
+  void settle_moves();
+  /// Takes the partition out of its previous leader's share. Returns when its wait began, if it was waiting.
+  std::optional<Time> leave(const Move& move);
+  void end_waits(const Cohorts& cohorts, bool over);
   void close(bool over);
-  [[nodiscard]] UnservedStretch::Noticed noticed() const;
 
-  std::map<NodeId, Share> shares_;
-  Share leaderless_{.partitions = 0, .served = false, .since = {}};
+  std::map<NodeId, Share> shares_{{cluster::LeadersMoved::kNone, {.served = false}}};
+  std::vector<Move> moves_;                                 // of this moment
+  std::map<decltype(Move::partition), Time> tracked_since_;  // partitions that moved to a share that does not serve
   Time now_{};  // what the state above holds from on
   std::optional<Time> open_since_;
   UnservedStretch open_;
-  std::vector<Waits> waited_;  // in the open stretch
-  std::vector<std::pair<Time, std::int64_t>> all_;  // partitions that there were in it, from when on
   Duration sum_{};
   std::vector<UnservedStretch> stretches_;
 };

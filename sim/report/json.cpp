@@ -78,7 +78,11 @@ Json story_json(const RunResult& run) {
                          {"nodes", std::move(nodes)},
                          {"text", entry.text},
                          {"cause", entry.cause ? Json(*entry.cause) : Json()},
-                         {"duration_ns", entry.duration ? Json(entry.duration->count()) : Json()}});
+                         {"duration_ns", entry.duration ? Json(entry.duration->count()) : Json()},
+                         {"open", entry.open},
+                         {"count", or_null(entry.count)},
+                         {"total", or_null(entry.total)},
+                         {"reasons", reasons_json(entry.reasons, run.coordination)}});
   }
   return story;
 }
@@ -114,6 +118,28 @@ Json unavailable_json(const measure::Unavailable& unavailable) {
           {"commits", unavailable.controller.count()}};  // deprecated
 }
 
+/// The metrics with a value that was still growing at the end, each with the largest such value.
+Json lower_bounds_json(const measure::Measures& measures) {
+  Json bounds = Json::object();
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.so_far == nullptr) continue;
+    std::optional<std::int64_t> largest;
+    for (const measure::Sample& sample : metric.observed(measures)) {
+      if (sample.open) largest = std::max(largest.value_or(0), sample.value);
+    }
+    if (largest) bounds[metric.name] = *largest;
+  }
+  return bounds;
+}
+
+Json not_modelled_json(const measure::Measures& measures) {
+  Json notes = Json::array();
+  for (const measure::NotModelled& gap : measures.not_modelled) {
+    notes.push_back(Json{{"mechanism", gap.mechanism}, {"text", gap.text}});
+  }
+  return notes;
+}
+
 Json one_run_json(const RunResult& run) {
   const bool violated = run.verdict == scenario::Verdict::kViolated;
   Json failovers = Json::array();
@@ -129,7 +155,8 @@ Json one_run_json(const RunResult& run) {
     expectations.push_back(Json{{"text", expectation.text},
                                 {"observed_ns", or_null(expectation.observed_ns)},
                                 {"observed", text_or_null(expectation.observed)},
-                                {"held", expectation.held ? Json(*expectation.held) : Json()}});
+                                {"held", expectation.held ? Json(*expectation.held) : Json()},
+                                {"lower_bound", expectation.lower_bound}});
   }
   Json liveness;
   if (run.liveness) {
@@ -175,6 +202,8 @@ Json one_run_json(const RunResult& run) {
             {"latency_ns", quantiles(measures.operations.latency_ns())}}},
           {"unavailable_ns", unavailable_json(measures.unavailable)},
           {"partitions_unserved_most", measures.unavailable.partitions_most},
+          {"lower_bounds", lower_bounds_json(measures)},
+          {"not_modelled", not_modelled_json(measures)},
           {"expect", std::move(expectations)},
           {"liveness", std::move(liveness)},
           {"markers", markers_json(run.markers)}};

@@ -126,11 +126,14 @@ Json run() {
                                  {"partitions_longest", count()},
                                  {"commits", {{"type", "integer"}, {"deprecated", true}}}})},
       {"partitions_unserved_most", count()},
+      {"lower_bounds", {{"type", "object"}, {"additionalProperties", count()}}},
+      {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}}))},
       {"expect",
        list_of(object({{"text", text()},
                        {"observed_ns", value()},
                        {"observed", maybe(text())},
-                       {"held", maybe(flag())}}))},
+                       {"held", maybe(flag())},
+                       {"lower_bound", flag()}}))},
       {"liveness", maybe(object({{"began_ns", integer()},
                                  {"bound_ns", count()},
                                  {"core", list_of(integer())},
@@ -165,13 +168,26 @@ Json metrics() {
   return names;
 }
 
+Json reason() {
+  return object({{"kind", {{"enum", Json::array({"timeout", "rejection", "unreachable", "exit"})}}},
+                 {"request", maybe(text())},
+                 {"key", maybe(text())},
+                 {"error", maybe(text())},
+                 {"timeout_ns", maybe(count())},
+                 {"peer", maybe(text())}});
+}
+
 Json entry() {
   return object({{"at_ns", integer()},
                  {"kind", {{"enum", kinds()}}},
                  {"nodes", list_of(text())},
                  {"text", text()},
                  {"cause", maybe(count())},
-                 {"duration_ns", maybe(count())}});
+                 {"duration_ns", maybe(count())},
+                 {"open", flag()},
+                 {"count", maybe(count())},
+                 {"total", maybe(count())},
+                 {"reasons", list_of(reason())}});
 }
 
 Json metric() {

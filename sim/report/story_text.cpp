@@ -16,7 +16,7 @@ namespace {
 using measure::Entry;
 using measure::kKinds;
 
-constexpr std::size_t kMostLines = 14;  // beside the one for the rest
+constexpr std::size_t kMostLines = 16;  // beside the one for the rest
 
 /// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
 /// ends something, come last.
@@ -33,7 +33,6 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kPartitionsUnserved:
     case Kind::kWritingStood:
     case Kind::kReadingStood:
-    case Kind::kRecordsLost:
     case Kind::kChangesStood:
     case Kind::kChangesHung:
     case Kind::kVotersChange:
@@ -46,19 +45,20 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kMoveEnded:
     case Kind::kTopicsDeleted:
     case Kind::kNeverStruck:
-    case Kind::kMetadataLost:
-    case Kind::kUncleanElection:
     case Kind::kRegistrationFailed:
+    case Kind::kUncleanElection:
     case Kind::kDamageFound: return 2;
+    case Kind::kRecordsLost:
+    case Kind::kMetadataLost: return 4;
+    case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
+    case Kind::kIsrShrunk:
+    case Kind::kPreferredElection:
     case Kind::kController:
     case Kind::kEnsembleLeader:
-    case Kind::kIsrShrunk:
     case Kind::kProcessEnded: return 1;
     case Kind::kFaultOver:
-    case Kind::kStopped:
-    case Kind::kSessionsBack:
     case Kind::kIsrExpanded:
-    case Kind::kPreferredElection:
+    case Kind::kSessionsBack:
     case Kind::kBrokersBack: return 0;
   }
   return 0;
@@ -138,6 +138,12 @@ std::string story_text(const std::vector<Entry>& story) {
     if (shown[i]) add(moment(story[i].at), story[i].text);
   }
   if (const std::string more = rest(story, shown); !more.empty()) add("", more);
+  return text;
+}
+
+std::string not_modelled_text(const measure::Measures& measures) {
+  std::string text;
+  for (const measure::NotModelled& gap : measures.not_modelled) text += paragraph("Not modelled: " + gap.text);
   return text;
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/story.hpp"
+#include "sim/measure/measures.hpp"
 
 namespace kraftsim::report {
 
@@ -14,5 +14,8 @@ namespace kraftsim::report {
 /// At most fourteen entries, in the order of time: of each kind the longest, then what matters most to clients, and
 /// what set it off. The rest is counted by kind in one more line. Empty for an empty story.
 [[nodiscard]] std::string story_text(const std::vector<measure::Entry>& story);
+
+/// A paragraph for each mechanism that the run depends on and the model lacks.
+[[nodiscard]] std::string not_modelled_text(const measure::Measures& measures);
 
 }  // namespace kraftsim::report

@@ -29,15 +29,17 @@ std::string verdict_text(Verdict verdict, const Paint& paint) {
 }
 
 /// Phases in time, each with the step from the one before it in the table.
-std::string phase_table(const Failover& failover, cluster::Coordination coordination) {
+std::string phase_table(const measure::Measures& measures, std::size_t index) {
+  const Failover& failover = measures.failovers[index];
   Table table({kLeft, kRight, kRight, kLeft});
   table.row({"phase", "after fault", "step", "until"});
   std::optional<std::int64_t> before = 0;
-  for (const cluster::Phase phase : phases_of(coordination)) {
+  for (const cluster::Phase phase : phases_of(measures.coordination)) {
     const measure::Metric& metric = measure::phase_metric(phase);
     const auto& reached = failover.at(phase);
     if (!reached) {
-      table.row({line(phase), "-", "", std::string(metric.what)});
+      const auto so_far = metric.sample(measures, index);
+      table.row({line(phase), so_far ? "> " + duration_text(so_far->value) : "-", "", std::string(metric.what)});
       continue;
     }
     const std::int64_t at = reached->count();
@@ -48,13 +50,14 @@ std::string phase_table(const Failover& failover, cluster::Coordination coordina
   return table.text(4);
 }
 
-std::string failover_text(const Failover& failover, std::size_t number, cluster::Coordination coordination) {
-  std::string head = fmt::format("failover {}: {} at {}", number,
+std::string failover_text(const measure::Measures& measures, std::size_t index) {
+  const Failover& failover = measures.failovers[index];
+  std::string head = fmt::format("failover {}: {} at {}", index + 1,
                                  failover.fault.empty() ? "without a fault, detected" : failover.fault,
                                  duration_text(kraft::nanos(failover.fault_at)));
   if (!failover.cause.empty()) head += "; cause: " + failover.cause;
   if (failover.elections > 1) head += fmt::format("; {} elections", failover.elections);
-  return paragraph(head, 2) + phase_table(failover, coordination);
+  return paragraph(head, 2) + phase_table(measures, index);
 }
 
 std::string latencies_text(const measure::Measures& measures) {
@@ -77,7 +80,14 @@ std::string latencies_text(const measure::Measures& measures) {
     row("  during faults", during);
     row("  after faults", after);
   }
-  row("operation_latency", measure::Sorted(measures.operations.latency_ns()));
+  if (const measure::Censored took(measure::find_metric("operation_latency")->observed(measures)); took.count() > 0) {
+    const auto cell = [&](std::uint32_t millionths) {
+      const measure::Sample sample = *took.quantile(millionths);
+      return (sample.open ? "> " : "") + duration_text(sample.value);
+    };
+    table.row({"operation_latency", count_text(took.count()), cell(500'000), cell(900'000), cell(990'000),
+               cell(1'000'000)});
+  }
   return table.text(2);
 }
 
@@ -107,17 +117,25 @@ std::string data_errors_text(const measure::Data& data) {
   return errors.empty() ? errors : paragraph("errors after which clients tried again: " + errors, 2);
 }
 
-std::string unavailable_text(const measure::Unavailable& unavailable) {
+std::string unavailable_text(const measure::Measures& measures) {
   Table table({kLeft, kRight, kRight});
   table.row({"unavailable", "longest", "total"});
-  const auto row = [&](std::string what, kraft::Duration longest, kraft::Duration sum) {
-    if (sum == kraft::Duration{}) return;
-    table.row({std::move(what), duration_text(longest.count()), duration_text(sum.count())});
+  bool any = false;
+  const auto cell = [&](std::string_view metric) {
+    const auto sample = metric.empty() ? std::nullopt : measure::find_metric(metric)->sample(measures, 0);
+    return sample ? (sample->open ? "> " : "") + duration_text(sample->value) : std::string();
   };
-  row("active controller", unavailable.controller_longest, unavailable.controller);
-  row("metadata changes", unavailable.changes_longest, unavailable.changes);
-  row("partition leaders (total: over all partitions)", unavailable.partitions_longest, unavailable.partitions);
-  return unavailable.controller + unavailable.changes + unavailable.partitions > kraft::Duration{} ? table.text(2) : "";
+  const auto row = [&](std::string what, std::string_view longest, std::string_view sum) {
+    if (measure::find_metric(longest)->value(measures, 0).value_or(0) == 0) return;
+    table.row({std::move(what), cell(longest), cell(sum)});
+    any = true;
+  };
+  row("active controller", "unavailable_controller_longest", "unavailable_controller");
+  row("metadata changes", "unavailable_changes_longest", "unavailable_changes");
+  row("partition leaders (total: over all partitions)", "unavailable_partitions_longest", "unavailable_partitions");
+  row("a partition, for producers", "unavailable_writing_longest", "");
+  row("a partition, for consumers", "unavailable_reading_longest", "");
+  return any ? table.text(2) : "";
 }
 
 /// "active controllers: controller 2 for 11.0 s, controller 1 for 49.0 s".
@@ -181,6 +199,7 @@ std::string head_text(const RunResult& run, const Paint& paint) {
   text += "Invariants and expectations: " + verdict_text(run.verdict, paint) +
           (run.invariant ? " (" + *run.invariant + ")" : "") + ".\n";
   if (!run.detail.empty()) text += paragraph(run.detail, 2);
+  text += not_modelled_text(run.measures);
   if (run.measures.story.empty()) return text;
   return text + '\n' + story_text(run.measures.story);
 }
@@ -189,12 +208,10 @@ std::string one_run_text(const RunResult& run, const Paint& paint) {
   const measure::Measures& measures = run.measures;
   std::string text = head_text(run, paint) + "\nIn detail\n";
   if (measures.failovers.empty()) text += "  no failover\n";
-  for (std::size_t i = 0; i < measures.failovers.size(); ++i) {
-    text += failover_text(measures.failovers[i], i + 1, run.coordination);
-  }
+  for (std::size_t i = 0; i < measures.failovers.size(); ++i) text += failover_text(measures, i);
   for (std::size_t i = 0; i < measures.ensemble.size(); ++i) text += ensemble_text(measures.ensemble[i], i + 1);
   text += terms_text(run);
-  text += unavailable_text(measures.unavailable);
+  text += unavailable_text(measures);
   text += latencies_text(measures);
   text += operations_text(measures.operations);
   if (measures.zookeeper_behind > 0) {

@@ -276,8 +276,6 @@ RunResult Run::result() const {
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short);
-  result.measures.end = world.now() - zero;
-  result.measures.cut_short = cut_short;
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
   result.liveness = healing_.result();

@@ -27,11 +27,13 @@ class PartitionEvents {
 
  private:
   void count_topic(const DataRef& assignment, std::int64_t sign);
+  void add_move(const Path& path, const DataRef* before, const DataRef* after);
   void add_isr_change(const Path& path, const PartitionState& before, const PartitionState& after);
   void add_election(NodeId preferred, const PartitionState& before, const PartitionState& after);
 
   cluster::TopicsCounted counts_;
   cluster::TopicsCounted reported_;
+  cluster::LeadersMoved moved_;
   std::set<Path> offline_;  // partitions whose last in-sync replica has failed; ZooKeeper keeps it in the ISR
   std::map<std::pair<bool, NodeId>, cluster::IsrChanged> isrs_;
   std::map<cluster::LeadersElected::Type, cluster::LeadersElected> elections_;

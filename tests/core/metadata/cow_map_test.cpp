@@ -50,7 +50,10 @@ TEST_CASE("diff reports exactly the changed entries, in key order") {
       if (change.first != change.second) expected.push_back(change);
     }
     Changes found;
-    before.diff(map, [&](const auto* was, const auto* is) { found.emplace_back(text(was), text(is)); });
+    before.diff(map, [&](const auto& key, const auto* was, const auto* is) {
+      CHECK(is == map.find(key));
+      found.emplace_back(text(was), text(is));
+    });
     CHECK(found == expected);
   }
 }

@@ -49,19 +49,17 @@ TEST_CASE("an outage is as long as it is, whatever producers have given up meanw
   CHECK(found.front().longest == seconds(400));
 }
 
-TEST_CASE("a partition that never comes back does not keep the others from being told") {
+TEST_CASE("an outage of clients is open until its last partition recovers") {
   using std::chrono::seconds;
   DataFlow flow;
   const auto at = [](int s) { return Time(seconds(s)); };
   for (const int partition : {1, 2, 3}) flow.stands({.client = 0, .partition = partition, .since = at(10)});
   for (const int partition : {1, 2}) flow.flows({.client = 0, .partition = partition, .since = at(10)}, at(12));
   const auto found = flow.standstills(at(0), at(60));
-  REQUIRE(found.size() == 2);
-  const auto never = std::ranges::find(found, false, &DataStandstill::over);
-  const auto over = std::ranges::find(found, true, &DataStandstill::over);
-  REQUIRE((never != found.end() && over != found.end()));
-  CHECK((never->partitions == 1 && never->longest == seconds(50)));
-  CHECK((over->partitions == 2 && over->longest == seconds(2)));
+  REQUIRE(found.size() == 1);
+  CHECK((!found[0].over && found[0].partitions == 3 && found[0].longest == seconds(50)));
+  const auto recovered = [](const PartitionWait& wait) { return wait.over && wait.length() == seconds(2); };
+  CHECK(std::ranges::count_if(found[0].waits, recovered) == 2);
 }
 
 TEST_CASE("a leader that a partition cuts off from its majority commands nothing from that moment") {
@@ -192,9 +190,10 @@ TEST_CASE("partitions of a dead broker are not served from its death on, not fro
   CHECK(stretch.from == Time(5s));
   CHECK(stretch.to == Time(20s));
   CHECK(stretch.most == 10);
-  CHECK(stretch.noticed.most == 10);
-  CHECK(stretch.noticed.of == 30);
-  CHECK(stretch.noticed.half == 9s);
+  const Wave wave = waves_of(stretch.waits).at(0);
+  CHECK(wave.peak().partitions == 10);
+  CHECK(stretch.total_at(wave.peak().at) == 30);
+  CHECK(wave.median() == 9s);
   CHECK(stretch.longest == 15s);  // the one without a follower: 9 s with a dead leader, 6 s with none
   CHECK(unserved.sum() == 96s);
 }
@@ -215,7 +214,7 @@ TEST_CASE("a partition that gets no leader has waited since its broker died, how
   unserved.finish(Time(60s));
   REQUIRE(unserved.stretches().size() == 1);
   CHECK(unserved.stretches()[0].longest == 45s);
-  CHECK(unserved.stretches()[0].noticed.half == 15700ms);
+  CHECK(waves_of(unserved.stretches()[0].waits).at(0).median() == 15700ms);
 }
 
 TEST_CASE("the hiccups of healthy brokers are no part of the outage beside them") {
@@ -235,9 +234,35 @@ TEST_CASE("the hiccups of healthy brokers are no part of the outage beside them"
   const UnservedStretch& stretch = unserved.stretches()[0];
   CHECK(stretch.from == Time(4990ms));
   CHECK(stretch.most == 20);
-  CHECK(stretch.noticed.from == Time(5s));
-  CHECK(stretch.noticed.most == 10);
-  CHECK(stretch.noticed.half == 8s);
+  const std::vector<Wave> waves = waves_of(stretch.waits);
+  REQUIRE(waves.size() == 1);
+  CHECK(waves[0].from() == Time(5s));
+  CHECK(waves[0].peak().partitions == 10);
+  CHECK(waves[0].median() == 8s);
+}
+
+TEST_CASE("each offline partition keeps the start of its own wait") {
+  using Moved = cluster::LeadersMoved;
+  Unserved unserved;
+  for (int broker = 101; broker <= 102; ++broker) unserved.led(NodeId(broker), {1}, Time(1s));
+  unserved.begin(Time(2s));
+  const auto go_offline = [&](int broker, std::int64_t leaderless, Time at) {
+    unserved.serves(NodeId(broker), false, at);
+    unserved.moved({{{.partition = {0, broker}, .from = NodeId(broker), .to = Moved::kNone}}}, at + 9s);
+    unserved.led(NodeId(broker), {0}, at + 9s);
+    unserved.leaderless(leaderless, at + 9s);
+  };
+  go_offline(101, 1, Time(10s));
+  go_offline(102, 2, Time(25s));
+  const auto longest_after_deleting = [&](int partition) {
+    Unserved copy = unserved;
+    copy.moved({{{.partition = {0, partition}, .from = Moved::kNone, .to = Moved::kAbsent}}}, Time(40s));
+    copy.leaderless(1, Time(40s));
+    copy.finish(Time(60s));
+    return copy.stretches().at(0).longest;
+  };
+  CHECK(longest_after_deleting(101) == 35s);
+  CHECK(longest_after_deleting(102) == 50s);
 }
 
 TEST_CASE("a controlled shutdown hands its partitions over: none is ever without a leader") {

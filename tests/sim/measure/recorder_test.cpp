@@ -248,18 +248,17 @@ TEST_CASE("a voter that comes late to an election that is over belongs neither t
   CHECK(measures.failovers[1].fault_at == Time(40s));
 }
 
-TEST_CASE("brokers served: by the leader there is now, and again after a restart") {
+TEST_CASE("brokers served: by the leader there is now, of those that were up") {
   Story story(kKraft);
   story.start().at(40s).crash(1);
   story.elect(2, 2, 42s);
   story.at(42200ms).served(101, 2);
-  SUBCASE("a broker that restarts must find the controller again") {
+  SUBCASE("the downtime of a broker that restarts is not part of the failover") {
     story.at(42250ms).recorder.process(NodeId(101), ProcessState::kDown, story.now);
     story.recorder.process(NodeId(101), ProcessState::kUp, story.now);
     story.at(42300ms).served(102, 2);
-    CHECK_FALSE(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed));
     story.at(45s).served(101, 2);
-    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 5s);
+    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 2300ms);
   }
   SUBCASE("having been served by the one before does not count") {
     story.at(42300ms).served(102, 2);

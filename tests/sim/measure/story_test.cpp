@@ -1,6 +1,7 @@
 // The story of small runs, told by hand: what an operator reads, and what set it off.
 #include <doctest/doctest.h>
 
+#include "sim/cluster/remedy.hpp"
 #include "sim/measure/recorder.hpp"
 #include "tests/sim/measure/spec.hpp"
 
@@ -337,7 +338,7 @@ TEST_CASE("a move that stands still says whom its controller waits for, why, and
   const Entry& stood = *find(open, Kind::kMoveStood);
   CHECK(stood.at == Time(6s));
   CHECK(stood.duration == 84s);
-  CHECK(stood.text == "the move stands still until the end: " + waits +
+  CHECK(stood.text == "the move stands still until the end (at least 84 s): " + waits +
                           "; restart it with zookeeper.metadata.migration.enable=true");
   CHECK(why(open, stood) ==
         "fault: controller 2 restarts with zookeeper.metadata.migration.enable=0; it starts again after 2 s");
@@ -373,8 +374,8 @@ TEST_CASE("a broker that is gone keeps the operator from going on") {
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(find(measures, Kind::kMoveStood) != nullptr);
   CHECK(find(measures, Kind::kMoveStood)->text ==
-        "the move stands still until the end: broker 2 is down, and the operator restarts no other before all replicas "
-        "are in sync");
+        "the move stands still until the end (at least 50 s): broker 2 is down, and the operator restarts no other "
+        "before all replicas are in sync");
   CHECK(why(measures, *find(measures, Kind::kMoveStood)) == "fault: broker 2 is killed; it stays down");
 }
 
@@ -386,10 +387,10 @@ TEST_CASE("a controller that takes its own write for another's is stuck until an
   const Measures open = run.recorder.finish(Time(70s));
   REQUIRE(find(open, Kind::kMoveStuck) != nullptr);
   CHECK(find(open, Kind::kMoveStuck)->text ==
-        "controller 1 can do nothing more in ZooKeeper until the end: it takes its own last write for another's; "
-        "restart it, and another goes on");
-  CHECK(open.summary.find("controller 1 could do nothing more in ZooKeeper until the end: what came after would be "
-                          "lost on a way back") != std::string::npos);
+        "controller 1 can do nothing more in ZooKeeper until the end (at least 40 s): it takes its own last write for "
+        "another's; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController)));
+  CHECK(open.summary.find("controller 1 could do nothing more in ZooKeeper until the end (at least 40 s): what came "
+                          "after would be lost on a way back") != std::string::npos);
 
   run.at(50s).tell(2, cluster::MigrationEntered{"BECOME_CONTROLLER"});
   const Measures over = run.recorder.finish(Time(70s));
@@ -409,8 +410,9 @@ TEST_CASE("a change that ZooKeeper never gets is told with whom else it does not
   CHECK(find(measures, Kind::kMoveStuck)->duration == 40s);
   CHECK(find(measures, Kind::kMoveStuck)->text ==
         "controller 1 gives up a change of 42 partitions: of topic a ZooKeeper has only a part; brokers that run with "
-        "ZooKeeper hear nothing of it until the end, new leaders included; delete what ZooKeeper has of a and b, and "
-        "restart the controller: the next one writes them anew");
+        "ZooKeeper hear nothing of it until the end (at least 40 s), new leaders included; incomplete in ZooKeeper: "
+        "a, b; " +
+            line(cluster::Advice(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"})));
   CHECK(measures.summary.find("controller 1 gave up a change of 42 partitions, which ZooKeeper and its brokers lacked "
                               "until the end") != std::string::npos);
 }
@@ -497,7 +499,7 @@ TEST_CASE("what a broken promise cut short did not last until the end") {
     return find(run.recorder.finish(Time(70s), {}, cut_short), Kind::kControllerLost)->text;
   };
   CHECK(lost(false).starts_with("no controller can act any more, until the end"));
-  CHECK(lost(true).starts_with("no controller can act any more, until a broken promise ended the run"));
+  CHECK(lost(true).starts_with("no controller can act any more, until the early end of the run"));
 }
 
 TEST_CASE("lengths as people say them") {

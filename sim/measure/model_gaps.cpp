@@ -1,0 +1,89 @@
+// Topic data never touch a simulated disk or processor, so every gap concerns a broker that holds replicas.
+#include "sim/measure/model_gaps.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+
+namespace kraftsim::measure {
+namespace {
+
+constexpr Duration kHiddenByPageCache = std::chrono::seconds(1);
+
+/// The brokers among the nodes, and those that share a process with one of them.
+std::vector<NodeId> brokers_in(const Chronicle& seen, const std::vector<NodeId>& nodes) {
+  std::vector<NodeId> brokers;
+  for (const NodeId node : nodes) {
+    const auto partner = seen.partners.find(node);
+    if (cluster::is_broker(node)) {
+      brokers.push_back(node);
+    } else if (partner != seen.partners.end()) {
+      brokers.push_back(partner->second);
+    }
+  }
+  return brokers;
+}
+
+template <class Matches> std::vector<NodeId> brokers_hit(const Chronicle& seen, Matches matches) {
+  std::vector<NodeId> brokers;
+  for (const FaultSeen& fault : seen.faults) {
+    if (fault.action && matches(fault)) std::ranges::copy(brokers_in(seen, fault.nodes), std::back_inserter(brokers));
+  }
+  return brokers;
+}
+
+template <class... Faults> bool is_one_of(const FaultSeen& fault) {
+  return (holds_alternative<Faults>(*fault.action) || ...);
+}
+
+bool wipes(const FaultSeen& fault) {
+  const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
+  return crash != nullptr && crash->wipe;
+}
+
+std::vector<NodeId> restarted_brokers(const Chronicle& seen, bool unclean_only) {
+  std::vector<NodeId> brokers;
+  for (const Restart& restart : seen.restarts) {
+    if (cluster::is_broker(restart.node) && (restart.unclean || !unclean_only)) brokers.push_back(restart.node);
+  }
+  return brokers;
+}
+
+}  // namespace
+
+std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
+  std::vector<NotModelled> gaps;
+  if (!seen.has_topics) return gaps;
+  const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
+                        const std::string& consequence, bool hides_client_outages) {
+    if (brokers.empty()) return;
+    std::ranges::sort(brokers);
+    brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
+    gaps.push_back({.mechanism = mechanism,
+                    .text = what + cluster::names(brokers, seen.coordination) + ". " + consequence,
+                    .hides_client_outages = hides_client_outages});
+  };
+  const auto delays_appends = [&](const FaultSeen& fault) {
+    return is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault) &&
+           fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
+  };
+  note("data_disk", brokers_hit(seen, delays_appends), "appends to the stalled or slow disk of ",
+       "The page cache hides only short stalls; then appends block, and producers wait on a broker that still leads.",
+       true);
+  note("request_cpu", brokers_hit(seen, is_one_of<cluster::SlowCpuFault>), "the CPU time of Produce and Fetch on ",
+       "A real broker with a slow CPU also serves clients slowly.", true);
+  note("data_corruption",
+       brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
+       "damage to topic logs on ", "Only the metadata log is damaged.", false);
+  if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) {
+    note("untracked_records", brokers_hit(seen, wipes), "the records on the erased disk of ",
+         "Data loss is measured only with producers in the workload.", false);
+  }
+  note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean stop of ",
+       "It can keep a real broker offline for minutes.", false);
+  note("replica_catch_up", restarted_brokers(seen, false), "the time to copy missed records after the restart of ",
+       "Real replicas stay out of the ISR until they have copied them.", false);
+  return gaps;
+}
+
+}  // namespace kraftsim::measure

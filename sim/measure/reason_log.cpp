@@ -1,0 +1,70 @@
+// Reasons that differ only in peer, partition or jittered timeout count as one, represented by the first of them.
+#include "sim/measure/reason_log.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace kraftsim::measure {
+namespace {
+
+bool is_same_cause(const Reason& a, const Reason& b) {
+  return std::tie(a.kind, a.request, a.key, a.error) == std::tie(b.kind, b.request, b.key, b.error);
+}
+
+struct AccountedTime {
+  Reason reason;
+  Duration length{};
+  Time until{};  // time before this is counted already
+};
+
+}  // namespace
+
+std::vector<ReasonLog::Occurrence> ReasonLog::between(Time from, Time to, const Filter& filter) const {
+  std::vector<Occurrence> found;
+  for (const auto& [key, times] : times_) {
+    if (times.back() < from || times.front() > to || !filter(key.first, key.second)) continue;
+    for (auto at = std::ranges::lower_bound(times, from); at != times.end() && *at <= to; ++at) {
+      found.push_back({.at = *at, .node = key.first, .reason = &key.second});
+    }
+  }
+  std::ranges::stable_sort(found, {}, &Occurrence::at);
+  return found;
+}
+
+std::vector<Reason> ReasonLog::distinct(Time from, Time to, const Filter& filter) const {
+  std::vector<Reason> reasons;
+  for (const Occurrence& each : between(from, to, filter)) {
+    const auto is_same = [&](const Reason& known) { return is_same_cause(known, *each.reason); };
+    if (std::ranges::none_of(reasons, is_same)) reasons.push_back(*each.reason);
+  }
+  return reasons;
+}
+
+std::vector<Reason> ReasonLog::behind(Time from, Time to, const Filter& filter) const {
+  const std::vector<Occurrence> found = between(from, to, filter);
+  const auto start_of = [](const Occurrence& each) { return each.at - each.reason->timeout.value_or(Duration{}); };
+  std::vector<AccountedTime> accounts;
+  for (auto each = found.begin(); each != found.end(); ++each) {
+    auto account =
+        std::ranges::find_if(accounts, [&](const auto& a) { return is_same_cause(a.reason, *each->reason); });
+    if (account == accounts.end()) account = accounts.insert(account, {.reason = *each->reason, .until = from});
+    Time end = each->at;
+    if (!each->reason->timeout) {
+      if (account->until > each->at) continue;
+      const auto next = std::find_if(each, found.end(), [&](const Occurrence& later) {
+        return later.at > each->at && !is_same_cause(*later.reason, *each->reason);
+      });
+      end = next == found.end() ? to : start_of(*next);
+    }
+    account->length += std::max(Duration{}, end - std::max(start_of(*each), account->until));
+    account->until = std::max(account->until, end);
+  }
+  std::ranges::stable_sort(accounts, std::greater(), &AccountedTime::length);
+  std::vector<Reason> reasons;
+  for (const AccountedTime& account : accounts) {
+    if (5 * account.length >= to - from) reasons.push_back(account.reason);
+  }
+  return reasons;
+}
+
+}  // namespace kraftsim::measure
