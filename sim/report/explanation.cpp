@@ -11,6 +11,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/fault_words.hpp"
+#include "sim/report/json.hpp"
 #include "sim/report/layout.hpp"
 #include "sim/report/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
@@ -27,7 +28,8 @@ using enum Table::Align;
 
 /// Of how much there is of an effect: a time, a count, or whether it is there at all.
 std::string amount(const Effect& effect, std::int64_t size) {
-  if (effect.is_time) return size == 0 ? "none" : duration_text(size);
+  const bool to_the_end = effect.open && size >= effect.size - effect.size / 10;
+  if (effect.is_time) return size == 0 ? "none" : (to_the_end ? "> " : "") + duration_text(size);
   if (effect.what == Effect::What::kMetric) return cluster::grouped(size);
   return size > 0 ? "there" : "none";
 }
@@ -70,7 +72,9 @@ std::string tried_text(const Explanation& explanation) {
   table.row({"as it was", has(luck.still, luck.runs), amount(effect, luck.usual), "", ""});
   const auto numbers = numbers_of_faults(explanation);
   std::map<std::size_t, std::string> keys;
-  for (const Tried& tried : explanation.tried) {
+  std::vector<Tried> all = explanation.tried;
+  all.insert(all.end(), explanation.defaults.begin(), explanation.defaults.end());
+  for (const Tried& tried : all) {
     const bool fault = tried.what == Tried::What::kFault;
     std::string name = "with " + tried.changed;
     if (fault) {
@@ -108,7 +112,8 @@ Json names_json(const std::vector<cluster::NodeId>& nodes, cluster::Coordination
 
 std::string explanation_text(const Explanation& explanation, const std::string& command, const TextOptions& options) {
   const Paint paint(options.colour);
-  if (!explanation.effect) return "Nothing happened in this run that needs explaining.\n";
+  if (!explanation.effect)
+    return "Nothing happened in this run that needs explaining.\n" + not_modelled_text(explanation.run.measures);
   std::string text = paragraph(explanation.effect->text);
   if (!explanation.answer.empty()) {
     text += paragraph("Because: " + explanation.answer + ".");
@@ -116,11 +121,16 @@ std::string explanation_text(const Explanation& explanation, const std::string& 
     text += paragraph("No fault or setting explains it" +
                       (explanation.doubt.empty() ? "." : "; " + explanation.doubt + "."));
   }
+  text += not_modelled_text(explanation.run.measures);
   if (!explanation.steps.empty()) text += "\n" + heading("How it came about", paint) + steps_text(explanation);
   if (explanation.luck.runs > 0) {
     text += "\n" + heading("Tried again", paint);
-    text += paragraph(fmt::format("The same run with {} other seeds ({} to {}):", explanation.luck.runs,
-                                  explanation.first_luck, explanation.first_luck + explanation.luck.runs - 1));
+    const std::string chosen =
+        explanation.leading
+            ? ", those that make " + cluster::name(*explanation.leading, explanation.coordination) + " active"
+            : "";
+    text += paragraph(fmt::format("The same run with {} other seeds ({} to {}{}):", explanation.luck.runs,
+                                  explanation.seeds.front(), explanation.seeds.back(), chosen));
     text += tried_text(explanation);
   }
   text += "\nsee it  " + command + " --html run.html\n";
@@ -179,7 +189,9 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
     if (effect->entry) {
       json["effect"]["kind"] = line(effect->entry->kind);
       json["effect"]["at_ns"] = kraft::nanos(effect->entry->at);
+      json["effect"]["reasons"] = reasons_json(effect->entry->reasons, explanation.coordination);
     }
+    json["effect"]["open"] = effect->open;
   }
   json["steps"] = Json::array();
   for (const scenario::Step& step : explanation.steps) {
@@ -188,8 +200,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
                                  {"nodes", names_json(step.nodes, explanation.coordination)},
                                  {"text", step.text}});
   }
-  json["tried"] = Json::array();
-  for (const Tried& tried : explanation.tried) {
+  const auto item_of = [&](const Tried& tried) {
     Json item{{"what", tried.what == Tried::What::kFault ? "fault" : "setting"},
               {"text", tried.text},
               {"verdict", line(tried.verdict)},
@@ -207,18 +218,23 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
       item["pointers"] = tried.pointers;
       item["changed"] = tried.changed;
     }
-    json["tried"].push_back(std::move(item));
-  }
+    return item;
+  };
+  json["tried"] = Json::array();
+  json["defaults"] = Json::array();
+  for (const Tried& tried : explanation.tried) json["tried"].push_back(item_of(tried));
+  for (const Tried& tried : explanation.defaults) json["defaults"].push_back(item_of(tried));
   const Luck& luck = explanation.luck;
-  json["luck"] = {{"first_seed", std::to_string(explanation.first_luck)},
-                  {"runs", luck.runs},
-                  {"still", luck.still},
-                  {"as_much", luck.as_much},
-                  {"usual", luck.usual},
-                  {"most", luck.most},
-                  {"split_vote", luck.split_vote},
-                  {"splits", luck.splits},
-                  {"cost", luck.cost}};
+  json["luck"] = {
+      {"first_seed", std::to_string(explanation.seeds.empty() ? explanation.seed + 1 : explanation.seeds[0])},
+      {"runs", luck.runs},
+      {"still", luck.still},
+      {"as_much", luck.as_much},
+      {"usual", luck.usual},
+      {"most", luck.most},
+      {"split_vote", luck.split_vote},
+      {"splits", luck.splits},
+      {"cost", luck.cost}};
   json["interrupted"] = explanation.interrupted;
   return dumped(json);
 }

@@ -185,6 +185,13 @@ std::optional<RunResult> look_again(const Scenario& scenario, Coordination coord
   return line.result();
 }
 
+std::optional<NodeId> first_controller(const Scenario& calm, Coordination coordination, std::uint64_t seed,
+                                       const AgainOptions& options) {
+  const std::vector<Settled> none;
+  Line line(calm, coordination, seed, none, options);
+  return line.go_to(Time{}) ? line.roles().controller : std::nullopt;
+}
+
 bool run_again(const Scenario& calm, Coordination coordination, std::uint64_t seed, const std::vector<Settled>& faults,
                const std::vector<std::set<std::size_t>>& without, const AgainOptions& options,
                const std::function<void(std::size_t, const RunResult&, const Parts&)>& on_result) {

@@ -60,6 +60,10 @@ struct AgainOptions {
                                                   std::uint64_t seed, std::vector<Settled>& faults, Time trace_from,
                                                   Time until, const AgainOptions& options);
 
+/// The active controller at time 0.
+[[nodiscard]] std::optional<cluster::NodeId> first_controller(const Scenario& calm, Coordination coordination,
+                                                              std::uint64_t seed, const AgainOptions& options);
+
 /// One run with all `faults`, which stand in the order of time, and one without each of the sets in `without`, which
 /// hold places in `faults`. `calm` is a scenario without faults. `on_result` is told the place in `without`, or its
 /// size for the run that lacks nothing; and who played whose part. False: keep_going ended it.

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "sim/measure/chronicle.hpp"
+#include "sim/measure/reason_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -80,6 +81,7 @@ class Chain {
         tell_elections();
       }
     }
+    tell_client_timeout();
     std::ranges::stable_sort(steps_, {}, &Step::at);
     thin_out();
     const engine::EventId over = event_at(ends_, effect_.nodes);  // none if it never was
@@ -182,10 +184,13 @@ class Chain {
     const Time until = is_about_move() ? effect_.at : ends_;
     for (const Entry& entry : run_.measures.story) {
       if (entry.at < begins_ || entry.at > until) continue;
-      const bool is_effect = entry.at == effect_.at && entry.kind == effect_.kind;
+      const bool is_effect = start_of(entry) == effect_.at && entry.kind == effect_.kind;
       if (entry.kind == measure::Kind::kBrokersFenced && (is_effect || is_about_partitions())) tell_silence(entry);
       if (is_effect) continue;
       switch (entry.kind) {
+        case measure::Kind::kIsrShrunk:
+        case measure::Kind::kPreferredElection:
+        case measure::Kind::kUncleanElection:
         case measure::Kind::kBrokersFenced:  // which is no reason why there is no controller
           if (!is_about_partitions()) continue;
           break;
@@ -205,9 +210,6 @@ class Chain {
         case measure::Kind::kMoveEnded:
         case measure::Kind::kTopicsDeleted:
         case measure::Kind::kMetadataLost:
-        case measure::Kind::kIsrShrunk:
-        case measure::Kind::kPreferredElection:
-        case measure::Kind::kUncleanElection:
         case measure::Kind::kRegistrationFailed:
         case measure::Kind::kVotersChange: break;
         case measure::Kind::kFault:
@@ -229,6 +231,15 @@ class Chain {
     }
   }
 
+  /// A client keeps waiting for a request in flight, even after another broker has become the leader.
+  void tell_client_timeout() {
+    if (effect_.open || effect_.reasons.empty()) return;
+    const cluster::Reason& reason = effect_.reasons.front();
+    if (!reason.client || !reason.timeout) return;
+    add(std::min(ends_, effect_.at + *reason.timeout), 0, {},
+        measure::describe(reason, run_.coordination) + "; only then does the client refresh its metadata and retry");
+  }
+
   [[nodiscard]] bool ended_root(const Entry& over, const std::vector<std::size_t>& roots) const {
     if (!over.cause) return false;
     const Entry& fault = run_.measures.story[*over.cause];
@@ -241,6 +252,10 @@ class Chain {
   void tell_still_heard(const std::vector<std::size_t>& roots) {
     std::set<NodeId> brokers;
     for (const std::size_t root : roots) {
+      const cluster::Fault& fault = faults_[root].fault;
+      const Duration length = cluster::length(fault.action);
+      const bool is_over = length > Duration{} && fault.at + length <= effect_.at;
+      if (is_over || cluster::effects(fault.action).ends_processes) continue;
       for (const NodeId node : faults_[root].nodes) {
         if (cluster::is_broker(node)) brokers.insert(node);
       }

@@ -3,7 +3,6 @@
 #include "sim/scenario/explain.hpp"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <mutex>
@@ -14,16 +13,12 @@
 
 #include <fmt/format.h>
 
-#include "sim/kraft/config_keys.hpp"
-#include "sim/measure/chronicle.hpp"
-#include "sim/measure/metrics.hpp"
+#include "sim/scenario/explain_candidates.hpp"
+#include "sim/scenario/explain_effect.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/threads.hpp"
-#include "sim/scenario/versions.hpp"
-#include "sim/scenario/warnings.hpp"
 #include "sim/scenario/workers.hpp"
-#include "sim/zookeeper/config.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -31,10 +26,7 @@ namespace {
 using measure::about;
 using measure::Entry;
 
-constexpr Duration kReach = std::chrono::seconds(60);   // so long after it is over a fault can still show
-constexpr Duration kShift = std::chrono::seconds(3);    // by so much the same thing comes sooner or later elsewhere
 constexpr Duration kAfter = std::chrono::seconds(8);    // and half its length: so much longer it may last elsewhere
-constexpr std::size_t kMostTried = 12;                 // are tried one by one
 constexpr std::uint64_t kFewest = 4;                    // runs, to conclude anything from
 
 std::int64_t median(std::vector<std::int64_t> values) {
@@ -42,408 +34,6 @@ std::int64_t median(std::vector<std::int64_t> values) {
   const auto middle = values.begin() + static_cast<std::ptrdiff_t>((values.size() - 1) / 2);
   std::ranges::nth_element(values, middle);
   return *middle;
-}
-
-// ---- what is to be explained ----
-
-/// What was not to be had, the root of the others first where two lasted equally long.
-constexpr std::array kOutages{measure::Kind::kMoveEnded,          measure::Kind::kMoveStuck,
-                              measure::Kind::kMoveStood,          measure::Kind::kControllerLost,
-                              measure::Kind::kPartitionsUnserved, measure::Kind::kWritingStood,
-                              measure::Kind::kReadingStood,       measure::Kind::kChangesStood};
-constexpr int kOfMove = 3;  // of these the first, which keep a move to KRaft from going on
-constexpr std::array kOthers{measure::Kind::kRecordsLost,     measure::Kind::kVoterBehind,
-                             measure::Kind::kSessionsExpired, measure::Kind::kBrokersFenced,
-                             measure::Kind::kProcessEnded,    measure::Kind::kChangesHung,
-                             measure::Kind::kController,      measure::Kind::kEnsembleLeader};
-
-int rank(measure::Kind kind) {
-  const auto outage = std::ranges::find(kOutages, kind);
-  if (outage != kOutages.end()) return static_cast<int>(outage - kOutages.begin());
-  const auto other = std::ranges::find(kOthers, kind);
-  if (other == kOthers.end()) return -1;  // the faults themselves, and what merely ends something
-  return static_cast<int>(kOutages.size() + static_cast<std::size_t>(other - kOthers.begin()));
-}
-
-Effect effect_of(const Entry& entry, const std::vector<Entry>& story) {
-  Effect effect{.what = Effect::What::kEntry,
-                .text = entry.text,
-                .entry = entry,
-                .size = entry.duration ? entry.duration->count() : 1,
-                .is_time = entry.duration.has_value()};
-  for (const Entry& other : story) {
-    if (other.kind == entry.kind && other.at != entry.at) effect.others.push_back(other.at);
-  }
-  return effect;
-}
-
-/// What began at that time in another run stands for another of the run that is explained.
-bool is_another(const Effect& effect, Time at) {
-  const Duration away = std::chrono::abs(at - effect.entry->at);
-  return std::ranges::any_of(effect.others, [&](Time other) { return std::chrono::abs(at - other) < away; });
-}
-
-/// Of what no story has: it stands for itself.
-Entry as_entry(Time at, std::optional<Duration> duration, std::string text) {
-  return {.at = at, .kind = measure::Kind::kFaultOver, .nodes = {}, .text = std::move(text), .cause = {},
-          .duration = duration};
-}
-
-const Entry* worst(const std::vector<Entry>& story) {
-  const Entry* found = nullptr;
-  const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
-  for (const Entry& entry : story) {
-    if (std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
-    // What follows from something else lasts a little longer than that.
-    const Duration margin = found != nullptr ? length(*found) / 5 : Duration{};
-    const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
-    if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
-  }
-  if (found != nullptr) return found;
-  for (const Entry& entry : story) {
-    if (rank(entry.kind) >= 0 && (found == nullptr || rank(entry.kind) < rank(found->kind))) found = &entry;
-  }
-  return found;
-}
-
-/// Who asks about a move means why it did not go on, if it did not.
-bool is_asked_for(const Entry& entry, measure::Kind kind) {
-  return entry.kind == kind || (kind == measure::Kind::kMove && rank(entry.kind) >= 0 && rank(entry.kind) < kOfMove);
-}
-
-/// What was going on at that time; failing that, what began next to it.
-const Entry* closest(const std::vector<Entry>& story, const Question& question) {
-  const Entry* found = nullptr;
-  Duration found_away{};
-  for (const Entry& entry : story) {
-    if (question.kind ? !is_asked_for(entry, *question.kind) : rank(entry.kind) < 0) continue;
-    const Time at = question.at.value_or(entry.at);
-    const Time over = entry.at + entry.duration.value_or(Duration{});
-    const Duration away = at < entry.at ? entry.at - at : at > over ? at - over : Duration{};
-    const bool longer = found != nullptr && away == found_away && entry.duration.value_or(Duration{}) >
-                                                                      found->duration.value_or(Duration{});
-    if (found != nullptr && away >= found_away && !longer) continue;
-    found = &entry;
-    found_away = away;
-  }
-  return found;
-}
-
-std::optional<Effect> choose_effect(const RunResult& run, const Question& question) {
-  if (question.metric) {
-    const measure::Metric* metric = measure::find_metric(*question.metric);
-    if (metric == nullptr) throw std::invalid_argument(fmt::format("there is no metric '{}'", *question.metric));
-    const measure::Sorted samples(metric->samples(run.measures));
-    if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", *question.metric));
-    const bool is_time = metric->unit == measure::Unit::kNanoseconds;
-    const std::string size = is_time ? about(Duration(*samples.max())) : measure::grouped(*samples.max());
-    Effect effect{.what = Effect::What::kMetric,
-                  .text = fmt::format("{} is {} ({})", metric->name, size, metric->what),
-                  .name = *question.metric,
-                  .size = *samples.max(),
-                  .is_time = is_time};
-    if (metric->per == "failover") {
-      for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
-        const measure::Failover& failover = run.measures.failovers[i];
-        if (metric->value(run.measures, i) != effect.size) continue;
-        effect.entry = as_entry(failover.fault_at, failover.at(cluster::Phase::kActive), effect.text);
-      }
-      for (const measure::Failover& other : run.measures.failovers) {
-        if (other.fault_at != effect.entry->at) effect.others.push_back(other.fault_at);
-      }
-    }
-    return effect;
-  }
-  const std::vector<Entry>& story = run.measures.story;
-  if (question.kind || question.at) {
-    const Entry* entry = closest(story, question);
-    if (entry == nullptr) {
-      throw std::invalid_argument(question.kind ? fmt::format("this run has no '{}'", line(*question.kind))
-                                                : std::string("nothing happened in this run"));
-    }
-    const Time over = entry->at + entry->duration.value_or(Duration{});
-    if (question.at && (*question.at + kShift < entry->at || *question.at > over + kShift)) {
-      throw std::invalid_argument(fmt::format(
-          "nothing that needs explaining was going on at {}; the nearest is at {}: {}",
-          about(question.at->time_since_epoch()), about(entry->at.time_since_epoch()), entry->text));
-    }
-    return effect_of(*entry, story);
-  }
-  if (run.invariant) {
-    Effect effect{.what = Effect::What::kPromise,
-                  .text = *run.invariant + ": " + run.detail,
-                  .entry = as_entry(run.violated_at, {}, *run.invariant + " is broken"),
-                  .name = *run.invariant,
-                  .size = 1};
-    const auto missed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
-    if (*run.invariant == "Expectation" && missed != run.expect.end()) {
-      effect.text = "an expectation is missed: " + run.detail;
-      effect.entry->text = "an expectation is missed";
-      effect.expectation = static_cast<std::size_t>(missed - run.expect.begin());
-    }
-    return effect;
-  }
-  if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
-    return Effect{.what = Effect::What::kPromise, .text = "the run is inconclusive: " + run.detail, .size = 1};
-  }
-  if (const Entry* entry = worst(story)) return effect_of(*entry, story);
-  return {};
-}
-
-/// How much there was of it in another run, where each node plays the part of another.
-std::int64_t size_in(const RunResult& run, const Effect& effect, const Parts& parts, bool whenever) {
-  if (effect.what == Effect::What::kPromise) {
-    if (effect.name.empty()) return run.verdict == Verdict::kInconclusive ? 1 : 0;
-    if (!effect.expectation) return run.invariant == effect.name ? 1 : 0;
-    return *effect.expectation < run.expect.size() && run.expect[*effect.expectation].held == false ? 1 : 0;
-  }
-  if (effect.what == Effect::What::kMetric) {
-    const measure::Metric& metric = *measure::find_metric(effect.name);
-    if (!effect.entry) return measure::Sorted(metric.samples(run.measures)).max().value_or(0);
-    std::int64_t size = 0;  // of the same failover
-    for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
-      const Time at = run.measures.failovers[i].fault_at;
-      if (std::chrono::abs(at - effect.entry->at) > kShift || is_another(effect, at)) continue;
-      size = std::max(size, metric.value(run.measures, i).value_or(0));
-    }
-    return size;
-  }
-  const Entry& wanted = *effect.entry;
-  const Time until = wanted.at + wanted.duration.value_or(Duration{}) + kShift;
-  std::int64_t size = 0;
-  for (const Entry& entry : run.measures.story) {
-    const Duration length = entry.duration.value_or(Duration{});
-    if (entry.kind != wanted.kind) continue;
-    if (!whenever && (entry.at > until || entry.at + length < wanted.at - kShift || is_another(effect, entry.at))) {
-      continue;
-    }
-    if (effect.is_time) {
-      size = std::max<std::int64_t>(size, length.count());
-      continue;
-    }
-    const auto is_about = [&](cluster::NodeId node) { return std::ranges::count(entry.nodes, parts.of(node)) > 0; };
-    const bool anybody = wanted.kind == measure::Kind::kController || wanted.kind == measure::Kind::kEnsembleLeader;
-    if (anybody || wanted.nodes.empty() || std::ranges::any_of(wanted.nodes, is_about)) size = 1;
-  }
-  return size;
-}
-
-// ---- what may have had a part in it ----
-
-std::vector<Settled> faults_of(const RunResult& run) {
-  std::vector<Settled> faults;
-  auto struck = run.measures.faults.begin();
-  for (const cluster::Fault& fault : run.faults) {
-    while (struck != run.measures.faults.end() && (struck->nodes.empty() || struck->at != fault.at)) ++struck;
-    Settled settled{.fault = fault};
-    if (struck != run.measures.faults.end()) settled.nodes = (struck++)->nodes;
-    faults.push_back(std::move(settled));
-  }
-  return faults;
-}
-
-/// Settings that a restart has brought stay.
-Time over(const cluster::Fault& fault) {
-  const auto* const restart = get_if<cluster::RestartFault>(&fault.action);
-  if (restart != nullptr && !restart->config.empty()) return kraft::kNever;
-  const Duration length = cluster::length(fault.action);
-  return length > Duration{} ? fault.at + length : kraft::kNever;
-}
-
-/// Those that can show at the time of the effect, each by itself; if there are very many, the rest as one.
-std::vector<Tried> faults_to_try(const std::vector<Settled>& faults, const Effect& effect, Coordination coordination) {
-  std::vector<std::size_t> places;
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    const cluster::Fault& fault = faults[i].fault;
-    if (effect.entry) {
-      const Entry& entry = *effect.entry;
-      if (fault.at > entry.at + entry.duration.value_or(Duration{})) continue;
-      if (over(fault) != kraft::kNever && over(fault) + kReach < entry.at) continue;
-    }
-    places.push_back(i);
-  }
-  std::vector<std::size_t> rest;
-  if (places.size() > kMostTried) {
-    std::ranges::stable_sort(places, std::greater(), [&](std::size_t i) {
-      const Duration length = cluster::length(faults[i].fault.action);
-      return length > Duration{} ? length : Duration::max();
-    });
-    rest.assign(places.begin() + kMostTried, places.end());
-    places.resize(kMostTried);
-    std::ranges::sort(places);
-    std::ranges::sort(rest);
-  }
-  std::vector<Tried> tried;
-  for (const std::size_t i : places) {
-    tried.push_back({.what = Tried::What::kFault, .text = words(faults[i], coordination), .faults = {i}});
-  }
-  if (!rest.empty()) {
-    tried.push_back({.what = Tried::What::kFault, .text = fmt::format("the {} other faults", rest.size()),
-                     .faults = std::move(rest)});
-  }
-  return tried;
-}
-
-/// What can be set where, and its default. A move's operator sets its flag wherever the scenario does not.
-std::vector<cluster::ConfigKey> keys_of(Coordination coordination) {
-  if (coordination == Coordination::kKraft) return kraft_host::config_keys();
-  std::vector<cluster::ConfigKey> keys = zookeeper::config_keys();
-  if (coordination == Coordination::kZookeeper) return keys;
-  keys.insert(keys.end(), kraft_host::config_keys().begin(), kraft_host::config_keys().end());
-  keys.push_back({cluster::kMigrationEnable, cluster::KeyRole::kController, 1, 0, 1, {}});
-  return keys;
-}
-std::vector<const char*> roles_of(Coordination coordination) {
-  if (coordination == Coordination::kKraft) return {"controllers", "brokers"};
-  if (coordination == Coordination::kZookeeper) return {"zookeeper", "brokers"};
-  return {"controllers", "zookeeper", "brokers"};
-}
-
-/// A release may stand there as a number, too.
-std::string release_text(const Document& release) {
-  return release.is_string() ? release.get<std::string>() : release.dump();
-}
-
-/// What later releases do otherwise than the scenario's, setting by setting: `text` names the tickets.
-std::vector<Tried> tickets_to_try(const Document& document, Coordination coordination) {
-  std::vector<Tried> tried;
-  const auto stated = document.find("kafka");
-  if (stated == document.end() || coordination == Coordination::kMigration) return tried;
-  const std::int32_t release = version_number(release_text(*stated));
-  const std::vector<cluster::ConfigKey> keys = keys_of(coordination);
-  for (const VersionChange& change : version_changes()) {
-    if (change.coordination != coordination || version_number(change.since) <= release) continue;
-    const char* role = change.role == cluster::KeyRole::kController ? "controllers" : "brokers";
-    const std::string pointer = fmt::format("/cluster/{}/config/{}", role, change.key);
-    const auto key = std::ranges::find_if(
-        keys, [&](const cluster::ConfigKey& k) { return k.name == change.key && k.role == change.role; });
-    if (key == keys.end() || document.contains(Document::json_pointer(pointer))) continue;  // what is stated counts
-    const auto is_there = [&](const Tried& other) { return other.changed == change.key; };
-    const auto same = std::ranges::find_if(tried, is_there);
-    if (same == tried.end()) {
-      tried.push_back({.what = Tried::What::kSetting,
-                       .text = std::string(change.ticket),
-                       .changed = std::string(change.key),
-                       .pointers = {pointer},
-                       .value = key->default_value});
-      continue;
-    }
-    if (same->text.find(change.ticket) == std::string::npos) same->text += " and " + std::string(change.ticket);
-    if (std::ranges::count(same->pointers, pointer) == 0) same->pointers.push_back(pointer);
-  }
-  return tried;
-}
-
-/// Settings that are warned of; then every other one that the scenario states and that is not Kafka's or ZooKeeper's
-/// default, wherever it stands.
-std::vector<Tried> settings_to_try(const Document& document, const cluster::ClusterSpec& spec) {
-  const std::vector<cluster::ConfigKey> keys = keys_of(spec.coordination);
-  std::vector<Tried> tried;
-  std::set<std::string> warned;
-  for (const Mend& mend : mends(spec)) {
-    const std::string pointer = fmt::format("/cluster/{}/config/{}", mend.role, mend.key);
-    warned.insert(pointer);
-    tried.push_back({.what = Tried::What::kSetting,
-                     .text = fmt::format("{} = {}", mend.key, mend.stated),
-                     .changed = fmt::format("{} = {}", mend.key, mend.right),
-                     .pointers = {pointer},
-                     .value = mend.right});
-  }
-  const auto look = [&](const std::string& pointer) {  // at an object with settings
-    const Document::json_pointer place(pointer);
-    if (!document.contains(place) || !document.at(place).is_object()) return;
-    for (const auto& stated : document.at(place).items()) {
-      const auto key = std::ranges::find(keys, stated.key(), &cluster::ConfigKey::name);
-      const std::string where = pointer + "/" + stated.key();
-      if (key == keys.end() || !stated.value().is_number_integer() || warned.contains(where)) continue;
-      const std::string text = fmt::format("{} = {}", stated.key(), stated.value().get<std::int64_t>());
-      const auto same = std::ranges::find(tried, text, &Tried::text);
-      if (same != tried.end()) {
-        same->pointers.push_back(where);
-        continue;
-      }
-      if (stated.value().get<std::int64_t>() == key->default_value) continue;
-      const bool of_move = stated.key() == cluster::kMigrationEnable;
-      tried.push_back({.what = Tried::What::kSetting,
-                       .text = text,
-                       .changed = fmt::format("{} = {}, {}", stated.key(), key->default_value,
-                                              of_move ? "as the operator sets it" : "the default"),
-                       .pointers = {where}});
-    }
-  };
-  const auto forgets = [&](const char* key, const char* what, const char* instead) {
-    const std::string pointer = fmt::format("/migration/{}", key);
-    const Document::json_pointer place(pointer);
-    if (!document.contains(place) || document.at(place) != true) return;
-    tried.push_back({.what = Tried::What::kSetting, .text = what, .changed = instead, .pointers = {pointer}});
-  };
-  forgets("forget_migration", "the way back leaves /migration behind", "/migration is deleted");
-  forgets("forget_epoch", "the way back leaves /controller_epoch as it is", "/controller_epoch is raised");
-  for (const char* role : roles_of(spec.coordination)) look(fmt::format("/cluster/{}/config", role));
-  if (const Document::json_pointer nodes("/cluster/nodes"); document.contains(nodes)) {
-    for (const auto& node : document.at(nodes).items()) {
-      look(fmt::format("/cluster/nodes/{}/config", node.key()));
-      for (const char* key : {"voters", "cluster_id"}) {
-        if (!node.value().contains(key)) continue;
-        const std::string text = fmt::format("{} of its own for some nodes", key);
-        auto same = std::ranges::find(tried, text, &Tried::text);
-        if (same == tried.end()) {
-          tried.push_back({.what = Tried::What::kSetting, .text = text, .changed = fmt::format("the same {}", key)});
-          same = std::prev(tried.end());
-        }
-        same->pointers.push_back(fmt::format("/cluster/nodes/{}/{}", node.key(), key));
-      }
-    }
-  }
-  return tried;
-}
-
-/// The scenario's release, if a later one does something otherwise.
-std::optional<Tried> release_to_try(const Document& document, Coordination coordination) {
-  const auto stated = document.find("kafka");
-  if (stated == document.end() || tickets_to_try(document, coordination).empty()) return {};
-  std::string_view newest;
-  for (const std::string_view version : kafka_versions()) {
-    if (has(version, coordination)) newest = version;
-  }
-  return Tried{.what = Tried::What::kSetting,
-               .text = "kafka = " + release_text(*stated),
-               .changed = fmt::format("kafka = {}", newest),
-               .pointers = {"/kafka"}};
-}
-
-/// What belongs to the machines: packets that are lost, and recorded pauses of the garbage collector.
-std::vector<Tried> surroundings_to_try(const cluster::ClusterSpec& spec) {
-  std::vector<Tried> tried;
-  if (const std::uint32_t loss = spec.link.loss_millionths; loss > 0) {
-    tried.push_back({.what = Tried::What::kSetting,
-                     .text = fmt::format("the network loses {:g} % of all segments", loss / 1e4),
-                     .changed = "a network that loses nothing",
-                     .pointers = {"/network/loss"},
-                     .value = 0});
-  }
-  if (!spec.pauses.empty()) {
-    tried.push_back({.what = Tried::What::kSetting,
-                     .text = "every process has the pauses that the profile or the scenario records",
-                     .changed = "no recorded pauses",
-                     .pointers = {"/pauses"},
-                     .value = {{"after", Document::array()}, {"for", Document::array()}}});
-  }
-  return tried;
-}
-
-/// With the setting's other value.
-Document with(const Document& document, const Tried& setting) {
-  Document changed = document;
-  for (const std::string& pointer : setting.pointers) {
-    const Document::json_pointer place(pointer);
-    if (!setting.value.is_null()) {
-      changed[place] = setting.value;
-    } else {
-      changed.at(place.parent_pointer()).erase(place.back());
-    }
-  }
-  return changed;
 }
 
 // ---- other lucks ----
@@ -474,7 +64,6 @@ class Explainer {
   Explanation explain(const Question& question) {
     result_.coordination = scenario_.coordination.front();
     result_.seed = options_.seed;
-    result_.first_luck = options_.seed + 1;
     RunOptions run_options;
     run_options.shuffle_ties = options_.shuffle_ties;
     run_options.keep_going = [this](std::uint64_t, Time) { return keep_going(); };
@@ -483,7 +72,10 @@ class Explainer {
     result_.faults = faults_of(result_.run);
     result_.effect = choose_effect(result_.run, question);
     if (!result_.effect) return std::move(result_);
+    whenever_ =
+        std::ranges::none_of(result_.faults, [&](const Settled& fault) { return may_cause(fault, *result_.effect); });
     shorten();
+    choose_seeds();
     std::optional<RunResult> traced = look_closer();
     result_.tried = faults_to_try(result_.faults, *result_.effect, result_.coordination);
     faults_tried_ = result_.tried.size();
@@ -493,10 +85,9 @@ class Explainer {
     const std::size_t release = result_.tried.size();
     if (auto setting = release_to_try(document_, result_.coordination)) result_.tried.push_back(*std::move(setting));
     const bool has_release = result_.tried.size() > release;
-    for (Tried& setting : surroundings_to_try(scenario_.spec(result_.coordination))) {
+    for (Tried& setting : surroundings_to_try(document_, scenario_.spec(result_.coordination))) {
       result_.tried.push_back(std::move(setting));
     }
-    whenever_ = faults_tried_ == 0;
     try_all();
     judge_luck();
     for (std::size_t i = 0; i < result_.tried.size(); ++i) judge(result_.tried[i], outcome_.changed[i]);
@@ -507,6 +98,7 @@ class Explainer {
     std::ranges::stable_sort(result_.tried, [&](const Tried& a, const Tried& b) {
       return std::pair(verdict(a), -a.cost) < std::pair(verdict(b), -b.cost);
     });
+    try_defaults();
     answer();
     if (traced && result_.effect->entry) tell(*std::move(traced));
     return std::move(result_);
@@ -521,11 +113,28 @@ class Explainer {
   /// What comes long after the effect need not be run.
   void shorten() {
     if (result_.effect->what != Effect::What::kEntry) return;  // these see the whole run
+    if (result_.faults.empty() || result_.effect->follows_rebalance) return;  // it may come much later
     const Entry& entry = *result_.effect->entry;
     const Time until = entry.at + entry.duration.value_or(Duration{}) * 3 / 2 + kAfter;
     duration_ = std::min(scenario_.duration, until.time_since_epoch());
     std::erase_if(result_.faults, [&](const Settled& fault) { return fault.fault.at >= Time(duration_); });
   }
+
+  /// A controller with settings of its own matters most while it is active, so the reruns let it be active too.
+  void choose_seeds() {
+    constexpr std::uint64_t kMostAttempts = 20;  // per rerun
+    result_.leading = distinguished_controller(document_, result_.run, *result_.effect);
+    const Scenario scenario = calm(scenario_);
+    std::uint64_t seed = options_.seed;
+    for (std::uint64_t attempt = 0; result_.seeds.size() < options_.lucks; ++attempt) {
+      ++seed;
+      if (attempt == kMostAttempts * options_.lucks || !keep_going()) result_.leading.reset();
+      if (result_.leading && first_controller(scenario, result_.coordination, seed, again()) != result_.leading)
+        continue;
+      result_.seeds.push_back(seed);
+    }
+  }
+
   [[nodiscard]] Scenario calm(const Scenario& scenario) const {
     Scenario calm = without_faults(scenario);
     calm.duration = std::min(scenario.duration, duration_);
@@ -572,7 +181,7 @@ class Explainer {
       AgainOptions options = again();
       options.keep_going = [&] { return workers.keep_going(); };
       static_cast<void>(run_again(
-          scenarios[which], result_.coordination, result_.first_luck + luck, result_.faults,
+          scenarios[which], result_.coordination, result_.seeds[luck], result_.faults,
           which == 0 ? left_out : std::vector<std::set<std::size_t>>(), options,
           [&](std::size_t lacks, const RunResult& run, const Parts& parts) {
             const std::int64_t size = size_in(run, *result_.effect, parts, whenever_);
@@ -591,24 +200,41 @@ class Explainer {
     result_.interrupted = result_.interrupted || workers.interrupted();
   }
 
+  void try_setting(Tried& setting) {
+    const Scenario scenario = calm_with(setting);
+    Sizes sizes(options_.lucks);
+    Workers workers(options_.lucks, options_.keep_going);
+    workers.work(options_.jobs, [&](std::uint64_t luck) {
+      AgainOptions options = again();
+      options.keep_going = [&] { return workers.keep_going(); };
+      const auto note = [&](std::size_t, const RunResult& run, const Parts& parts) {
+        sizes[luck] = size_in(run, *result_.effect, parts, whenever_);  // each luck has a place of its own
+      };
+      static_cast<void>(run_again(scenario, result_.coordination, result_.seeds[luck], result_.faults, {},
+                                  options, note));
+    });
+    result_.interrupted = result_.interrupted || workers.interrupted();
+    judge(setting, sizes);
+  }
+
+  /// Confirms that the timeouts behind the effect decide its size.
+  void try_defaults() {
+    for (Tried& setting :
+         defaults_to_try(document_, scenario_.spec(result_.coordination), result_.run, *result_.effect)) {
+      try {
+        try_setting(setting);
+      } catch (const ScenarioError&) {
+        continue;  // the other value contradicts another setting
+      }
+      result_.defaults.push_back(std::move(setting));
+    }
+  }
+
   /// Says which of the tickets that the release lacks make a difference by themselves.
   void name_tickets(Tried& release) {
     std::vector<std::string> names;
     for (Tried& ticket : tickets_to_try(document_, result_.coordination)) {
-      const Scenario scenario = calm_with(ticket);
-      Sizes sizes(options_.lucks);
-      Workers workers(options_.lucks, options_.keep_going);
-      workers.work(options_.jobs, [&](std::uint64_t luck) {
-        AgainOptions options = again();
-        options.keep_going = [&] { return workers.keep_going(); };
-        const auto note = [&](std::size_t, const RunResult& run, const Parts& parts) {
-          sizes[luck] = size_in(run, *result_.effect, parts, whenever_);  // each luck has a place of its own
-        };
-        static_cast<void>(run_again(scenario, result_.coordination, result_.first_luck + luck, result_.faults, {},
-                                    options, note));
-      });
-      result_.interrupted = result_.interrupted || workers.interrupted();
-      judge(ticket, sizes);
+      try_setting(ticket);
       if (matters(ticket)) names.push_back(ticket.text);
     }
     if (names.empty()) return;
@@ -633,7 +259,7 @@ class Explainer {
       const auto note = [&](std::size_t lacks, const RunResult& run, const Parts& parts) {
         if (lacks < there.size()) there[lacks] = is_there(size_in(run, *result_.effect, parts, whenever_));
       };
-      const std::uint64_t seed = result_.first_luck + luck;
+      const std::uint64_t seed = result_.seeds[luck];
       if (!run_again(scenario, result_.coordination, seed, result_.faults, left_out, options, note)) return;
       const std::lock_guard lock(mutex);
       ++count.runs;
@@ -771,11 +397,31 @@ class Explainer {
       if (tried.verdict == Tried::Verdict::kAdds) add(fmt::format("{} (adds {})", what, amount(tried.cost)));
     }
     if (!together.empty()) add(fmt::format("{} (together; one alone would not do)", fmt::join(together, ", and ")));
+    for (const Tried& setting : result_.defaults) {
+      if (!matters(setting)) continue;
+      const bool gone = setting.usual == 0 || !result_.effect->is_time;
+      add(fmt::format("{} ({} with {})", setting.text, gone ? "gone" : amount(setting.cost) + " less",
+                      setting.value.dump()));
+    }
     const Luck& luck = result_.luck;
-    if (luck.cost > 0) {
+    std::vector<std::string> untested;
+    for (const Tried& tried : result_.tried) {
+      if (tried.verdict == Tried::Verdict::kUnknown) untested.push_back(tried.text.substr(0, tried.text.find(';')));
+    }
+    const auto is_needed = [](const Tried& tried) { return tried.verdict == Tried::Verdict::kNeeded; };
+    if (luck.cost > 0 && !(whenever_ && std::ranges::any_of(result_.tried, is_needed))) {
       const std::uint64_t others = luck.split_vote ? luck.splits : luck.as_much;
       add(fmt::format("bad luck adds {}: {} {} of {} runs with other seeds", amount(luck.cost),
                       luck.split_vote ? "the votes were split, as in" : "it is as much in", others, luck.runs));
+    }
+    if (!untested.empty() && luck.runs >= kFewest) {
+      const std::string rare = fmt::format("it recurs too rarely ({} of {} runs) to rule out: {}", luck.still,
+                                           luck.runs, fmt::join(untested, ", "));
+      if (text.empty()) {
+        result_.doubt = rare;
+        return;
+      }
+      add(rare);
     }
     result_.answer = std::move(text);
     if (!result_.answer.empty()) return;
@@ -807,7 +453,8 @@ class Explainer {
     // It ends with the effect, and some things had not: how they ended the whole run tells.
     for (Entry& entry : traced.measures.story) {
       const auto same = std::ranges::find_if(result_.run.measures.story, [&](const Entry& whole) {
-        return whole.at == entry.at && whole.kind == entry.kind && whole.nodes == entry.nodes;
+        return whole.at == entry.at && whole.kind == entry.kind && whole.nodes == entry.nodes &&
+               whole.client == entry.client;
       });
       if (same != result_.run.measures.story.end()) entry.text = same->text;
     }

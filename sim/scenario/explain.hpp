@@ -32,6 +32,9 @@ struct Effect {
   std::optional<std::size_t> expectation{};  // that was missed, by its place
   std::int64_t size = 0;                     // nanoseconds, or a count; how much there was of it in the run
   bool is_time = false;                      // `size` is nanoseconds
+  bool open = false;                         // `size` is a lower bound
+  bool follows_rebalance = false;            // of preferred leaders, whose time differs widely between seeds
+  bool has_sibling = false;                  // the same fault left some partitions unavailable for good, and some not
 };
 
 /// Which of all that happened. Nothing stated: the broken promise, or what was not to be had for longest.
@@ -85,12 +88,14 @@ struct Luck {
 struct Explanation {
   Coordination coordination{};
   std::uint64_t seed = 0;
-  std::uint64_t first_luck = 0;  // the seeds of the other lucks are this and those that follow
+  std::vector<std::uint64_t> seeds;        // of the reruns, ascending
+  std::optional<cluster::NodeId> leading;  // the seeds were chosen so that this node is the active controller
   RunResult run;                 // that is explained
   std::vector<Settled> faults;   // as they struck in it
   std::optional<Effect> effect;  // none: nothing happened that needs explaining
   std::vector<Step> steps;       // from the root to the effect
   std::vector<Tried> tried;      // what was needed first
+  std::vector<Tried> defaults;   // timeouts that the effect waited out at their default values
   Luck luck;
   std::string answer;            // in one sentence; empty: no fault or setting explains it
   std::string doubt;             // then: what else can be said, if anything

@@ -149,7 +149,7 @@ InCommon in_common(const std::vector<const RunResult*>& runs, const measure::Met
   std::vector<std::pair<std::int64_t, const RunResult*>> order;
   std::vector<std::int64_t> values;
   for (const RunResult* run : runs) {
-    if (const auto value = measure::Sorted(metric.samples(run->measures)).max()) {
+    if (const auto value = measure::Censored(metric.observed(run->measures)).lower_bounds().max()) {
       order.emplace_back(*value, run);
       values.push_back(*value);
     }
