@@ -11,6 +11,15 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 ENDED_WITH_A_VERDICT = (0, 1, 4)
+THREE_ZONES = {
+    "cluster": {
+        "controllers": {"count": 3, "racks": ["a", "b", "c"]},
+        "brokers": {"count": 6, "racks": ["a", "b", "c"], "config": {"min.insync.replicas": 2}},
+        "topics": [{"count": 10, "partitions": 6, "replication": 3}],
+    },
+    "workload": [{"clients": {"producers": 2, "consumers": 1}}],
+    "faults": [{"at": "10s", "crash": {"node": "rack:a", "machine": True}}],
+}
 
 
 def kraftsim(*arguments: str) -> str:
@@ -26,8 +35,23 @@ def on_scenario(command: str, scenario: dict, *options: str) -> str:
         return kraftsim(command, str(path), *options)
 
 
-def run(scenario: dict) -> dict:
-    return json.loads(on_scenario("run", scenario, "--format", "json"))["runs"][0]
+def run(scenario: dict, *options: str) -> dict:
+    return json.loads(on_scenario("run", scenario, "--format", "json", *options))["runs"][0]
+
+
+def entries(result: dict, kind: str) -> list[dict]:
+    """The entries of one kind in a run's event narrative; there must be some."""
+    found = [entry for entry in result["story"] if entry["kind"] == kind]
+    assert found, [entry["text"] for entry in result["story"]]
+    return found
+
+
+def small_cluster(faults: list[dict]) -> dict:
+    return {
+        "cluster": {"topics": [{"count": 4, "partitions": 6, "replication": 3, "min_insync_replicas": 2}]},
+        "workload": [{"clients": {"producers": 1, "consumers": 1}}],
+        "faults": faults,
+    }
 
 
 def warnings(scenario: dict) -> dict[str, str]:

@@ -1,0 +1,28 @@
+// Seeded scenarios for the properties of reported results: small clusters with clients, in any of the three modes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/base/rng.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/reader.hpp"
+
+namespace kraftsim::properties {
+
+using scenario::Coordination;
+using scenario::Document;
+
+/// KRAFTSIM_PROPERTY_SEEDS overrides the number of scenarios in each mode.
+std::uint64_t seeds(std::uint64_t by_default);
+
+/// Default settings and profile, and no fault.
+Document healthy_scenario(std::uint64_t seed, Coordination mode);
+/// The same cluster with one to four crashes, stops, pauses, network partitions and disk stalls.
+Document faulty_scenario(std::uint64_t seed, Coordination mode);
+
+inline scenario::Scenario read(const Document& document) {
+  return scenario::read_text(scenario::text_of(document), "generated.json");
+}
+
+}  // namespace kraftsim::properties

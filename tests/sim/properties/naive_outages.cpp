@@ -1,0 +1,109 @@
+// A state counts only if time passes in it, so changes within one instant leave no trace.
+#include "tests/sim/properties/naive_outages.hpp"
+
+#include <algorithm>
+
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::properties {
+
+void NaiveOutages::watch(scenario::Run& run) {
+  for (bool more = true; more;) {
+    more = run.step();
+    const world::World& world = run.plane().world();
+    pass_time(world.now());
+    zero_ = run.began().value_or(kraft::kNever);
+    for (const cluster::Observation& observation : run.observations()) take(observation);
+    look(run);
+  }
+  for (const auto& [partition, since] : stalled_since_) end_client_wait(partition.first, since, now_, true);
+}
+
+void NaiveOutages::pass_time(Time to) {
+  const Time from = std::max(now_, zero_);
+  now_ = to;
+  if (to <= from) return;
+  partitions.total += unserved_ * (to - from);
+  partitions.open = unserved_ > 0;
+  most_partitions = std::max(most_partitions, unserved_);
+  if (!active_runs_) without_running_controller += to - from;
+  std::erase_if(unserved_since_, [&](const auto& entry) { return !unserved_partitions_.contains(entry.first); });
+  for (const auto& partition : unserved_partitions_) {
+    partitions.longest = std::max(partitions.longest, to - unserved_since_.try_emplace(partition, from).first->second);
+  }
+}
+
+void NaiveOutages::end_client_wait(std::int32_t client, Time since, Time to, bool open) {
+  Figure& figure = spec_.workload.data_clients.at(static_cast<std::size_t>(client)).reads ? reading : writing;
+  if (to <= zero_) return;
+  figure.longest = std::max(figure.longest, to - std::max(since, zero_));
+  figure.open = figure.open || open;
+}
+
+void NaiveOutages::take(const cluster::Observation& observation) {
+  const cluster::Fact& fact = observation.fact;
+  const bool counts = observation.at >= zero_;
+  if (const auto* const changed = get_if<cluster::ActiveControllerChanged>(&fact)) active_ = changed->controller;
+  if (const auto* const led = get_if<cluster::PartitionsLed>(&fact)) led_[observation.node] = led->partitions;
+  if (const auto* const offline = get_if<cluster::LeaderlessPartitions>(&fact)) leaderless_ = offline->leaderless;
+  if (const auto* const fence = get_if<cluster::BrokerFenceChanged>(&fact); fence != nullptr && !fence->fenced) {
+    restarting_.erase(observation.node);
+  }
+  if (const auto* const stalls = get_if<cluster::PartitionStands>(&fact)) {
+    stalled_since_.try_emplace({stalls->client, stalls->partition}, stalls->since);
+  }
+  if (const auto* const flows = get_if<cluster::PartitionFlows>(&fact)) {
+    const auto known = stalled_since_.extract({flows->client, flows->partition});
+    end_client_wait(flows->client, known ? std::min(known.mapped(), flows->since) : flows->since, observation.at,
+                    false);
+  }
+  if (!counts) return;
+  const Time at = observation.at - zero_.time_since_epoch();
+  if (const auto* const lost = get_if<cluster::RecordsLost>(&fact); lost != nullptr && lost->acks) {
+    lost_records += lost->records;
+  }
+  if (const auto* const done = get_if<cluster::OperationDone>(&fact); done != nullptr && done->ok) {
+    successes.push_back(at);
+  }
+  if (holds_alternative<cluster::BatchCommitted>(fact) && observation.node == active_) commits.push_back(at);
+}
+
+bool NaiveOutages::serves(const world::World& world, NodeId broker) const {
+  const auto linked = [&](NodeId other) {
+    return other == broker || (!world.is_cut(broker, other) && !world.is_cut(other, broker));
+  };
+  const auto reached = std::ranges::count_if(spec_.brokers, linked, &cluster::NodeSpec::id);
+  return world.process(broker) == world::ProcessState::kUp && !restarting_.contains(broker) &&
+         linked(cluster::kClientNode) && 2 * reached >= std::ssize(spec_.brokers);
+}
+
+void NaiveOutages::look(const scenario::Run& run) {
+  const world::World& world = run.plane().world();
+  active_runs_ = active_ && world.process(*active_) == world::ProcessState::kUp;
+  std::set<NodeId> serving;
+  unserved_ = leaderless_;
+  for (const cluster::NodeSpec& broker : spec_.brokers) {
+    if (world.process(broker.id) == world::ProcessState::kDown) restarting_.insert(broker.id);
+    if (serves(world, broker.id)) {
+      serving.insert(broker.id);
+    } else {
+      unserved_ += led_[broker.id];
+    }
+  }
+  if (spec_.coordination != cluster::Coordination::kKraft) return;
+  const auto& plane = static_cast<const kraft_host::KraftCluster&>(run.plane());
+  for (const kraft_host::Host& host : plane.hosts()) {
+    if (run.observations().empty() || host.id != plane.active_controller() || host.controller() == nullptr) continue;
+    leaders_.clear();
+    for (const auto& [topic_id, topic] : host.controller()->committed_image()->topics) {
+      for (const auto& [id, partition] : topic.partitions) leaders_[{topic.name, id.value()}] = partition.leader;
+    }
+  }
+  unserved_partitions_.clear();
+  if (unserved_ == 0) return;
+  for (const auto& [partition, leader] : leaders_) {
+    if (!serving.contains(leader)) unserved_partitions_.insert(partition);
+  }
+}
+
+}  // namespace kraftsim::properties

@@ -1,0 +1,147 @@
+"""The narrative and `explain` name the timeout, error code, setting or event behind an outage."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from scenario_cli import THREE_ZONES, entries, on_scenario, run, small_cluster
+
+SECOND = 1_000_000_000
+
+
+def explain(scenario, *options):
+    return json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", "--lucks", "4", *options))
+
+
+def keys(entry):
+    return [reason["key"] for reason in entry["reasons"]]
+
+
+def steps(explanation):
+    return "\n".join(step["text"] for step in explanation["steps"])
+
+
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+def test_clients_of_a_lost_zone_wait_for_their_request_timeout(mode):
+    (outage,) = entries(run(THREE_ZONES | {"coordination": mode}), "writing_stood")
+    assert keys(outage)[0] == "request.timeout.ms"
+    assert outage["reasons"][0]["timeout_ns"] == 30 * SECOND
+    assert "times out after 30 s (request.timeout.ms)" in outage["text"]
+
+
+def test_explain_confirms_a_default_timeout_by_changing_it():
+    found = explain(THREE_ZONES)
+    assert "request.timeout.ms = 30000, the default (15 s less with 15000)" in found["answer"]
+    assert "only then does the client refresh its metadata" in steps(found)
+
+
+def test_a_lasting_write_outage_names_the_error_that_persists():
+    faults = [{"at": "10s", "crash": {"node": ["broker:1", "broker:2"], "machine": True}}]
+    (lasting,) = [entry for entry in entries(run(THREE_ZONES | {"faults": faults}), "writing_stood") if entry["open"]]
+    assert (lasting["reasons"][0]["error"], keys(lasting)[0]) == ("NOT_ENOUGH_REPLICAS", "min.insync.replicas")
+
+
+@pytest.mark.parametrize(
+    ("mode", "key"), [("kraft", "broker.session.timeout.ms"), ("zookeeper", "zookeeper.session.timeout.ms")]
+)
+def test_a_dead_broker_leaves_the_isr_after_its_session_timeout(mode, key):
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1", "restart_after": "30s"}}])
+    result = run(scenario | {"coordination": mode})
+    assert keys(entries(result, "brokers_fenced")[0]) == [key]
+    (shrink,) = entries(result, "isr_shrunk")
+    assert (shrink["nodes"], shrink["count"], shrink["total"], keys(shrink)) == (["broker 1"], 24, 24, [key])
+    assert entries(result, "isr_expanded")[0]["at_ns"] > 40 * SECOND
+
+
+def test_a_stall_at_a_preferred_leader_election_is_traced_to_the_restart():
+    scenario = THREE_ZONES | {"duration": "330s"}
+    options = ("--set", "/faults/0/crash/restart_after=30s", "--set", "/cluster/topics/0/count=1000")
+    result = run(scenario, *options)
+    stall = entries(result, "writing_stood")[-1]
+    assert stall["at_ns"] > 200 * SECOND
+    assert result["story"][stall["cause"]]["kind"] == "preferred_election"
+    found = explain(scenario, *options, "--what", "writing_stood", "--at", f"{stall['at_ns']}ns")
+    assert "lose power" in found["answer"]
+    assert "preferred leader election" in steps(found)
+    assert found["luck"]["usual"] < 5 * SECOND  # not the 30 s of the first outage
+
+
+def test_explain_names_the_slow_disk_of_one_controller():
+    disk = {"fsync": {"p50": "40ms", "p95": "200ms", "p99": "900ms", "p99.9": "3s"}}
+    scenario = {
+        "cluster": {"nodes": {"controller:1": {"disk": disk}}, "topics": [{"count": 10, "replication": 3}]},
+        "workload": [{"create_topics": {"every": "500ms", "replication": 3}}],
+    }
+    seed = next(str(seed) for seed in range(1, 50) if run(scenario, "--seed", str(seed))["failovers"])
+    found = json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", "--seed", seed))
+    assert found["answer"].startswith("the disk of controller:1")
+    assert "luck" not in found["answer"]
+
+
+def test_explain_tries_links_and_the_settings_of_single_nodes():
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
+    scenario["network"] = {"links": [{"from": "broker:2", "to": "broker:3", "latency": "2ms"}]}
+    scenario["cluster"]["nodes"] = {"broker:2": {"config": {"controlled.shutdown.enable": False}}}
+    tried = {each["text"]: each["verdict"] for each in explain(scenario)["tried"]}
+    assert tried["the link from broker:2 to broker:3"] == "makes no difference"
+    assert tried["controlled.shutdown.enable = false on broker:2"] == "makes no difference"
+
+
+def test_a_broker_that_cannot_register_exits_with_its_timeout():
+    scenario = small_cluster(
+        [
+            {"at": "5s", "crash": {"node": "controller:1", "restart_after": "5s"}},
+            {"at": "5s", "crash": {"node": ["controller:2", "controller:3"], "restart_after": "95s"}},
+        ]
+    )
+    scenario["duration"] = "200s"
+    scenario["cluster"]["combined"] = True
+    key = "initial.broker.registration.timeout.ms"
+    result = run(scenario)
+    assert all(keys(entry) == [key] and key in entry["text"] for entry in entries(result, "process_ended"))
+    assert entries(result, "registration_failed")[0]["reasons"][0]["kind"] == "unreachable"
+    assert f"{key} = 60000, the default" in explain(scenario)["answer"]
+
+
+def test_a_controlled_shutdown_without_controllers_is_placed_within_the_run():
+    faults = [{"at": "10s", "stop": {"node": "coordinators"}}, {"at": "20s", "stop": {"node": "brokers"}}]
+    found = explain(small_cluster(faults) | {"duration": "400s", "workload": []}, "--what", "stopped")
+    assert found["effect"]["at_ns"] == 20 * SECOND
+    assert found["steps"][-1]["at_ns"] == pytest.approx(320 * SECOND, abs=SECOND)
+    assert "waiting for a controller to approve its shutdown" in found["effect"]["text"]
+    assert "controllers 1 to 3 are told to stop" in found["answer"]
+
+
+def test_a_roll_that_outruns_replication_names_the_last_in_sync_replica():
+    scenario = {
+        "duration": "220s",
+        "network": {"links": [{"from": "brokers", "to": "brokers", "bandwidth": "10Mbit/s"}]},
+        "cluster": {"topics": [{"count": 4, "partitions": 6, "replication": 2}]},
+        "workload": [{"clients": {"producers": 12, "every": "100ms"}}],
+        "faults": [
+            {"at": "10s", "stop": {"node": "broker:3", "restart_after": "100s"}},
+            {"at": "113s", "stop": {"node": "broker:2", "restart_after": "60s"}},
+        ],
+    }
+    chain = steps(explain(scenario, "--what", "partitions_unserved"))
+    assert (
+        "broker 2 was the last in-sync replica of 8 partitions, which go offline; broker 3 has not caught up" in chain
+    )
+    assert "is not fenced" not in chain
+
+
+def test_partitions_with_one_replica_are_named():
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
+    scenario["workload"].append({"create_topics": {"every": "500ms"}})
+    assert "have a replication factor of 1" in entries(run(scenario), "isr_shrunk")[0]["text"]
+
+
+def test_a_migration_names_the_broker_that_cannot_reach_the_controllers():
+    controllers = ["controller:1", "controller:2", "controller:3"]
+    fault = {"at": "0s", "bad_link": {"from": "brokers", "to": controllers, "unreachable": True}}
+    scenario = small_cluster([fault]) | {"coordination": "migration", "duration": "120s"}
+    summary = run(scenario)["summary"]
+    assert "broker 1 cannot register with the KRaft controllers" in summary
+    assert "Fetch cannot connect to controller" in summary
+    assert "no new connection can be made from the brokers" in explain(scenario)["answer"]
