@@ -26,8 +26,11 @@ if(CMAKE_SCRIPT_MODE_FILE)
                     "std::string kraftsim::report::simulator_id() { return \"${id}\"; }\n")
 else()
   set(out ${PROJECT_BINARY_DIR}/generated/simulator_id.cpp)
-  add_custom_command(OUTPUT ${out} DEPENDS ${simulator_sources} ${CMAKE_CURRENT_LIST_FILE} VERBATIM
-    COMMAND ${CMAKE_COMMAND} -Droot=${root} -Dout=${out} -P ${CMAKE_CURRENT_LIST_FILE})
+  set(generate ${CMAKE_COMMAND} -Droot=${root} -Dout=${out} -P ${CMAKE_CURRENT_LIST_FILE})
+  if(NOT EXISTS ${out})  # tools that read compile_commands.json need it without a build
+    execute_process(COMMAND ${generate} COMMAND_ERROR_IS_FATAL ANY)
+  endif()
+  add_custom_command(OUTPUT ${out} COMMAND ${generate} DEPENDS ${simulator_sources} ${CMAKE_CURRENT_LIST_FILE} VERBATIM)
   add_library(kraftsim_simulator_id STATIC ${out})
   target_include_directories(kraftsim_simulator_id PRIVATE ${root})
 endif()
