@@ -73,7 +73,10 @@ class Spread {
     this.draw();
   }
   first() {
-    const liked = ["unavailable_controller_longest", "controller_failover"];
+    // An outage that had not ended comes first.
+    const outages = ["controller", "writing", "reading", "partitions", "changes"].map((what) => `unavailable_${what}_longest`);
+    const liked = [...outages.filter((name) => this.sides.some(({open}) => open[name]?.includes(true))),
+                   "unavailable_controller_longest", "controller_failover"];
     return liked.find((name) => this.metrics.some((one) => one.name === name)) ?? this.metrics[0]?.name;
   }
   text(value, isOpen = false) {
