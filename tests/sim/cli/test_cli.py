@@ -150,7 +150,7 @@ def test_either_all_directories_are_formatted_or_none(tmp_path):
     done = kraftsim(*command)
     assert done.returncode == 74 and "cannot be written" in done.stderr and not list(tmp_path.glob("*/meta.properties"))
     info = kraftsim("storage", "info", "-c", settings)
-    assert info.returncode == 1 and f"{tmp_path}/a is not formatted" in info.stdout
+    assert info.returncode == 1 and f"{tmp_path}/a does not exist" in info.stdout  # nothing was written
     shutil.rmtree(tmp_path / "b")
     assert kraftsim(*command).returncode == 0 and len(list(tmp_path.glob("*/meta.properties"))) == 2
     assert kraftsim("storage", "info", "-c", settings).returncode == 0
@@ -761,7 +761,7 @@ def test_a_real_cluster_is_imported_and_run_and_its_secrets_stay_where_they_are(
         done = kraftsim("import", real, real / "server.properties", "--out", tmp_path / "mine.json", *more)
         assert done.returncode == 0, done.stderr
         written = [done.stdout.encode(), done.stderr.encode(), *(file.read_bytes() for file in tmp_path.glob("mine.*"))]
-        assert len(written) == 4 and secrets
+        assert len(written) == (6 if more else 4) and secrets  # the second import keeps two backups
         assert not [secret for secret in secrets for text in written if secret.encode() in text]
     run = kraftsim("run", tmp_path / "mine.json")
     assert run.returncode == 0, run.stdout + run.stderr
