@@ -16,7 +16,6 @@ import kraftsim
 import pytest
 
 SEEDS = "1-3"
-GENERATED = [(mode, seed) for mode in ("kraft", "zookeeper", "migration") for seed in (1, 2, 3)]
 
 
 def output(command: Path, *arguments: str | Path) -> str:
@@ -61,14 +60,18 @@ def assert_parity(command: Path, folder: Path, scenario: dict[str, Any]) -> None
     assert all(sentence in text for sentence in [*in_python.caveats, *in_python.different_roles, in_python.digest])
 
 
-@pytest.mark.parametrize(("mode", "seed"), GENERATED)
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper", "migration"])
+@pytest.mark.parametrize("seed", [1, 2, 3])
 def test_generated_scenarios(command: Path, tmp_path: Path, mode: str, seed: int) -> None:
     scenario = json.loads(output(command, "swarm", "--coordination", mode, "--seeds", str(seed), "--print"))
+    workload = scenario.setdefault("workload", [])
+    if scenario["cluster"].get("topics") and not any("clients" in load for load in workload):
+        workload.append({"clients": {"producers": 1, "consumers": 1}})  # so that their metrics have values
     assert_parity(command, tmp_path, scenario)
 
 
 def test_lost_records_and_zookeeper_clients(command: Path, tmp_path: Path) -> None:
-    """Generated scenarios rarely have these."""
+    """Generated scenarios rarely lose records."""
     clients = {"producers": 1, "acks": "1", "zookeeper_sessions": 2, "zookeeper_writes_every": "1s"}
     scenario = kraftsim.load("clients_broker_paused").with_({"/duration": "25s", "/workload/1/clients": clients})
     assert_parity(command, tmp_path, scenario.to_dict())
