@@ -79,10 +79,10 @@ struct ResolvedPath {
 
 /// Follows links, dangling ones too, but stops at /dev/fd/N: renaming over the file behind it would detach the stream.
 ResolvedPath resolve_output(const fs::path& path) {
-  constexpr int kMostLinks = 40;
+  constexpr int kMostSymlinks = 40;
   std::error_code error;
   fs::path current = fs::absolute(path, error);
-  for (int links = 0; links < kMostLinks; ++links) {
+  for (int links = 0; links < kMostSymlinks; ++links) {
     if (fs::equivalent(current.parent_path(), "/dev/fd", error)) {
       const std::string name = current.filename().string();
       int descriptor = -1;
