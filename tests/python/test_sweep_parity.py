@@ -65,7 +65,7 @@ def assert_parity(command: Path, folder: Path, scenario: dict[str, Any]) -> None
 def test_generated_scenarios(command: Path, tmp_path: Path, mode: str, seed: int) -> None:
     scenario = json.loads(output(command, "swarm", "--coordination", mode, "--seeds", str(seed), "--print"))
     workload = scenario.setdefault("workload", [])
-    if scenario["cluster"].get("topics") and not any("clients" in load for load in workload):
+    if scenario["cluster"].get("topics") and not any("producers" in load.get("clients", {}) for load in workload):
         workload.append({"clients": {"producers": 1, "consumers": 1}})  # so that their metrics have values
     assert_parity(command, tmp_path, scenario)
 
