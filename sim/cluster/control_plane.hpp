@@ -98,7 +98,7 @@ class ControlPlane {
 
   /// Of the metadata that a controller has applied.
   struct MetadataCounts {
-    std::int64_t last_applied = -1;  // offset
+    std::optional<std::int64_t> last_applied{};  // KRaft: an offset
     std::int64_t topics = 0;
     std::int64_t partitions = 0;
     std::int64_t offline_partitions = 0;  // without a leader
@@ -130,14 +130,14 @@ class ControlPlane {
     std::optional<std::int64_t> log_end{};    // KRaft: an offset; ZooKeeper: a zxid
     std::optional<std::int64_t> committed{};  // up to there, as the node knows: the high watermark
     std::optional<NodeId> leader{};           // KRaft: of the quorum, as the node knows
-    std::optional<MetadataCounts> counts{};   // KRaft: of a controller
+    std::optional<MetadataCounts> counts{};   // of a controller; ZooKeeper: of the active one
     std::optional<MoveCounts> move{};         // KRaft: of a controller whose cluster comes from ZooKeeper
     bool has_raft = false;                    // KRaft: it votes or listens
     // ---- of a broker ----
     std::optional<NodeId> controller{};      // whom it takes for the active one
     std::optional<std::int64_t> metadata{};  // the offset up to which it has applied them
     std::optional<bool> fenced{};            // as it was last told
-    std::optional<LedCounts> led{};          // KRaft
+    std::optional<LedCounts> led{};
   };
   /// Every node, in order of id; not the clients.
   [[nodiscard]] virtual std::vector<NodeState> states() const = 0;

@@ -18,7 +18,7 @@ template <Value State::* kField> Value raft(const State& node) { return node.has
 Value metadata(const State& node) { return node.metadata; }
 
 /// Of what a controller knows of the cluster.
-template <std::int64_t Metadata::* kCount> Value count(const State& node) {
+template <auto kCount> Value count(const State& node) {
   return node.counts ? Value((*node.counts).*kCount) : Value();
 }
 

@@ -705,7 +705,7 @@ std::vector<cluster::ControlPlane::NodeState> MigrationCluster::states() const {
   }
   for (NodeState& state : states) {
     state.is_active_controller = state.node == active_;
-    if (state.counts) state.move = move_counts(state.node);
+    if (state.counts && is_controller(state.node)) state.move = move_counts(state.node);
   }
   std::ranges::sort(states, {}, &NodeState::node);
   return states;

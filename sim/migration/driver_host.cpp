@@ -103,7 +103,7 @@ void DriverHost::receive(Time now, NodeId from, const zookeeper::Packet& packet,
   } else if (const auto* asked = get_if<zookeeper::AdminRequest>(&packet)) {
     out.fx.respond(from, zookeeper::AdminReply{asked->operation, kraft::Error::kNotController, NodeId(-1)});
   } else if (holds_alternative<zookeeper::ControlledShutdown>(packet)) {
-    out.fx.request(from, zookeeper::ControlledShutdownReply{.done = false});
+    out.fx.request(from, zookeeper::ControlledShutdownReply{.error = kraft::Error::kNotController});
   } else {
     session_.receive(now, packet, out.fx);
     settle(now, out, names);

@@ -14,6 +14,7 @@
 #include "sim/scenario/draw_migration.hpp"
 #include "sim/scenario/draw_quorum.hpp"
 #include "sim/scenario/draw_rare.hpp"
+#include "sim/scenario/draw_zookeeper.hpp"
 #include "sim/scenario/drawn_faults.hpp"
 
 namespace kraftsim::scenario {
@@ -94,6 +95,8 @@ class Drawing : private Dice {
            {"zookeeper_writes_every", duration_value(in_ms(milliseconds(20), tempo_))}}}});
     document["faults"] = faults(end);
     document["expect"] = Document::array({{{"verdict", "live"}, {"within", duration_value(to_recover)}}});
+    if (chance(1, 3)) document["workload"].push_back({{"clients", {{"producers", 1}, {"consumers", 1}}}});
+    draw_zookeeper_brokers(seed_, document);
     return document;
   }
 

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/observation.hpp"
 #include "sim/scenario/dice.hpp"
+#include "sim/scenario/draw_zookeeper.hpp"
 #include "sim/scenario/drawn_faults.hpp"
 
 namespace kraftsim::scenario {
@@ -55,6 +56,7 @@ class DrawnMove : private Dice {
     for (std::int64_t i = weighted<std::int64_t>({{1, 5}, {0, 1}, {2, 3}, {3, 1}}); i > 0; --i) {
       document["faults"].push_back(fault());
     }
+    draw_zookeeper_brokers(seed_, document);
     return document;
   }
 

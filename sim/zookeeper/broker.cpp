@@ -19,9 +19,7 @@ using kraft::overloaded;
 
 namespace {
 
-constexpr Duration kRestartPause = 1s;           // of a supervisor
-constexpr std::int32_t kShutdownAttempts = 3;    // controlled.shutdown.max.retries
-constexpr Duration kShutdownBackoff = 5s;        // controlled.shutdown.retry.backoff.ms
+constexpr Duration kRestartPause = 1s;  // of a supervisor
 
 ServiceCosts costs(const cluster::ServiceTimes& times, std::uint64_t seed, NodeId self, std::string_view purpose) {
   return {times, kraft::Rng::stream(seed, self.value(), purpose)};
@@ -38,7 +36,7 @@ Broker::Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> serv
       seed_(seed),
       requests_(config.max_in_flight),
       controller_(self, racks, costs(times, seed, self, "zookeeper.controller"), in_use) {
-  controller_.configure(config.sequential_controller);
+  controller_.configure(config.controller);
 }
 
 // ---- life ----
@@ -46,7 +44,7 @@ Broker::Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> serv
 void Broker::configure(const BrokerConfig& config) {
   config_ = config;
   requests_ = Requests(config.max_in_flight);
-  controller_.configure(config.sequential_controller);
+  controller_.configure(config.controller);
 }
 
 void Broker::start(Time now, Effects& fx) {
@@ -63,6 +61,9 @@ void Broker::crash() {
   shutdown_attempts_ = 0;
   election_held_ = false;
   restart_at_ = connect_deadline_ = shutdown_retry_at_ = exit_at_ = ask_again_at_ = kNever;
+  shutdown_deadline_ = isr_deadline_ = kNever;
+  epoch_ = {};
+  early_.clear();
   previous_session_ = kNoSession;
   loopback_.clear();
   known_controller_ = NodeId(-1);
@@ -94,18 +95,23 @@ void Broker::open_session(Time now, Effects& fx) {
   absorb(now, client, fx);
   // A broker that lives on does not wait until the new session stands. If the answers to both are lost, a session owns
   // its znode of which it never hears (KAFKA-14845).
-  if (previous_session_ != kNoSession) ask_to_register(now, fx);
+  if (has_started()) ask_to_register(now, fx);
 }
 
 void Broker::ask_to_register(Time now, Effects& fx) {
   ask(now, {Write{{Create{broker_path(self_), kraft::share<Data>(NoData{}), true}}}}, Registration{}, fx);
 }
 
-void Broker::restart_later(Time now, cluster::Reason reason, Effects& fx) {
-  fx.observe(self_, std::move(reason));
-  if (client_->server() != NodeId(-1)) fx.disconnect(client_->server());
+void Broker::exit(Time now, Effects& fx) {
+  if (shutting_down_) {
+    fx.stop = true;
+    return;
+  }
+  if (client_ && client_->server() != NodeId(-1)) fx.disconnect(client_->server());
   const bool held = election_held_;
+  auto unanswered = std::move(early_);
   crash();
+  early_ = std::move(unanswered);
   election_held_ = held;
   restart_at_ = now + kRestartPause;
 }
@@ -113,7 +119,7 @@ void Broker::restart_later(Time now, cluster::Reason reason, Effects& fx) {
 void Broker::release_election(Time now, Effects& fx) {
   if (!election_held_) return;
   election_held_ = false;
-  if (is_registered()) registered(now, fx);
+  if (is_registered()) registered(now, epoch_, fx);
 }
 
 // ---- the session ----
@@ -129,20 +135,20 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
   visit(overloaded{
                  [&](const ClientConnected& e) {
                    connect_deadline_ = kNever;
-                   if (e.new_session && previous_session_ == kNoSession) ask_to_register(now, fx);
+                   if (e.new_session && !has_started()) ask_to_register(now, fx);
                    pump(now, fx);
                  },
                  [&](const ClientDisconnected&) {
-                   if (life_ == Life::kClosing && exit_at_ == kNever) fx.stop = true;
+                   if (life_ == Life::kClosing && exit_at_ == kNever) exit_at_ = now;
                  },
                  [&](const ClientExpired&) {
                    abandon_admin(fx);
                    forget_session();
-                   if (shutting_down_) {
-                     fx.stop = true;
-                   } else if (previous_session_ == kNoSession) {
-                     // It has never been registered: a start-up fails with its session.
-                     restart_later(now, reasons::exit_with(Error::kSessionExpired), fx);
+                   if (is_closing()) {
+                     exit(now, fx);
+                   } else if (!has_started()) {
+                     fx.observe(self_, reasons::exit_with(Error::kSessionExpired));
+                     exit(now, fx);
                    } else {
                      open_session(now, fx);
                    }
@@ -198,29 +204,33 @@ void Broker::registration_answered(Time now, Registration::Stage stage, const st
                                    Effects& fx) {
   using Stage = Registration::Stage;
   const Result& result = results.back();
+  if (is_closing()) return;
   if (stage != Stage::kInspect && result.error == Error::kNone) {
-    registered(now, fx);
+    registered(now, result.created, fx);
   } else if (stage != Stage::kInspect) {
     ask(now, {get(broker_path(self_))}, Registration{Stage::kInspect}, fx);
   } else if (result.error == Error::kNoNode) {
     ask_to_register(now, fx);
   } else if (result.owner == client_->session()) {
-    registered(now, fx);
+    registered(now, result.created, fx);
   } else if (result.owner == previous_session_) {
     ask(now, {Write{{Delete{broker_path(self_)}}},
               Write{{Create{broker_path(self_), kraft::share<Data>(NoData{}), true}}}},
         Registration{Stage::kReplace}, fx);
-  } else if (previous_session_ == kNoSession) {
-    restart_later(now, reasons::already_registered(cluster::Reason::Kind::kExit), fx);
+  } else if (!has_started()) {
+    fx.observe(self_, reasons::already_registered(cluster::Reason::Kind::kExit));
+    close_session(now, fx);  // a failed start-up calls KafkaServer.shutdown
   } else {
     fx.observe(self_, reasons::already_registered(cluster::Reason::Kind::kRejection));
     life_ = Life::kUnregistered;
   }
 }
 
-void Broker::registered(Time now, Effects& fx) {
+void Broker::registered(Time now, Zxid epoch, Effects& fx) {
   life_ = Life::kRegistered;
   previous_session_ = client_->session();
+  epoch_ = epoch;
+  for (const auto& [from, request] : std::exchange(early_, {})) take_request(now, from, request, fx);
   if (election_held_) return;
   Controller::Output out;
   controller_.elect(now, client_->session(), out);
@@ -280,8 +290,8 @@ void Broker::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
           [&](const AlterPartition& p) {
             with_controller([&](auto& out) { controller_.alter_partition(now, from, p, out); });
           },
-          [&](const ControlledShutdown&) {
-            with_controller([&](auto& out) { controller_.shutdown_requested(now, from, out); });
+          [&](const ControlledShutdown& p) {
+            with_controller([&](auto& out) { controller_.shutdown_requested(now, from, p.broker_epoch, out); });
           },
           [&](const CaughtUp& p) {
             for (const PartitionKey& key : p.partitions) joined_.emplace(key, from);
@@ -292,7 +302,9 @@ void Broker::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
             isrs_answered(now, p.accepted, fx);
           },
           [&](const ControlledShutdownReply& p) {
-            if (!shutting_down_ || is_closing()) return;
+            if (shutdown_deadline_ == kNever) return;
+            if (p.error != kraft::Error::kNone)
+              fx.observe(self_, reasons::rejected("ControlledShutdown", p.error, from));
             p.done ? close_logs(fx) : shutdown_failed(now, fx);
           },
           [&](const AdminRequest& p) { administer(now, from, p, fx); },
@@ -335,7 +347,7 @@ void Broker::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
     fx.observe(self_, reasons::unreachable("AlterPartition", peer));
     isrs_answered(now, false, fx);
   }
-  if (shutting_down_ && !is_closing()) {
+  if (shutdown_deadline_ != kNever) {
     fx.observe(self_, reasons::unreachable("ControlledShutdown", peer));
     shutdown_failed(now, fx);
   }
@@ -355,7 +367,8 @@ void Broker::timer(Time now, Effects& fx) {
     receive(now, self_, packet, fx);
   }
   if (connect_deadline_ <= now) {
-    restart_later(now, reasons::exit_without_connection(config_.connection_timeout), fx);
+    fx.observe(self_, reasons::exit_without_connection(config_.connection_timeout));
+    exit(now, fx);
     return;
   }
   if (client_ && client_->wake_at() <= now) {
@@ -368,9 +381,22 @@ void Broker::timer(Time now, Effects& fx) {
     controller_.timer(now, out);
     absorb(now, out, fx);
   }
+  if (isr_deadline_ <= now) {
+    controller_timed_out("AlterPartition", fx);
+    isrs_answered(now, false, fx);
+  }
+  if (shutdown_deadline_ <= now) {
+    controller_timed_out("ControlledShutdown", fx);
+    shutdown_failed(now, fx);
+  }
   if (ask_again_at_ <= now) ask_for_isrs(now, fx);
   if (shutdown_retry_at_ <= now) ask_for_shutdown(now, fx);
-  if (exit_at_ <= now) fx.stop = true;
+  if (exit_at_ <= now) exit(now, fx);
+}
+
+void Broker::controller_timed_out(std::string_view api, Effects& fx) {
+  fx.observe(self_, reasons::controller_timeout(api, config_, known_controller_));
+  if (known_controller_ != self_) fx.disconnect(known_controller_);
 }
 
 void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
@@ -390,7 +416,7 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
 Time Broker::wake_at() const {
   if (!loopback_.empty()) return Time{};
   return std::min({restart_at_, connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(),
-                   ask_again_at_, shutdown_retry_at_, exit_at_});
+                   ask_again_at_, isr_deadline_, shutdown_retry_at_, shutdown_deadline_, exit_at_});
 }
 
 // ---- the end ----
@@ -398,17 +424,21 @@ Time Broker::wake_at() const {
 void Broker::shut_down(Time now, Effects& fx) {
   if (shutting_down_) return;
   shutting_down_ = true;
+  if (is_closing()) return;
   fx.compute(costs_.take(Service::kBrokerStop));
-  if (is_registered()) {
+  if (!has_started()) {
+    close_session(now, fx);
+  } else if (config_.controlled_shutdown && config_.shutdown_attempts > 0) {
     ask_for_shutdown(now, fx);
   } else {
-    close_session(now, fx);
+    close_logs(fx);
   }
 }
 
 void Broker::end(Time now, Effects& fx) {
   shutting_down_ = true;
-  if (is_registered()) {
+  if (is_closing()) return;
+  if (has_started()) {
     close_logs(fx);
   } else {
     close_session(now, fx);
@@ -416,33 +446,38 @@ void Broker::end(Time now, Effects& fx) {
 }
 
 void Broker::ask_for_shutdown(Time now, Effects& fx) {
-  if (++shutdown_attempts_ > kShutdownAttempts) return close_logs(fx);  // the last had no answer
-  if (known_controller_ == NodeId(-1)) return shutdown_failed(now, fx);
-  shutdown_retry_at_ = now + config_.controller_timeout;
-  send(known_controller_, ControlledShutdown{}, fx);
+  ++shutdown_attempts_;
+  shutdown_retry_at_ = kNever;
+  if (known_controller_ == NodeId(-1)) {
+    fx.observe(self_, reasons::unreachable("ControlledShutdown", std::nullopt));
+    return shutdown_failed(now, fx);
+  }
+  shutdown_deadline_ = now + config_.controller_timeout;
+  send(known_controller_, ControlledShutdown{epoch_}, fx);
 }
 
 /// KafkaServer.controlledShutdown: so many attempts with pauses between them, then without.
 void Broker::shutdown_failed(Time now, Effects& fx) {
-  if (shutdown_attempts_ >= kShutdownAttempts) return close_logs(fx);
-  shutdown_retry_at_ = now + kShutdownBackoff;
+  shutdown_deadline_ = kNever;
+  if (shutdown_attempts_ < config_.shutdown_attempts) {
+    shutdown_retry_at_ = now + config_.shutdown_backoff;
+    return;
+  }
+  fx.observe(self_, reasons::exit_without_controlled_shutdown());
+  close_logs(fx);
 }
 
 /// KafkaServer.shutdown: the log manager comes before the client of ZooKeeper. Requests are no longer taken.
 void Broker::close_logs(Effects& fx) {
   life_ = Life::kClosingLogs;
-  shutdown_retry_at_ = kNever;
+  shutdown_retry_at_ = shutdown_deadline_ = kNever;
   handling_.clear();
   fx.compute_beside(kHandlerThread, costs_.take(Service::kBrokerCloseLog, replicas_));
 }
 
 void Broker::close_session(Time now, Effects& fx) {
   life_ = Life::kClosing;
-  shutdown_retry_at_ = kNever;
-  if (!client_ || !client_->is_connected()) {
-    fx.stop = true;
-    return;
-  }
+  if (!client_ || !client_->is_connected()) return exit(now, fx);
   ClientEffects client;
   client_->submit(now, CloseSession{}, client);
   absorb(now, client, fx);

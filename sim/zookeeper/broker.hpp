@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -98,7 +99,8 @@ class Broker {
   // ---- broker.cpp ----
   void open_session(Time now, Effects& fx);
   void ask_to_register(Time now, Effects& fx);
-  void restart_later(Time now, cluster::Reason reason, Effects& fx);
+  /// After a failed start-up, the process is started again.
+  void exit(Time now, Effects& fx);
   void forget_session();
   void absorb(Time now, ClientEffects& client, Effects& fx);
   void absorb(Time now, Controller::Output& out, Effects& fx);
@@ -107,7 +109,10 @@ class Broker {
   void pump(Time now, Effects& fx);
   void answered(Time now, const Requests::Done& done, Effects& fx);
   void registration_answered(Time now, Registration::Stage stage, const std::vector<Result>& results, Effects& fx);
-  void registered(Time now, Effects& fx);
+  void registered(Time now, Zxid epoch, Effects& fx);
+  /// The process has registered at least once, so KafkaServer.startup has completed.
+  [[nodiscard]] bool has_started() const { return previous_session_ != kNoSession; }
+  void controller_timed_out(std::string_view api, Effects& fx);
   void send(NodeId to, Packet packet, Effects& fx);
   void ask_for_shutdown(Time now, Effects& fx);
   void shutdown_failed(Time now, Effects& fx);
@@ -142,10 +147,12 @@ class Broker {
   Time connect_deadline_ = kraft::kNever;  // of a starting process
   std::int32_t shutdown_attempts_ = 0;
   Time shutdown_retry_at_ = kraft::kNever;
+  Time shutdown_deadline_ = kraft::kNever;  // of the ControlledShutdown request in flight
   Time exit_at_ = kraft::kNever;
   std::int32_t sessions_opened_ = 0;  // over all incarnations
   std::optional<Client> client_;
   SessionId previous_session_ = kNoSession;  // of this incarnation
+  Zxid epoch_{};                             // the broker epoch: the zxid of its last registration
   Requests requests_;
   std::map<std::int64_t, Purpose> purposes_;  // of groups
   Controller controller_;
@@ -159,9 +166,11 @@ class Broker {
   bool knows_all_ = false;
   std::pair<std::int64_t, std::int64_t> handled_;  // the latest request: its controller's epoch, its number
   std::deque<std::pair<NodeId, ControllerRequest>> handling_;  // the first is worked on
+  std::vector<std::pair<NodeId, ControllerRequest>> early_;    // arrived before it had started
   std::set<std::pair<PartitionKey, NodeId>> joined_;  // caught up, not yet in the ISR
   std::set<std::pair<PartitionKey, NodeId>> left_;    // fallen behind, and still in it
   AlterPartition asked_;                              // the request in flight; empty: there is none
+  Time isr_deadline_ = kraft::kNever;                 // of that request
   Time ask_again_at_ = kraft::kNever;
   std::map<std::uint64_t, AdminOperation> admin_;
 };

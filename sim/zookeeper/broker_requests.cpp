@@ -21,10 +21,22 @@ constexpr Duration kAlterPartitionBackoff = std::chrono::milliseconds(50);  // A
 
 void Broker::take_request(Time now, NodeId from, const ControllerRequest& request, Effects& fx) {
   if (is_closing()) return;
+  if (!has_started()) {
+    // Kafka opens its listeners after the registration, and the controller retries until then.
+    early_.emplace_back(from, request);
+    return;
+  }
   // Without the settings of a move it has no epoch of KRaft's, and fails (ZkBrokerEpochManager.isBrokerEpochStale).
-  const bool fails = !cluster::is_broker(request.controller) && !config_.migrating;
-  if (fails || request.controller_epoch < known_epoch_) {
-    const kraft::Error error = fails ? kraft::Error::kUnknownServerError : kraft::Error::kStaleControllerEpoch;
+  const bool from_kraft = !cluster::is_broker(request.controller);
+  kraft::Error error = kraft::Error::kNone;
+  if (from_kraft && !config_.migrating) {
+    error = kraft::Error::kUnknownServerError;
+  } else if (!from_kraft && request.broker_epoch < epoch_) {
+    error = kraft::Error::kStaleBrokerEpoch;
+  } else if (request.controller_epoch < known_epoch_) {
+    error = kraft::Error::kStaleControllerEpoch;
+  }
+  if (error != kraft::Error::kNone) {
     fx.observe(from, reasons::rejected(reasons::api_name(request), error, self_));
     send(from, ControllerReply{request.number}, fx);
     return;
@@ -32,8 +44,9 @@ void Broker::take_request(Time now, NodeId from, const ControllerRequest& reques
   if (request.controller_epoch > known_epoch_) {
     known_epoch_ = request.controller_epoch;
     known_controller_ = request.controller;
-    obeys_kraft_ = !cluster::is_broker(request.controller);
+    obeys_kraft_ = from_kraft;
     asked_ = {};  // whoever was asked no longer answers
+    isr_deadline_ = kNever;
     if (!joined_.empty() || !left_.empty()) ask_again_at_ = now;
   }
   handling_.emplace_back(from, request);
@@ -94,7 +107,7 @@ void Broker::want_member(Time now, const PartitionKey& key, NodeId replica, bool
   ask_for_isrs(now, fx);
 }
 
-void Broker::ask_for_isrs(Time, Effects& fx) {
+void Broker::ask_for_isrs(Time now, Effects& fx) {
   ask_again_at_ = kNever;
   if (obeys_kraft_) {  // it finds out for itself who has caught up
     joined_.clear();
@@ -102,11 +115,13 @@ void Broker::ask_for_isrs(Time, Effects& fx) {
   }
   if (is_asking() || (joined_.empty() && left_.empty()) || known_controller_ == NodeId(-1)) return;
   asked_ = {.joined = {joined_.begin(), joined_.end()}, .left = {left_.begin(), left_.end()}};
+  isr_deadline_ = now + config_.controller_timeout;
   send(known_controller_, asked_, fx);
 }
 
 void Broker::isrs_answered(Time now, bool accepted, Effects& fx) {
   const AlterPartition asked = std::exchange(asked_, {});
+  isr_deadline_ = kNever;
   if (accepted) {
     for (const auto& item : asked.joined) joined_.erase(item);
     for (const auto& item : asked.left) left_.erase(item);

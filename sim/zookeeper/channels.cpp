@@ -16,7 +16,7 @@ void Channels::send(NodeId broker, NodeId controller, std::int64_t epoch, Body b
   const auto channel = brokers_.find(broker);
   if (channel == brokers_.end()) return;
   auto& queue = channel->second.queue;
-  queue.push_back({controller, epoch, ++last_number_, std::move(body)});
+  queue.push_back({controller, epoch, ++last_number_, std::move(body), channel->second.broker_epoch});
   if (queue.size() == 1) out.emplace_back(broker, queue.front());
 }
 

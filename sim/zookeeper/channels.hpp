@@ -19,7 +19,7 @@ class Channels {
   using Sends = std::vector<std::pair<NodeId, Packet>>;
   using Body = kraft::Variant<LeaderAndIsr, UpdateMetadata, StopReplica>;
 
-  void open(NodeId broker) { brokers_[broker]; }
+  void open(NodeId broker, Zxid broker_epoch = {}) { brokers_[broker].broker_epoch = broker_epoch; }
   void close(NodeId broker) { brokers_.erase(broker); }
   void clear() { brokers_.clear(); }
 
@@ -39,6 +39,7 @@ class Channels {
  private:
   struct Channel {
     std::deque<ControllerRequest> queue;  // the first is in flight
+    Zxid broker_epoch{};
     Time retry_at = kraft::kNever;
   };
   std::map<NodeId, Channel> brokers_;

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 
 #include "core/base/check.hpp"
@@ -13,6 +12,8 @@
 #include "sim/cluster/machines.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
 #include "sim/zookeeper/reasons.hpp"
+#include "sim/zookeeper/replica_metrics.hpp"
+#include "sim/zookeeper/topic_config.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -60,19 +61,6 @@ std::vector<PartitionKey> in_use(const data::DataPlane& data) {
   std::vector<PartitionKey> keys;
   for (const data::DataPlane::Place& place : data.partitions()) keys.push_back(key_of(place));
   return keys;
-}
-
-/// Of the topic's configuration, which brokers read before they host its partitions; 0: it does not say.
-std::int32_t own_min_insync(const ZnodeTree& tree, TopicNumber topic) {
-  const Znode* const config = tree.find(topic_path(Path::Kind::kTopicConfig, topic));
-  const auto* const setting = config == nullptr ? nullptr : get_if<SettingData>(&config->data->value);
-  if (setting == nullptr) return 0;
-  const auto value = setting->values.find(cluster::kMinInsync);
-  std::int32_t number = 0;
-  if (value != setting->values.end()) {
-    std::from_chars(value->second.data(), value->second.data() + value->second.size(), number);
-  }
-  return number;
 }
 
 /// Plain clients ask for what the brokers ask for.
@@ -217,7 +205,9 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     brokers_.at(node).start(now, fx);
     const auto settings = settings_.find(node);
     const auto spec = std::ranges::find(spec_->brokers, node, &cluster::NodeSpec::id);
-    data_->configure(node, settings == settings_.end() ? spec->config : settings->second);
+    const cluster::ConfigValues& config = settings == settings_.end() ? spec->config : settings->second;
+    replica_configs_[node] = data::replica_config(config);
+    data_->configure(node, config);
     data_->started(*world_, node);
   }
 }
@@ -510,12 +500,15 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::states() const {
     state.log_end = server.last_logged().value();
     state.committed = server.tree().last_zxid().value();
   }
+  const std::map<NodeId, LedCounts> led = replica_metrics(truth_.tree(), replica_configs_);
   for (const auto& [node, broker] : brokers_) {
     NodeState& state = add(node);
     if (state.process == world::ProcessState::kDown) continue;
     state.role = broker.life();
     state.can_control = true;
     state.fenced = !broker.is_registered();
+    if (broker.controller().is_ready()) state.counts = broker.controller().counts();
+    state.led = broker.replicas() ? led.at(node) : LedCounts{};  // it leads nothing before its first LeaderAndIsr
     if (broker.known_controller() == NodeId(-1)) continue;
     state.controller = broker.known_controller();
     state.epoch = broker.known_epoch();

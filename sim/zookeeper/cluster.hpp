@@ -131,6 +131,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   std::map<NodeId, Time> timers_;             // as the world has them
   std::map<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
   std::map<NodeId, cluster::ConfigValues> settings_;  // of the nodes that were given others
+  std::map<NodeId, data::ReplicaConfig> replica_configs_;  // with which the brokers last started
   std::map<std::string, TopicNumber> topics_;
   std::int32_t last_topic_ = 0;
   bool elections_released_ = false;

@@ -29,7 +29,23 @@ const std::vector<cluster::ConfigKey>& config_keys() {
       {"zookeeper.max.in.flight.requests", kBroker, 10, 1, 1'000'000,
        "Requests that the broker has outstanding at ZooKeeper at a time."},
       {kControllerTimeoutKey, kBroker, 30'000, 1, kDay,
-       "How long a broker that stops waits for the controller's answer; after three times it stops without."},
+       "How long a broker waits for the response to ControlledShutdown or AlterPartition before it retries."},
+      {"controlled.shutdown.enable", kBroker, 1, 0, 1,
+       "true: a stopping broker asks the controller to move its leaders first; false: they move after it has closed "
+       "its logs and its session."},
+      {kShutdownRetriesKey, kBroker, 3, 0, 1'000'000,
+       "Attempts at a controlled shutdown, after which the broker shuts down without it."},
+      {"controlled.shutdown.retry.backoff.ms", kBroker, 5000, 0, kDay,
+       "Delay between two attempts at a controlled shutdown."},
+      {kUncleanElectionKey, kBroker, 0, 0, 1,
+       "true: if no in-sync replica is alive, the controller elects another replica, and records can be lost. The "
+       "value of the broker that is the controller applies."},
+      {"auto.leader.rebalance.enable", kBroker, 1, 0, 1,
+       "true: the controller moves leadership back to the preferred replicas."},
+      {"leader.imbalance.check.interval.seconds", kBroker, 300, 1, kDay / 1000,
+       "Period of the preferred leader election. A new controller first checks after 5 s."},
+      {"leader.imbalance.per.broker.percentage", kBroker, 10, 0, 100,
+       "A broker gets its preferred partitions back if it does not lead more than this percentage of them."},
       {"controller.sequential", kBroker, 0, 0, 1,
        "1: the controller of Kafka up to 1.0, which waits for each ZooKeeper request before the next and moves "
        "partitions one by one in a controlled shutdown. No key of Kafka's: a version."},
@@ -71,13 +87,22 @@ ServerConfig server_config(const cluster::ConfigValues& values) {
 
 BrokerConfig broker_config(const cluster::ConfigValues& values) {
   const Duration session = milliseconds(values, kSessionTimeoutKey);
-  const bool sequential = cluster::config_value(values, config_keys(), "controller.sequential") != 0;
-  const std::int64_t in_flight = cluster::config_value(values, config_keys(), "zookeeper.max.in.flight.requests");
+  const auto number = [&](const char* key) { return cluster::config_value(values, config_keys(), key); };
+  const bool sequential = number("controller.sequential") != 0;
+  const std::int64_t in_flight = number("zookeeper.max.in.flight.requests");
   const auto migrating = values.find(cluster::kMigrationEnable);
   return {
       .session_timeout = session,
       .max_in_flight = sequential ? 1 : static_cast<std::int32_t>(in_flight),
-      .sequential_controller = sequential,
+      .controller = {.sequential = sequential,
+                     .unclean_election = number(kUncleanElectionKey) != 0,
+                     .auto_rebalance = number("auto.leader.rebalance.enable") != 0,
+                     .imbalance_check_interval =
+                         std::chrono::seconds(number("leader.imbalance.check.interval.seconds")),
+                     .imbalance_percentage = number("leader.imbalance.per.broker.percentage")},
+      .controlled_shutdown = number("controlled.shutdown.enable") != 0,
+      .shutdown_attempts = number(kShutdownRetriesKey),
+      .shutdown_backoff = milliseconds(values, "controlled.shutdown.retry.backoff.ms"),
       .controller_timeout = milliseconds(values, kControllerTimeoutKey),
       .connection_timeout = milliseconds_or(values, kConnectionTimeoutKey, session),
       .migrating = migrating != values.end() && migrating->second != 0,

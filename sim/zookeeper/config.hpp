@@ -10,7 +10,7 @@
 
 namespace kraftsim::zookeeper {
 
-// The keys that reasons name.
+// The keys that other files name.
 inline constexpr const char* kInitLimitKey = "initLimit";
 inline constexpr const char* kSyncLimitKey = "syncLimit";
 inline constexpr const char* kMinSessionKey = "minSessionTimeout";
@@ -18,6 +18,8 @@ inline constexpr const char* kMaxSessionKey = "maxSessionTimeout";
 inline constexpr const char* kSessionTimeoutKey = "zookeeper.session.timeout.ms";
 inline constexpr const char* kConnectionTimeoutKey = "zookeeper.connection.timeout.ms";
 inline constexpr const char* kControllerTimeoutKey = "controller.socket.timeout.ms";
+inline constexpr const char* kShutdownRetriesKey = "controlled.shutdown.max.retries";
+inline constexpr const char* kUncleanElectionKey = "unclean.leader.election.enable";
 
 struct ServerConfig {
   Duration tick{};
@@ -32,10 +34,21 @@ struct ServerConfig {
   std::int64_t dial_attempts = 0;        // Learner.connectToLeader
 };
 
+struct ControllerConfig {
+  bool sequential = false;  // Kafka up to 1.0
+  bool unclean_election = false;
+  bool auto_rebalance = false;
+  Duration imbalance_check_interval{};
+  std::int64_t imbalance_percentage = 0;
+};
+
 struct BrokerConfig {
   Duration session_timeout{};
   std::int32_t max_in_flight = 0;
-  bool sequential_controller = false;  // Kafka up to 1.0
+  ControllerConfig controller{};
+  bool controlled_shutdown = false;
+  std::int64_t shutdown_attempts = 0;
+  Duration shutdown_backoff{};
   Duration controller_timeout{};
   Duration connection_timeout{};
   bool migrating = false;  // zookeeper.metadata.migration.enable

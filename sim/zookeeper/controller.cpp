@@ -38,11 +38,11 @@ void Controller::watch_fired(Time now, const Watch& watch, Output& out) {
   if (watch.path.kind == Kind::kDeleteTopics) post(now, DeletionsChanged{}, out);
 }
 
-void Controller::shutdown_requested(Time now, NodeId broker, Output& out) {
+void Controller::shutdown_requested(Time now, NodeId broker, Zxid broker_epoch, Output& out) {
   if (active_) {
-    post(now, ShutdownRequested{broker}, out);
+    post(now, ShutdownRequested{broker, broker_epoch}, out);
   } else {
-    out.sends.emplace_back(broker, ControlledShutdownReply{.done = false});
+    out.sends.emplace_back(broker, ControlledShutdownReply{.error = kraft::Error::kNotController});
   }
 }
 
@@ -63,7 +63,12 @@ void Controller::results(Time now, std::vector<Result> results, Output& out) {
   out.compute = costs_.take(Service::kControllerAnswer, to_decode);
 }
 
-void Controller::timer(Time now, Output& out) { channels_.timer(now, out.sends); }
+void Controller::timer(Time now, Output& out) {
+  channels_.timer(now, out.sends);
+  if (imbalance_check_at_ > now) return;
+  imbalance_check_at_ = kraft::kNever;
+  post(now, ImbalanceCheckDue{}, out);
+}
 
 void Controller::computed(Time now, Output& out) {
   if (!std::exchange(computing_, false)) return;  // it was for a session that is over
@@ -89,7 +94,7 @@ void Controller::run(Time now, const std::vector<Result>* results, Output& out) 
       if (events_.empty()) return;
       const Event event = std::move(events_.front());
       events_.pop_front();
-      plan_for(event);
+      plan_for(event, out);
       continue;
     }
     // Out of the plan while it works: it may put others in its place, or end the plan.
@@ -104,27 +109,38 @@ void Controller::run(Time now, const std::vector<Result>* results, Output& out) 
   }
 }
 
-void Controller::plan_for(const Event& event) {
+void Controller::plan_next(std::vector<Job> jobs) {
+  plan_.insert(plan_.begin(), std::make_move_iterator(jobs.begin()), std::make_move_iterator(jobs.end()));
+}
+
+void Controller::plan_for(const Event& event, Output& out) {
   if (!active_ && !holds_alternative<Elect>(event)) return;
   visit(overloaded{
                  [&](const Elect&) { plan_.push_back(FindController{}); },
                  [&](const BrokersChanged&) { plan_.push_back(ReadBrokers{}); },
                  [&](const TopicsChanged&) { plan_.push_back(ReadTopics{}); },
                  [&](const DeletionsChanged&) { plan_.push_back(ReadDeletions{}); },
-                 [&](const ShutdownRequested& e) { plan_shutdown(e.broker); },
+                 [&](const ImbalanceCheckDue&) { plan_.push_back(CheckImbalance{}); },
+                 [&](const ShutdownRequested& e) { plan_shutdown(e, out); },
                  [&](const IsrsChange& e) { plan_.push_back(ChangeIsrs{.leader = e.leader, .request = e.request}); },
              },
              event);
 }
 
 /// KafkaController.doControlledShutdown; up to 1.0 one partition after the other, brokers told of each.
-void Controller::plan_shutdown(NodeId broker) {
+void Controller::plan_shutdown(const ShutdownRequested& request, Output& out) {
+  const NodeId broker = request.broker;
+  if (!is_live(broker) || request.broker_epoch < live_.at(broker)) {
+    const auto error = is_live(broker) ? kraft::Error::kStaleBrokerEpoch : kraft::Error::kBrokerNotAvailable;
+    out.sends.emplace_back(broker, ControlledShutdownReply{.error = error});
+    return;
+  }
   shutting_down_.insert(broker);
   const Partitions led = partitions_where([&](const Partition& p) { return p.state.leader == broker; });
   const Partitions followed = partitions_where([&](const Partition& p) {
     return p.state.leader != broker && std::ranges::find(p.replicas, broker) != p.replicas.end();
   });
-  if (sequential_) {
+  if (config_.sequential) {
     for (const PartitionKey& key : led) plan_.push_back(ElectLeaders{.partitions = {key}});
     for (const PartitionKey& key : followed) plan_.push_back(TakeOffline{.broker = broker, .partitions = {key}});
   } else {
@@ -147,6 +163,7 @@ void Controller::resign() {
   to_delete_.clear();
   wanted_.clear();
   untold_.clear();
+  imbalance_check_at_ = kraft::kNever;
   channels_.clear();
 }
 
@@ -174,8 +191,8 @@ Controller::Wait Controller::compute(Step& step, const Partitions& partitions, b
   for (const PartitionKey& key : partitions) replicas += std::ssize(at(key).replicas);
   Duration work = costs_.take(Service::kControllerReplica, replicas);
   const std::int64_t requests = std::exchange(requests_made_, 0);
-  if (sequential_) work += costs_.take(Service::kControllerTell, requests);
-  if (sequential_ && elects) {
+  if (config_.sequential) work += costs_.take(Service::kControllerTell, requests);
+  if (config_.sequential && elects) {
     std::int64_t all = 0;
     for (const auto& [topic, its_partitions] : topics_) all += std::ssize(its_partitions);
     work += costs_.take(Service::kControllerLog, all * std::ssize(partitions));
@@ -307,6 +324,7 @@ void Controller::tell_leaders(const Partitions& partitions, const std::vector<No
   std::map<NodeId, LeaderAndIsr> requests;
   for (const PartitionKey& key : partitions) {
     const Partition& partition = at(key);
+    if (partition.version < 0) continue;
     for (const NodeId replica : partition.replicas) {
       LeaderAndIsr& request = requests[replica];
       ++request.partitions;
@@ -348,6 +366,17 @@ std::vector<Replicas> Controller::assign(TopicNumber topic, std::int32_t partiti
     if (may_lead(broker)) usable[broker] = racks_.at(broker);
   }
   return place(usable, partitions, replication, topic.value());
+}
+
+cluster::ControlPlane::MetadataCounts Controller::counts() const {
+  cluster::ControlPlane::MetadataCounts counts{.topics = std::ssize(topics_), .active_brokers = std::ssize(live_)};
+  for (const auto& [topic, partitions] : topics_) {
+    counts.partitions += std::ssize(partitions);
+    if (to_delete_.contains(topic)) continue;
+    counts.offline_partitions += std::ranges::count_if(
+        partitions, [&](const Partition& p) { return p.version >= 0 && !is_live(p.state.leader); });
+  }
+  return counts;
 }
 
 std::string Controller::describe() const {

@@ -10,11 +10,13 @@
 //   controller_load.cpp        jobs that read the cluster from ZooKeeper
 //   controller_partitions.cpp  jobs that change leaders and ISRs
 //   controller_topics.cpp      jobs that create and delete topics
+//   controller_rebalance.cpp   preferred leader election
 //
-// A value without a pointer to its broker: it puts what it wants into an Output. Left out: reassignment, preferred
-// leader election and its five-minute rebalance, unclean election, log directory events.
+// A value without a pointer to its broker: it puts what it wants into an Output. Left out: reassignment, elections that
+// an administrator requests, log directory events.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <optional>
@@ -24,8 +26,10 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
+#include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/zookeeper/channels.hpp"
+#include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/placement.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 #include "sim/zookeeper/transaction.hpp"
@@ -51,8 +55,8 @@ class Controller {
   Controller(NodeId self, const Racks& racks, ServiceCosts costs, std::vector<PartitionKey> in_use = {})
       : self_(self), racks_(racks), costs_(std::move(costs)), in_use_(std::move(in_use)) {}
 
-  /// Of a broker that is down. `sequential`: as Kafka up to 1.0 did it.
-  void configure(bool sequential) { sequential_ = sequential; }
+  /// Of a broker that is down.
+  void configure(const ControllerConfig& config) { config_ = config; }
 
   /// Look who is the controller and, if nobody is, try to become it. To be called once the broker is registered.
   void elect(Time now, SessionId session, Output& out);
@@ -61,7 +65,7 @@ class Controller {
   void watch_fired(Time now, const Watch& watch, Output& out);
   void results(Time now, std::vector<Result> results, Output& out);
   void timer(Time now, Output& out);
-  [[nodiscard]] Time wake_at() const { return channels_.wake_at(); }
+  [[nodiscard]] Time wake_at() const { return std::min(channels_.wake_at(), imbalance_check_at_); }
   void computed(Time now, Output& out);
 
   // ---- from brokers ----
@@ -69,7 +73,7 @@ class Controller {
   std::optional<cluster::Reason> broker_connection_lost(Time now, NodeId broker) {
     return channels_.connection_lost(now, broker);
   }
-  void shutdown_requested(Time now, NodeId broker, Output& out);
+  void shutdown_requested(Time now, NodeId broker, Zxid broker_epoch, Output& out);
   void alter_partition(Time now, NodeId leader, const AlterPartition& request, Output& out);
 
   [[nodiscard]] bool is_active() const { return active_; }
@@ -79,6 +83,8 @@ class Controller {
   /// The assignment of a topic to be created; empty if there are too few live brokers.
   [[nodiscard]] std::vector<Replicas> assign(TopicNumber topic, std::int32_t partitions,
                                              std::int32_t replication) const;
+  /// Its JMX metrics.
+  [[nodiscard]] cluster::ControlPlane::MetadataCounts counts() const;
   [[nodiscard]] std::string describe() const;
 
  private:
@@ -95,14 +101,17 @@ class Controller {
   struct BrokersChanged {};
   struct TopicsChanged {};
   struct DeletionsChanged {};
+  struct ImbalanceCheckDue {};
   struct ShutdownRequested {
     NodeId broker;
+    Zxid broker_epoch;
   };
   struct IsrsChange {
     NodeId leader;
     AlterPartition request;
   };
-  using Event = kraft::Variant<Elect, BrokersChanged, TopicsChanged, DeletionsChanged, ShutdownRequested, IsrsChange>;
+  using Event = kraft::Variant<Elect, BrokersChanged, TopicsChanged, DeletionsChanged, ImbalanceCheckDue,
+                               ShutdownRequested, IsrsChange>;
 
   // ---- jobs: data of their own, and how far they have come ----
   enum class Stage : std::uint8_t { kBegin, kListed, kRead, kWritten, kComputed };
@@ -158,7 +167,16 @@ class Controller {
   /// New leaders for all partitions whose leader may not lead, unless told which.
   struct ElectLeaders {
     Partitions partitions{};
+    bool preferred = false;  // replaces leaders that may lead
     Stage stage = Stage::kBegin;
+    std::map<TopicNumber, bool> unclean{};  // of topics with a partition that has no live in-sync replica: allowed?
+  };
+  struct CheckImbalance {};
+  struct ScheduleImbalanceCheck {
+    Duration delay{};
+  };
+  struct FailBrokers {
+    std::vector<NodeId> brokers{};
   };
   struct StartBrokers {
     std::map<NodeId, Zxid> brokers{};
@@ -176,8 +194,10 @@ class Controller {
   struct AnswerShutdown {
     NodeId broker;
   };
+  /// Writes the first state of the topic's partitions that have none and have a live replica.
   struct CreatePartitions {
     TopicNumber topic;
+    Partitions partitions{};
     Stage stage = Stage::kBegin;
   };
   struct DeleteTopic {
@@ -187,7 +207,8 @@ class Controller {
   struct FinishFailover {};
   using Job = kraft::Variant<FindController, Claim, ReadSmallThings, ReadBrokers, ReadTopics, WatchBrokers, ReadStates,
                              ReadDeletions, TellAll, TakeOffline, ElectLeaders, StartBrokers, ChangeIsrs, StopFollowers,
-                             AnswerShutdown, CreatePartitions, DeleteTopic, FinishFailover>;
+                             AnswerShutdown, CreatePartitions, DeleteTopic, FinishFailover, CheckImbalance,
+                             ScheduleImbalanceCheck, FailBrokers>;
 
   /// What a job waits for; kNothing: it is done.
   enum class Wait : std::uint8_t { kNothing, kResults, kComputing };
@@ -200,13 +221,15 @@ class Controller {
   // ---- controller.cpp ----
   void post(Time now, Event event, Output& out);
   void run(Time now, const std::vector<Result>* results, Output& out);
-  void plan_for(const Event& event);
+  void plan_for(const Event& event, Output& out);
+  /// These jobs run next, in this order.
+  void plan_next(std::vector<Job> jobs);
   void resign();
   /// Resigns if the writes failed because another controller has been elected.
   [[nodiscard]] bool resign_if_moved(Step& step);
   [[nodiscard]] Wait ask(Step& step, std::vector<Request> requests);
   [[nodiscard]] Wait compute(Step& step, const Partitions& partitions, bool elects = false);
-  void plan_shutdown(NodeId broker);
+  void plan_shutdown(const ShutdownRequested& request, Output& out);
   [[nodiscard]] Request checked(Change change) const;
   Wait work(FindController& job, Step& step);
   Wait work(Claim& job, Step& step);
@@ -236,11 +259,16 @@ class Controller {
   Wait work(TellAll& job, Step& step);
   Wait work(TakeOffline& job, Step& step);
   Wait work(ElectLeaders& job, Step& step);
+  Wait work(FailBrokers& job, Step& step);
   Wait work(StartBrokers& job, Step& step);
   Wait work(ChangeIsrs& job, Step& step);
   Wait work(StopFollowers& job, Step& step);
   Wait work(AnswerShutdown& job, Step& step);
+  /// PartitionStateMachine.triggerOnlinePartitionStateChange: for partitions that are new or offline.
+  [[nodiscard]] std::vector<Job> online_jobs() const;
+  [[nodiscard]] Wait write_elected(ElectLeaders& job, Step& step);
   [[nodiscard]] NodeId elected(const Partition& partition) const;
+  [[nodiscard]] NodeId elected_uncleanly(const Partition& partition) const;
   [[nodiscard]] bool is_of_later(const Partition& partition) const;
   [[nodiscard]] static std::vector<Request> state_reads(const Partitions& partitions);
   void absorb_states(const Partitions& partitions, const std::vector<Result>& results);
@@ -254,6 +282,12 @@ class Controller {
   Wait work(DeleteTopic& job, Step& step);
   [[nodiscard]] bool is_deletable(TopicNumber topic) const;
   [[nodiscard]] Partitions partitions_of(TopicNumber topic) const;
+
+  // ---- controller_rebalance.cpp ----
+  Wait work(CheckImbalance& job, Step& step);
+  Wait work(ScheduleImbalanceCheck& job, Step& step);
+  /// kNoLeader if the preferred replica leads already or cannot.
+  [[nodiscard]] NodeId preferred_leader(const Partition& partition) const;
 
   // ---- looking things up ----
   [[nodiscard]] const Partition& at(PartitionKey key) const {
@@ -271,7 +305,7 @@ class Controller {
   Racks racks_;
   ServiceCosts costs_;
   std::vector<PartitionKey> in_use_;
-  bool sequential_ = false;
+  ControllerConfig config_;
 
   bool active_ = false;
   bool ready_ = false;
@@ -289,6 +323,7 @@ class Controller {
   bool computing_ = false;
   std::int64_t requests_made_ = 0;  // since it last computed
   std::vector<Result> decoding_;  // what it computes on are these
+  Time imbalance_check_at_ = kraft::kNever;
   Channels channels_;
   std::map<NodeId, std::int64_t> untold_;  // at the end of a failover: what each broker has still to answer
 };

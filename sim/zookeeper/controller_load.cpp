@@ -44,31 +44,36 @@ Controller::Wait Controller::work(ReadBrokers& job, Step& step) {
     return Wait::kNothing;
   }
   live_ = seen;
-  for (const auto& [broker, zxid] : live_) channels_.open(broker);
+  for (const auto& [broker, zxid] : live_) channels_.open(broker, zxid);
   return Wait::kNothing;
 }
 
-/// KafkaController.processBrokerChange: the dead, the bounced (same id, newer znode) and the new.
+/// KafkaController.processBrokerChange: first the new, then the bounced (same id, newer znode), then the dead.
 void Controller::compare_brokers(const std::map<NodeId, Zxid>& seen) {
-  std::vector<NodeId> dead;
-  std::map<NodeId, Zxid> fresh;
-  for (const auto& [broker, zxid] : live_) {
-    const auto now = seen.find(broker);
-    if (now == seen.end() || now->second != zxid) dead.push_back(broker);
-  }
+  StartBrokers fresh;
+  FailBrokers bounced;
+  StartBrokers restarted;
+  FailBrokers dead;
   for (const auto& [broker, zxid] : seen) {
-    const auto before = live_.find(broker);
-    if (before == live_.end() || before->second != zxid) fresh[broker] = zxid;
+    if (!is_live(broker)) {
+      fresh.brokers[broker] = zxid;
+    } else if (live_.at(broker) != zxid) {
+      bounced.brokers.push_back(broker);
+      restarted.brokers[broker] = zxid;
+      channels_.close(broker);
+    }
   }
-  for (const NodeId broker : dead) {
-    live_.erase(broker);
-    shutting_down_.erase(broker);
+  for (const auto& [broker, zxid] : live_) {
+    if (seen.contains(broker)) continue;
+    dead.brokers.push_back(broker);
     channels_.close(broker);
   }
-  // onBrokerFailure: first new leaders, then out of the ISRs, for each broker in turn.
-  if (!dead.empty()) plan_.push_back(ElectLeaders{});
-  for (const NodeId broker : dead) plan_.push_back(TakeOffline{.broker = broker});
-  if (!fresh.empty()) plan_.push_back(StartBrokers{.brokers = fresh});
+  if (!fresh.brokers.empty()) plan_.push_back(std::move(fresh));
+  if (!bounced.brokers.empty()) {
+    plan_.push_back(std::move(bounced));
+    plan_.push_back(std::move(restarted));
+  }
+  if (!dead.brokers.empty()) plan_.push_back(std::move(dead));
 }
 
 Controller::Wait Controller::work(WatchBrokers& job, Step& step) {

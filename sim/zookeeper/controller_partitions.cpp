@@ -5,10 +5,13 @@
 
 #include "core/base/check.hpp"
 #include "sim/zookeeper/controller.hpp"
+#include "sim/zookeeper/topic_config.hpp"
 
 namespace kraftsim::zookeeper {
 
 namespace {
+
+constexpr Duration kFirstImbalanceCheck = std::chrono::seconds(5);  // KafkaController.onControllerFailover
 
 bool contains(const Replicas& replicas, NodeId broker) {
   return std::ranges::find(replicas, broker) != replicas.end();
@@ -79,18 +82,37 @@ Controller::Wait Controller::work(TellAll& job, Step& step) {
   }
   // ReplicaStateMachine.startup comes before PartitionStateMachine.startup: what the dead led is leaderless in between.
   for (const NodeId broker : dead) plan_.push_back(TakeOffline{.broker = broker});
-  plan_.push_back(ElectLeaders{});
-  for (const auto& [topic, partitions] : topics_) {  // an earlier controller did not finish creating these
-    if (std::ranges::any_of(partitions, [](const Partition& p) { return p.version < 0; })) {
-      plan_.push_back(CreatePartitions{.topic = topic});
-    }
-  }
+  for (Job& next : online_jobs()) plan_.push_back(std::move(next));
   plan_.push_back(FinishFailover{});
   for (const TopicNumber topic : to_delete_) plan_.push_back(DeleteTopic{.topic = topic});
+  plan_.push_back(ScheduleImbalanceCheck{kFirstImbalanceCheck});
   return Wait::kNothing;
 }
 
+std::vector<Controller::Job> Controller::online_jobs() const {
+  std::vector<Job> jobs;
+  for (const auto& [topic, partitions] : topics_) {
+    const bool is_new = std::ranges::any_of(partitions, [](const Partition& p) { return p.version < 0; });
+    if (is_new && !to_delete_.contains(topic)) jobs.push_back(CreatePartitions{.topic = topic});
+  }
+  jobs.push_back(ElectLeaders{});
+  return jobs;
+}
+
 // ---- brokers that go ----
+
+/// KafkaController.onBrokerFailure: first new leaders, then out of the ISRs, for each broker in turn.
+Controller::Wait Controller::work(FailBrokers& job, Step& step) {
+  std::vector<Job> jobs = online_jobs();
+  for (const NodeId broker : job.brokers) {
+    live_.erase(broker);
+    shutting_down_.erase(broker);
+    check_told(broker, step.out);
+    jobs.push_back(TakeOffline{.broker = broker});
+  }
+  plan_next(std::move(jobs));
+  return Wait::kNothing;
+}
 
 Controller::Wait Controller::work(TakeOffline& job, Step& step) {
   const NodeId broker = job.broker;
@@ -146,6 +168,32 @@ NodeId Controller::elected(const Partition& partition) const {
   return leader == partition.replicas.end() ? kNoLeader : *leader;
 }
 
+/// The first live replica of an offline partition without a live in-sync replica; otherwise kNoLeader.
+NodeId Controller::elected_uncleanly(const Partition& partition) const {
+  if (is_live(partition.state.leader) || elected(partition) != kNoLeader) return kNoLeader;
+  const auto leader = std::ranges::find_if(partition.replicas, [&](NodeId replica) { return may_lead(replica); });
+  return leader == partition.replicas.end() ? kNoLeader : *leader;
+}
+
+Controller::Wait Controller::write_elected(ElectLeaders& job, Step& step) {
+  for (const PartitionKey& key : job.partitions) {
+    const Partition& partition = at(key);
+    const NodeId clean = job.preferred ? preferred_leader(partition) : elected(partition);
+    const auto unclean = job.unclean.find(key.topic);
+    const bool is_unclean = clean == kNoLeader && unclean != job.unclean.end() && unclean->second;
+    const NodeId leader = is_unclean ? elected_uncleanly(partition) : clean;
+    if (leader == kNoLeader || is_of_later(partition)) continue;
+    PartitionState& state = wanted_[key] = partition.state;
+    state.leader = leader;
+    state.leader_epoch += 1;
+    if (is_unclean) state.isr = {leader};
+    if (!job.preferred) std::erase_if(state.isr, [&](NodeId member) { return !may_lead(member); });
+  }
+  if (wanted_.empty()) return Wait::kNothing;
+  job.stage = Stage::kWritten;
+  return ask_writes(step);
+}
+
 Controller::Wait Controller::work(ElectLeaders& job, Step& step) {
   switch (job.stage) {
     case Stage::kBegin:
@@ -156,31 +204,34 @@ Controller::Wait Controller::work(ElectLeaders& job, Step& step) {
       if (job.partitions.empty()) return Wait::kNothing;
       job.stage = Stage::kRead;
       return ask(step, state_reads(job.partitions));
-    case Stage::kRead:
+    case Stage::kRead: {
       absorb_states(job.partitions, *step.results);
+      // PartitionStateMachine.collectUncleanLeaderElectionState
       for (const PartitionKey& key : job.partitions) {
-        const NodeId leader = elected(at(key));
-        if (leader == kNoLeader || is_of_later(at(key))) continue;
-        PartitionState& state = wanted_[key] = at(key).state;
-        state.leader = leader;
-        state.leader_epoch += 1;
-        const auto gone = std::ranges::remove_if(state.isr, [&](NodeId member) { return !may_lead(member); });
-        state.isr.erase(gone.begin(), gone.end());
+        if (!job.preferred && elected_uncleanly(at(key)) != kNoLeader) job.unclean[key.topic] = false;
       }
-      if (wanted_.empty()) return Wait::kNothing;
-      job.stage = Stage::kWritten;
-      return ask_writes(step);
+      if (job.unclean.empty()) return write_elected(job, step);
+      std::vector<Request> reads;
+      for (const auto& [topic, allowed] : job.unclean)
+        reads.push_back(get(topic_path(Path::Kind::kTopicConfig, topic)));
+      job.stage = Stage::kListed;
+      return ask(step, std::move(reads));
+    }
+    case Stage::kListed:
+      for (std::size_t i = 0; auto& [topic, allowed] : job.unclean) {
+        allowed = own_unclean_election((*step.results)[i++].data).value_or(config_.unclean_election);
+      }
+      return write_elected(job, step);
     case Stage::kWritten: {
       if (resign_if_moved(step)) return Wait::kNothing;
       job.partitions.clear();
       for (const auto& [key, state] : wanted_) job.partitions.push_back(key);
       const Partitions failed = absorb_writes(*step.results);
-      if (!failed.empty()) plan_.push_front(ElectLeaders{.partitions = failed});
+      if (!failed.empty()) plan_.push_front(ElectLeaders{.partitions = failed, .preferred = job.preferred});
       job.stage = Stage::kComputed;
       return compute(step, job.partitions, /*elects=*/true);
     }
     case Stage::kComputed: tell(job.partitions, live_brokers(), {}, step.out); return Wait::kNothing;
-    case Stage::kListed: ENSURE(false); break;
   }
   return Wait::kNothing;
 }
@@ -200,7 +251,7 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
     // Those that live already hear who is new.
     for (const NodeId broker : before) send(broker, UpdateMetadata{.in_use = in_use(partitions_where(held))}, step.out);
     for (const auto& [broker, zxid] : job.brokers) {
-      channels_.open(broker);
+      channels_.open(broker, zxid);
       watches.push_back(exists(broker_path(broker), true));
     }
     return ask(step, std::move(watches));
@@ -216,7 +267,7 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
   for (const NodeId broker : brokers) {
     send(broker, UpdateMetadata{.partitions = std::ssize(all), .in_use = in_use(all)}, step.out);
   }
-  plan_.push_back(ElectLeaders{});
+  plan_next(online_jobs());
   for (const TopicNumber topic : to_delete_) plan_.push_back(DeleteTopic{.topic = topic});
   return Wait::kNothing;
 }

@@ -15,40 +15,47 @@ Controller::Partitions Controller::partitions_of(TopicNumber topic) const {
   return keys;
 }
 
-/// KafkaController.onNewPartitionCreation: a parent znode, then a znode and a state per partition.
+/// PartitionStateMachine.initializeLeaderAndIsrForPartitions: a parent znode, then a znode and a state per partition.
+/// A partition without a live replica stays new until one registers.
 Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
-  const Partitions keys = partitions_of(job.topic);
   if (resign_if_moved(step)) return Wait::kNothing;
+  const auto is_online = [&](NodeId replica) { return may_lead(replica); };
   std::vector<Request> writes;
   switch (job.stage) {
     case Stage::kBegin:
+      for (const PartitionKey& key : partitions_of(job.topic)) {
+        if (at(key).version < 0 && std::ranges::any_of(at(key).replicas, is_online)) job.partitions.push_back(key);
+      }
+      if (job.partitions.empty()) return Wait::kNothing;
       job.stage = Stage::kListed;
       return ask(step, {checked(Create{topic_path(Kind::kPartitions, job.topic), kraft::share<Data>(NoData{})})});
     case Stage::kListed:
       job.stage = Stage::kRead;
-      for (const PartitionKey& key : keys) {
+      for (const PartitionKey& key : job.partitions) {
         writes.push_back(checked(Create{partition_path(key), kraft::share<Data>(NoData{})}));
       }
       return ask(step, std::move(writes));
     case Stage::kRead:
-      for (const PartitionKey& key : keys) {
+      for (const PartitionKey& key : job.partitions) {
         Partition& partition = at(key);
-        if (partition.version >= 0) continue;  // an earlier controller came this far
         partition.state.controller_epoch = epoch_;
-        for (const NodeId replica : partition.replicas) {
-          if (may_lead(replica)) partition.state.isr.push_back(replica);
-        }
-        if (!partition.state.isr.empty()) partition.state.leader = partition.state.isr.front();
+        std::ranges::copy_if(partition.replicas, std::back_inserter(partition.state.isr), is_online);
+        partition.state.leader = partition.state.isr.front();
         partition.version = 0;
         writes.push_back(checked(Create{state_path(key), kraft::share<Data>(partition.state)}));
       }
       job.stage = Stage::kWritten;
-      if (writes.empty()) return Wait::kNothing;
       return ask(step, std::move(writes));
-    case Stage::kWritten: job.stage = Stage::kComputed; return compute(step, keys);
-    case Stage::kComputed:
-      tell(keys, live_brokers(), {.created = {job.topic}}, step.out, {.scope = LeaderAndIsr::Scope::kNew});
+    case Stage::kWritten: job.stage = Stage::kComputed; return compute(step, job.partitions);
+    case Stage::kComputed: {
+      UpdateMetadata update;
+      // CreateTopics completes when every partition has a leader (DelayedCreatePartitions).
+      if (std::ranges::all_of(topics_.at(job.topic), [](const Partition& p) { return p.version >= 0; })) {
+        update.created = {job.topic};
+      }
+      tell(job.partitions, live_brokers(), std::move(update), step.out, {.scope = LeaderAndIsr::Scope::kNew});
       return Wait::kNothing;
+    }
   }
   return Wait::kNothing;
 }
@@ -69,7 +76,7 @@ Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
     case Stage::kBegin:
       for (const NodeId broker : live_brokers()) {
         const auto held = std::ranges::count_if(topics_.at(job.topic), [&](const Partition& p) {
-          return std::ranges::find(p.replicas, broker) != p.replicas.end();
+          return p.version >= 0 && std::ranges::find(p.replicas, broker) != p.replicas.end();
         });
         if (held > 0) send(broker, StopReplica{.partitions = held, .remove = true}, step.out);
       }

@@ -39,14 +39,18 @@ namespace kraftsim::zookeeper {
 
 struct FollowerInfo {
   std::int64_t accepted_epoch = 0;
+  std::int64_t socket = 0;  // ZooKeeper opens a new one for each attempt to connect
 };
 /// The peer does not listen for followers: a refused connection, in ZooKeeper.
 struct NotLeading {};
 struct LeaderInfo {
   std::int64_t epoch = 0;
+  std::int64_t socket = 0;  // of the FollowerInfo that it answers
 };
 struct AckEpoch {
   Zxid last_zxid{};
+  std::int64_t current_epoch = 0;
+  bool repeated = false;  // the learner had accepted this epoch before, possibly from another leader
 };
 /// DIFF (or TRUNC and DIFF) and NEWLEADER: keep the log up to `keep`, append the rest. What is too much for that comes
 /// as a whole tree (SNAP), which here only costs time.
@@ -182,6 +186,7 @@ struct ControllerRequest {
   std::int64_t controller_epoch = 0;
   std::int64_t number = 0;
   kraft::Variant<LeaderAndIsr, UpdateMetadata, StopReplica> body{};
+  Zxid broker_epoch{};  // the registration that it is meant for; unused by KRaft controllers
 };
 struct ControllerReply {
   std::int64_t number = 0;
@@ -198,9 +203,12 @@ struct AlterPartition {
 struct AlterPartitionReply {
   bool accepted = false;  // else: not the controller
 };
-struct ControlledShutdown {};
+struct ControlledShutdown {
+  Zxid broker_epoch{};
+};
 struct ControlledShutdownReply {
   bool done = false;  // no partition is led by the broker any more
+  kraft::Error error = kraft::Error::kNone;
 };
 struct AdminRequest {
   std::uint64_t operation = 0;

@@ -36,6 +36,10 @@ Reason exit_without_connection(Duration timeout) {
   return {.kind = Reason::Kind::kExit, .key = kConnectionTimeoutKey, .timeout = timeout};
 }
 
+Reason exit_without_controlled_shutdown() {
+  return {.kind = Reason::Kind::kExit, .request = "ControlledShutdown", .key = kShutdownRetriesKey};
+}
+
 Reason exit_with(Error error) { return {.kind = Reason::Kind::kExit, .error = line(error)}; }
 
 Reason exit_on_disk_error(NodeId node) {
@@ -54,6 +58,13 @@ Reason init_limit(const ServerConfig& config, std::optional<NodeId> peer) {
 
 Reason rejected(std::string_view api, kraft::Error error, NodeId peer) {
   return {.kind = Reason::Kind::kRejection, .request = std::string(api), .error = line(error), .peer = peer};
+}
+
+Reason controller_timeout(std::string_view api, const BrokerConfig& config, NodeId controller) {
+  return {.request = std::string(api),
+          .key = kControllerTimeoutKey,
+          .timeout = config.controller_timeout,
+          .peer = controller};
 }
 
 Reason unreachable(std::string_view api, std::optional<NodeId> peer) {

@@ -19,6 +19,7 @@ namespace kraftsim::zookeeper::reasons {
 /// Another session owns /brokers/ids/<id>. `kind` is kExit at start-up and kRejection after a session expiry.
 [[nodiscard]] cluster::Reason already_registered(cluster::Reason::Kind kind);
 [[nodiscard]] cluster::Reason exit_without_connection(Duration timeout);
+[[nodiscard]] cluster::Reason exit_without_controlled_shutdown();
 [[nodiscard]] cluster::Reason exit_with(Error error);
 [[nodiscard]] cluster::Reason exit_on_disk_error(NodeId node);
 
@@ -27,6 +28,7 @@ namespace kraftsim::zookeeper::reasons {
 [[nodiscard]] cluster::Reason init_limit(const ServerConfig& config, std::optional<NodeId> peer);
 
 [[nodiscard]] cluster::Reason rejected(std::string_view api, kraft::Error error, NodeId peer);
+[[nodiscard]] cluster::Reason controller_timeout(std::string_view api, const BrokerConfig& config, NodeId controller);
 /// `peer` is empty when no controller is known.
 [[nodiscard]] cluster::Reason unreachable(std::string_view api, std::optional<NodeId> peer);
 

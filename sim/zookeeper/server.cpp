@@ -19,7 +19,8 @@ Server::Server(NodeId self, std::vector<NodeId> ensemble, const ServerConfig& co
       ensemble_(std::move(ensemble)),
       config_(config),
       costs_(std::move(costs)),
-      tick_phase_(rng.between(Duration::zero(), config.tick)),
+      rng_(rng),
+      tick_phase_(rng_.between(Duration::zero(), config.tick)),
       election_(self_, ensemble_, config_),
       tree_(initial) {}
 
@@ -39,6 +40,7 @@ void Server::start(Time now, Effects& fx) {
 
 void Server::crash() {
   disk_.log.resize(disk_.synced);
+  if (const auto previous = std::exchange(disk_.previous, {})) disk_.current_epoch = previous->epoch;
   election_ = Election(self_, ensemble_, config_);
   role_ = Looking{};
   in_memory_ = false;
@@ -221,7 +223,8 @@ Time Server::wake_at() const {
           [&](const Looking&) { return election_.wake_at(); },
           [&](const Following& following) { return std::min(following.dial_at, leader_silent_at(following)); },
           [&](const Leading& leading) {
-            return std::min({leading.deadline, leading.ping_at, leading.tracker.next_expiry()});
+            const Time expiry = std::max(leading.tracker.next_expiry(), leading.tracker_resumes);
+            return std::min({leading.deadline, leading.ping_at, expiry});
           },
       },
       role_);
@@ -240,6 +243,15 @@ void Server::persist(std::int64_t bytes, std::vector<Act> then) {
   std::ranges::move(then, std::back_inserter(after_next_write_));
 }
 
+/// Elections compare currentEpoch before the log, so it must not be durable before the history that it stands for
+/// (ZOOKEEPER-4785).
+void Server::enter_epoch(std::int64_t epoch) {
+  const std::int64_t durable = disk_.previous ? disk_.previous->epoch : disk_.current_epoch;
+  disk_.previous.reset();
+  if (disk_.synced < disk_.log.size()) disk_.previous = {.epoch = durable, .log_size = disk_.log.size()};
+  disk_.current_epoch = epoch;
+}
+
 /// SyncRequestProcessor, a thread of its own: it writes all that has come since it began its last write.
 void Server::flush(Effects& fx) {
   if (writing_ || unwritten_ == 0) return;
@@ -251,6 +263,7 @@ void Server::flush(Effects& fx) {
 void Server::write_done(Time now, Effects& fx) {
   disk_.synced = std::max(disk_.synced, writing_.value());
   writing_.reset();
+  if (disk_.previous && disk_.synced >= disk_.previous->log_size) disk_.previous.reset();
   for (Act& act : std::exchange(after_write_, {})) fx.acts.push_back(std::move(act));
   visit(overloaded{
                  [](const Looking&) {},

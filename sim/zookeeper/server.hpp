@@ -85,6 +85,7 @@ class Server {
     NodeId leader;
     enum class Stage : std::uint8_t { kDialing, kDiscovery, kSyncing, kServing } stage = Stage::kDialing;
     Time heard{};
+    std::int64_t socket = 0;
     std::int64_t attempts = 0;
     Time dial_at = kraft::kNever;
     Zxid acked{};
@@ -92,6 +93,7 @@ class Server {
   };
   struct Learner {
     std::int64_t accepted_epoch = 0;
+    std::int64_t socket = 0;
     bool epoch_acked = false;
     bool forwarding = false;  // gets proposals and commits
     bool synced = false;      // has acknowledged NEWLEADER
@@ -110,6 +112,7 @@ class Server {
     enum class Stage : std::uint8_t { kDiscovery, kSynchronization, kServing } stage = Stage::kDiscovery;
     Time deadline = kraft::kNever;  // of discovery and synchronisation
     std::int64_t epoch = 0;         // once decided
+    std::set<NodeId> accepted_by;   // learners that accepted the epoch from this leader
     std::map<NodeId, Learner> learners;
     Zxid last_proposed{};
     Zxid committed{};
@@ -120,6 +123,7 @@ class Server {
     std::int64_t tick = 0;
     bool half_tick = false;
     Time ping_at = kraft::kNever;
+    Time tracker_resumes{};  // no session expires before this time
   };
 
   // ---- server.cpp ----
@@ -129,6 +133,7 @@ class Server {
   void receive_notification(Time now, NodeId from, const Notification& notification, Effects& fx);
   void append(TxnRef txn);
   void persist(std::int64_t bytes, std::vector<Act> then);
+  void enter_epoch(std::int64_t epoch);
   void flush(Effects& fx);
   void apply_until(Zxid zxid, Effects& fx);
   void apply(const Txn& txn, Effects& fx);
@@ -153,6 +158,7 @@ class Server {
   void advance_commit(Leading& leading, Effects& fx);
   bool revalidate(Time now, Leading& leading, SessionId session, NodeId owner);
   void leader_timer(Time now, Leading& leading, Effects& fx);
+  void resume(Time now, Leading& leading);
   bool end_half_tick(Time now, Leading& leading, Effects& fx);
 
   // ---- server_learner.cpp ----
@@ -199,6 +205,7 @@ class Server {
   std::vector<NodeId> ensemble_;
   ServerConfig config_;
   ServiceCosts costs_;
+  kraft::Rng rng_;
   Duration tick_phase_{};
 
   // ---- on disk ----
@@ -207,6 +214,12 @@ class Server {
     std::int64_t current_epoch = 0;
     std::vector<TxnRef> log;
     std::size_t synced = 0;  // so many of the log would survive a crash
+    /// A crash restores `epoch` as the current one until `log_size` transactions are synced.
+    struct Previous {
+      std::int64_t epoch = 0;
+      std::size_t log_size = 0;
+    };
+    std::optional<Previous> previous;
   };
   Stored disk_;
 

@@ -63,9 +63,10 @@ void Server::receive_leading(Time now, NodeId from, const Packet& packet, Effect
 
 void Server::learner_arrives(Leading& leading, NodeId from, const FollowerInfo& info, Effects& fx) {
   leading.learners[from] = {.accepted_epoch = info.accepted_epoch,
+                            .socket = info.socket,
                             .deadline_tick = leading.tick + config_.init_limit + config_.sync_limit};
   if (leading.epoch != 0) {
-    fx.respond(from, LeaderInfo{leading.epoch});
+    fx.respond(from, LeaderInfo{leading.epoch, info.socket});
   } else if (is_quorum(leading.learners.size() + 1)) {
     decide_epoch(leading);
   }
@@ -77,22 +78,30 @@ void Server::decide_epoch(Leading& leading) {
   leading.epoch = epoch + 1;
   leading.stage = Leading::Stage::kSynchronization;
   disk_.accepted_epoch = leading.epoch;
-  if (is_quorum(1)) disk_.current_epoch = leading.epoch;  // nobody else has to promise
+  if (is_quorum(1)) enter_epoch(leading.epoch);  // nobody else has to promise
   std::vector<Act> then;
   for (const auto& [id, learner] : leading.learners) {
-    then.push_back(SendResponse{id, kraft::share<Message>(LeaderInfo{leading.epoch})});
+    then.push_back(SendResponse{id, kraft::share<Message>(LeaderInfo{leading.epoch, learner.socket})});
   }
   persist(16, std::move(then));
 }
 
+/// Leader.waitForEpochAck.
 void Server::learner_promises(Leading& leading, NodeId from, const AckEpoch& ack, Effects& fx) {
+  const bool is_ahead = std::pair(ack.current_epoch, ack.last_zxid) > std::pair(disk_.current_epoch, last_logged());
+  if (!is_quorum(leading.accepted_by.size() + 1) && !ack.repeated && is_ahead) {
+    leading.learners.erase(from);
+    fx.respond(from, LeaderGone{});
+    return;
+  }
   Learner& promised = leading.learners[from];
   promised.epoch_acked = true;
   promised.last = ack.last_zxid;
-  const auto promises = std::ranges::count_if(leading.learners, [](const auto& l) { return l.second.epoch_acked; });
-  if (!is_quorum(static_cast<std::size_t>(promises) + 1)) return;
+  if (!ack.repeated) leading.accepted_by.insert(from);
+  if (!is_quorum(leading.accepted_by.size() + 1)) return;
   // Only now: until a majority has promised it, another leader may have the same epoch, and votes compare it.
-  if (std::exchange(disk_.current_epoch, leading.epoch) != leading.epoch) {
+  if (disk_.current_epoch != leading.epoch) {
+    enter_epoch(leading.epoch);
     fx.observe(self_, cluster::RoleChanged{"leading", epoch()});
   }
   for (auto& [id, learner] : leading.learners) {
@@ -239,10 +248,25 @@ void Server::leader_timer(Time now, Leading& leading, Effects& fx) {
     look(now, fx);
     return;
   }
+  if (leading.ping_at < now - config_.tick) resume(now, leading);
   if (leading.ping_at <= now && !end_half_tick(now, leading, fx)) return;
+  if (now < leading.tracker_resumes) return;
   for (const SessionId session : leading.tracker.expire(now)) {
     fx.expired.push_back(session);
     propose(now, leading, session, 0, EndSession{}, fx);
+  }
+}
+
+/// After a pause all threads of the leader wake at once, and their order decides what happens to the sessions. The
+/// probabilities are the frequencies in tests/figures/data/kafka_ensemble_pause.json.
+void Server::resume(Time now, Leading& leading) {
+  // Pings and reconnects that wait in the sockets renew their sessions if they are read before SessionTracker runs.
+  if (rng_.chance(1, 3)) leading.tracker_resumes = now + Duration(1);
+  // The LearnerHandlers find their connections timed out or closed, before or after the leader counts its followers.
+  const Time last_ping = leading.ping_at - config_.tick / 2;
+  if (now - last_ping < config_.sync_limit * config_.tick || !rng_.chance(1, 2)) return;
+  for (auto& [id, learner] : leading.learners) {
+    if (learner.synced) learner.deadline_tick = leading.tick - 1;
   }
 }
 

@@ -21,7 +21,8 @@ void Server::dial(Time now, Following& following, Effects& fx) {
   ++following.attempts;
   following.dial_at = kNever;
   following.heard = now;
-  fx.request(following.leader, FollowerInfo{disk_.accepted_epoch});
+  following.socket = kraft::nanos(now);  // unique across restarts
+  fx.request(following.leader, FollowerInfo{disk_.accepted_epoch, following.socket});
 }
 
 void Server::dial_failed(Time now, Following& following, Effects& fx) {
@@ -44,14 +45,18 @@ void Server::receive_following(Time now, const Packet& packet, Effects& fx) {
   if (holds_alternative<NotLeading>(packet)) {
     if (following.stage == Stage::kDialing) dial_failed(now, following, fx);
   } else if (const auto* info = get_if<LeaderInfo>(&packet)) {
+    if (following.stage != Stage::kDialing || info->socket != following.socket) return;
     if (info->epoch < disk_.accepted_epoch) {  // a promise to a later leader stands
       look(now, fx);
       return;
     }
     following.stage = Stage::kDiscovery;
+    following.dial_at = kNever;
+    const AckEpoch ack{last_logged(), disk_.current_epoch, info->epoch == disk_.accepted_epoch};
     disk_.accepted_epoch = info->epoch;
-    persist(8, {SendRequest{following.leader, kraft::share<Message>(AckEpoch{last_logged()})}});
+    persist(8, {SendRequest{following.leader, kraft::share<Message>(ack)}});
   } else if (const auto* sync = get_if<Sync>(&packet)) {
+    if (following.stage != Stage::kDiscovery) return;
     following.stage = Stage::kSyncing;
     const auto end = std::ranges::upper_bound(disk_.log, sync->keep, {}, &Txn::zxid);
     const auto kept = static_cast<std::size_t>(end - disk_.log.begin());
@@ -59,9 +64,9 @@ void Server::receive_following(Time now, const Packet& packet, Effects& fx) {
     disk_.log.resize(kept);
     disk_.synced = std::min(disk_.synced, kept);
     if (writing_) writing_ = std::min(*writing_, kept);
-    disk_.current_epoch = disk_.accepted_epoch;
-    fx.observe(self_, cluster::RoleChanged{"following", epoch()});
     for (const TxnRef& txn : sync->txns) append(txn);
+    enter_epoch(disk_.accepted_epoch);
+    fx.observe(self_, cluster::RoleChanged{"following", epoch()});
     following.acked = last_logged();
     if (sync->snapshot > 0) {  // it reads the tree and writes it to its own disk before it answers
       const Duration load = costs_.take(Service::kSnapshotRead, sync->snapshot) +

@@ -270,7 +270,7 @@ TEST_CASE("a controlled shutdown moves leaders, then ISRs, then answers") {
   const int replicas = replicas_on(played, leaving);
   played.forget();
   Controller::Output out;
-  played.controller.shutdown_requested(played.now, leaving, out);
+  played.controller.shutdown_requested(played.now, leaving, played.tree.find(broker_path(leaving))->created, out);
   played.settle(out);
   REQUIRE(played.replies.size() == 1);
   CHECK(get<ControlledShutdownReply>(played.replies.front()).done);
@@ -279,4 +279,46 @@ TEST_CASE("a controlled shutdown moves leaders, then ISRs, then answers") {
   CHECK(std::ranges::none_of(played.controller.assign(TopicNumber(99), 20, 3), [&](const Replicas& assigned) {
     return std::ranges::find(assigned, leaving) != assigned.end();
   }));
+}
+
+TEST_CASE("a new partition has no state until one of its replicas is alive") {
+  PlayedController played;
+  const NodeId dead(103);
+  const TopicNumber topic(kTopics + 1);
+  played.apply(EndSession{}, dead);
+  played.watch(WatchKind::kChildren, Kind::kBrokerIds);
+  const auto assignment = kraft::share<Data>(AssignmentData{{{dead}, {dead, NodeId(102)}}});
+  played.apply(Changes{Create{topic_path(topic), assignment}}, kSession);
+  played.watch(WatchKind::kChildren, Kind::kTopics);
+  CHECK(played.tree.find(state_path({topic, 0})) == nullptr);
+  CHECK(played.state(topic.value(), 1).isr == Replicas{NodeId(102)});
+
+  played.apply(Changes{Create{broker_path(dead), nothing(), true}}, dead);
+  played.watch(WatchKind::kChildren, Kind::kBrokerIds);
+  CHECK(played.state(topic.value(), 0).leader == dead);
+  CHECK(played.state(topic.value(), 0).isr == Replicas{dead});
+}
+
+TEST_CASE("a topic's unclean.leader.election.enable overrides the broker's") {
+  for (const bool of_topic : {false, true}) {
+    PlayedController played;
+    played.controller.configure({.unclean_election = !of_topic});
+    const TopicNumber topic(kTopics + 1);
+    const NodeId behind(102);
+    const NodeId last(103);
+    const auto change = [&](Txn::Body body, NodeId broker) {
+      played.apply(std::move(body), broker);
+      played.watch(WatchKind::kChildren, Kind::kBrokerIds);
+    };
+    change(EndSession{}, behind);
+    const auto config = kraft::share<Data>(SettingData{{{kUncleanElectionKey, of_topic ? "true" : "false"}}});
+    played.apply(Changes{Create{topic_path(Kind::kTopicConfig, topic), config},
+                         Create{topic_path(topic), kraft::share<Data>(AssignmentData{{{last, behind}}})}},
+                 kSession);
+    played.watch(WatchKind::kChildren, Kind::kTopics);
+    change(EndSession{}, last);
+    change(Changes{Create{broker_path(behind), nothing(), true}}, behind);
+    CHECK(played.state(topic.value(), 0).leader == (of_topic ? behind : kNoLeader));
+    CHECK(played.state(topic.value(), 0).isr == Replicas{of_topic ? behind : last});
+  }
 }

@@ -265,3 +265,78 @@ TEST_CASE("a learner acknowledges an epoch, a history and a proposal only when t
   learner.receive(now, leader, Commit{txn->zxid}, fx);
   CHECK(learner.tree().sessions().size() == 1);
 }
+
+namespace {
+
+/// Server 1 of three, which `winner` has won the election for.
+struct ElectedServer {
+  Server server{kSelf,
+                {NodeId(1), NodeId(2), NodeId(3)},
+                server_config({}),
+                ZnodeTree(make_initial_tree({}, {{kAlice, 0}})),
+                ServiceCosts({}, kraft::Rng(1)),
+                kraft::Rng(1)};
+  Time now{};
+  Effects fx;
+
+  explicit ElectedServer(NodeId winner) {
+    server.start(now, fx);
+    const Vote vote{.leader = winner};
+    if (winner == kSelf) {
+      receive(NodeId(2), Notification{PeerState::kLooking, vote, 1});
+      now = server.wake_at();
+      server.timer(now, fx);
+    } else {
+      receive(NodeId(2), Notification{PeerState::kFollowing, vote, 1});
+      receive(winner, Notification{PeerState::kLeading, vote, 1});
+    }
+  }
+  void receive(NodeId from, const Packet& packet) { server.receive(now, from, packet, fx); }
+  void receive_and_sync(NodeId from, const Packet& packet) {
+    receive(from, packet);
+    server.write_done(now, fx);
+  }
+};
+
+TxnRef first_transaction() { return kraft::share<Txn>(first_zxid(1) + 1, SessionId(5), 0, OpenSession{6s}); }
+
+}  // namespace
+
+TEST_CASE("a learner's new epoch survives a crash only together with the leader's history") {
+  for (const bool synced : {false, true}) {
+    const NodeId leader(3);
+    ElectedServer learner(leader);
+    learner.receive_and_sync(leader, LeaderInfo{2});
+    learner.receive(leader, Sync{.txns = {first_transaction()}});
+    if (synced) learner.server.write_done(learner.now, learner.fx);
+    learner.server.crash();
+    CHECK(learner.server.epoch() == (synced ? 2 : 0));
+    CHECK(learner.server.durable().size() == (synced ? 1U : 0U));
+  }
+}
+
+TEST_CASE("a learner ignores the responses to an earlier connection") {
+  const NodeId leader(3);
+  ElectedServer learner(leader);
+  learner.receive(leader, LeaderInfo{.epoch = 1, .socket = -1});
+  learner.receive(leader, Sync{.txns = {first_transaction()}});
+  CHECK(learner.server.last_logged() == Zxid{});
+  learner.receive_and_sync(leader, LeaderInfo{1});
+  learner.receive_and_sync(leader, Sync{});
+  learner.receive(leader, UpToDate{});
+  learner.receive(leader, LeaderInfo{.epoch = 1, .socket = -1});
+  CHECK(learner.server.is_serving());
+}
+
+TEST_CASE("a learner that is ahead, or that accepted the epoch before, does not establish a leader's epoch") {
+  const auto establishes = [](const AckEpoch& ack) {
+    ElectedServer leader(kSelf);
+    leader.receive_and_sync(NodeId(2), FollowerInfo{});
+    leader.receive(NodeId(2), ack);
+    return leader.server.epoch() == 1;
+  };
+  CHECK(establishes({}));
+  CHECK(!establishes({.last_zxid = Zxid(1)}));
+  CHECK(!establishes({.current_epoch = 1}));
+  CHECK(!establishes({.repeated = true}));
+}

@@ -6,22 +6,9 @@ from pathlib import Path
 import pytest
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from traces import fault, trace
+from traces import fault
 
 SESSION = "zookeeper.session.timeout.ms"
-
-
-@pytest.fixture
-def run(tmp_path):
-    def simulate(seconds, *faults, servers=None, brokers=None, coordination="zookeeper", **rest):
-        cluster = {
-            "zookeeper": {"count": 3, "config": servers or {}},
-            "brokers": {"count": 3, "config": brokers or {}},
-            "topics": [{"count": 2, "partitions": 3, "replication": 3}],
-        }
-        return trace(tmp_path, seconds, faults, 1, (0, 4), cluster=cluster, coordination=coordination, **rest)
-
-    return simulate
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,35 @@
+// Values are text, as Kafka stores them.
+#include "sim/zookeeper/topic_config.hpp"
+
+#include <charconv>
+#include <string>
+
+#include "sim/zookeeper/config.hpp"
+
+namespace kraftsim::zookeeper {
+namespace {
+
+const std::string* topic_override(const DataRef& config, const char* key) {
+  const auto* const setting = config == nullptr ? nullptr : get_if<SettingData>(&config->value);
+  if (setting == nullptr) return nullptr;
+  const auto value = setting->values.find(key);
+  return value == setting->values.end() ? nullptr : &value->second;
+}
+
+}  // namespace
+
+std::int32_t own_min_insync(const ZnodeTree& tree, TopicNumber topic) {
+  const Znode* const config = tree.find(topic_path(Path::Kind::kTopicConfig, topic));
+  const std::string* const value = config == nullptr ? nullptr : topic_override(config->data, cluster::kMinInsync);
+  std::int32_t number = 0;
+  if (value != nullptr) std::from_chars(value->data(), value->data() + value->size(), number);
+  return number;
+}
+
+std::optional<bool> own_unclean_election(const DataRef& config) {
+  const std::string* const value = topic_override(config, kUncleanElectionKey);
+  if (value == nullptr) return std::nullopt;
+  return *value == "true";
+}
+
+}  // namespace kraftsim::zookeeper

@@ -1,0 +1,16 @@
+// The topic-level overrides in /config/topics/<topic> that the model honours.
+// `config` is the znode's data, and null if the znode does not exist.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "sim/zookeeper/znode_tree.hpp"
+
+namespace kraftsim::zookeeper {
+
+/// 0 if the topic does not override min.insync.replicas.
+[[nodiscard]] std::int32_t own_min_insync(const ZnodeTree& tree, TopicNumber topic);
+[[nodiscard]] std::optional<bool> own_unclean_election(const DataRef& config);
+
+}  // namespace kraftsim::zookeeper

@@ -1,0 +1,22 @@
+"""The `run` fixture simulates a ZooKeeper-mode cluster and returns its trace."""
+
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).parents[1]))
+from traces import trace
+
+
+@pytest.fixture
+def run(tmp_path):
+    def simulate(seconds, *faults, servers=None, brokers=None, topic=None, seed=1, codes=(0, 4), **rest):
+        cluster = {
+            "zookeeper": {"count": 3, "config": servers or {}},
+            "brokers": {"count": 3, "config": brokers or {}},
+            "topics": [{"count": 2, "partitions": 3, "replication": 3} | (topic or {})],
+        }
+        return trace(tmp_path, seconds, faults, seed, codes, cluster=cluster, **({"coordination": "zookeeper"} | rest))
+
+    return simulate
