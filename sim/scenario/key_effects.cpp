@@ -37,6 +37,16 @@ std::string why_disabled(const Configured& node, std::string_view key) {
   if (key.starts_with("unclean.leader.election.") && is("controller.heeds.unclean.election", false)) {
     return "KRaft controllers hold no automatic unclean elections before Kafka 3.9";
   }
+  if (key.starts_with("controlled.shutdown.") && key != "controlled.shutdown.enable" &&
+      is("controlled.shutdown.enable", false)) {
+    return "controlled.shutdown.enable is false";
+  }
+  if (key == "controller.sessions.begin.for.fenced" && is("controller.sessions.outlive.fencing", false)) {
+    return "fenced brokers have no session before Kafka 4.0";
+  }
+  if (key == "log.dir.failure.timeout.ms" && node.spec->coordination == Coordination::kMigration) {
+    return "log directory failures are not simulated in a migration";
+  }
   if (key == "zookeeper.max.in.flight.requests" && is("controller.sequential", true)) {
     return "brokers send one ZooKeeper request at a time before Kafka 1.1";
   }

@@ -92,6 +92,17 @@ def test_3_9_fences_a_broker_as_its_session_expires(run, seed):
     assert trace.first("fenced 101 session expired") - heartbeat == pytest.approx(9, abs=0.01)
 
 
+@pytest.mark.parametrize(("kafka", "backs_off"), [("3.6", True), ("3.7", False)])
+def test_a_producer_retries_at_once_at_the_new_leader_since_3_7(run, kafka, backs_off):
+    load = [{"clients": {"producers": 1, "acks": "1", "every": "1s"}}]
+    settings = {"leader.imbalance.check.interval.seconds": 10}
+    restart = fault(1, "stop", "broker:1", restart_after="2s")
+    trace = run(25, restart, controllers=settings, workload=load, kafka=kafka)
+    rejected = trace.times("message 10.->100 Produce .*NOT_LEADER_OR_FOLLOWER")[-1]  # after the preferred leader election
+    retried = min(time for time in trace.times("message 100->101 Produce") if time > rejected)
+    assert (retried - rejected >= 0.1) == backs_off
+
+
 def test_begin_quorum_epoch_goes_to_fetching_voters_before_4_2(run):
     assert run(3, kafka="4.1").times("BeginQuorumEpoch")
     assert not run(3, kafka="4.2").times("BeginQuorumEpoch")

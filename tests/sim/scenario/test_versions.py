@@ -12,7 +12,8 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
-ROLES = {"controllers": "controllers", "brokers": "brokers", "ZooKeeper servers": "zookeeper"}
+PLACES = {"controllers": "/cluster/controllers", "brokers": "/cluster/brokers", "ZooKeeper servers": "/cluster/zookeeper",
+          "clients": "/workload/0/clients"}
 
 
 def kraftsim(*arguments: str) -> dict | list:
@@ -44,6 +45,12 @@ SHOWN = {
     ("KAFKA-15019", "controller.sessions.prolonged.by.late.heartbeats"):
         Shown("upgrade_3_5_overloaded_controller", "brokers_fenced", 3),
     ("KAFKA-15489", "controller.quorum.check.quorum"): Shown("upgrade_3_7_check_quorum", "unavailable_changes_longest", 20),
+    ("KAFKA-15583", "replica.strict.min.isr"):
+        Shown("upgrade_3_7_min_isr", "unavailable_reading_longest", 15, larger="since"),
+    ("KIP-580", "retry.backoff.max.ms"):
+        Shown("upgrade_3_7_client_retries", "unavailable_writing_longest", 0.1, seeds="1-20", larger="since"),
+    ("KAFKA-17793", "controller.periodic.tasks"):
+        Shown("upgrade_3_7_client_retries", "fenced_after", 0.3, seeds="1-20", larger="since"),
     ("KAFKA-12670", "controller.heeds.unclean.election"):
         Shown("upgrade_3_9_unclean_election", "unavailable_partitions_longest", 20),
     ("KIP-996", "controller.quorum.pre.vote"): Shown("upgrade_4_0_pre_vote", "failovers", 1),
@@ -59,6 +66,8 @@ SHOWN = {
     ("KIP-1166", "controller.quorum.fetch.high.watermark"):
         Shown("upgrade_4_1_high_watermark", "unavailable_writing_longest", 0.1, seeds="1-10"),
 }
+# These change which requests are sent, but no metric: see tests/sim/kraft/test_kafka_behaviour.py.
+SHOWN_IN_TRACES = {("KIP-951", "client.leader.discovery"), ("KAFKA-16926", "controller.quorum.begin.epoch.silent.only")}
 
 
 def mean(shown: Shown, settings: dict[str, int | str]) -> float:
@@ -73,19 +82,19 @@ def test_a_change_shows_what_its_ticket_says(ticket, key):
     shown = SHOWN[ticket, key]
     changes = [each for each in CHANGES if (each["ticket"], each["key"]) == (ticket, key)]
     since = {"/kafka": changes[0]["since"]}
-    before = since | {f"/cluster/{ROLES[each['of']]}/config/{key}": each["before"] for each in changes}
+    before = since | {f"{PLACES[each['of']]}/config/{key}": each["before"] for each in changes}
     means = {"since": mean(shown, since), "before": mean(shown, before)}
     smaller = "since" if shown.larger == "before" else "before"
     assert means[shown.larger] >= means[smaller] + shown.by, means
 
 
 def test_every_change_is_shown():
-    assert {(each["ticket"], each["key"]) for each in CHANGES} == set(SHOWN)
+    assert {(each["ticket"], each["key"]) for each in CHANGES} == set(SHOWN) | SHOWN_IN_TRACES
 
 
 def test_a_release_is_the_sum_of_the_changes_after_it():
-    scenario = "scenarios/upgrade_3_4_silent_controller.json"
-    changed = {f"/cluster/{ROLES[each['of']]}/config/{each['key']}": each["before"]
+    scenario = "scenarios/upgrade_4_1_single_node.json"
+    changed = {f"{PLACES[each['of']]}/config/{each['key']}": each["before"]
                for each in reversed(CHANGES) if each["coordination"] == "kraft" and each["since"] > "3.6"}
 
     def digest(*settings: str) -> str:
