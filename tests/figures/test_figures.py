@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
-from figures import kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
+from figures import ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge, ks_distance, quantile  # noqa: E402
 
 pytestmark = pytest.mark.long
@@ -19,6 +19,7 @@ MATRIX_SEEDS = 100
 LOOPBACK_SEEDS = 200
 DATA_SEEDS = 60
 ZOOKEEPER_SEEDS = 60
+ENSEMBLE_PAUSE_SEEDS = 100
 
 
 def missed(judge: Judge) -> str:
@@ -71,6 +72,14 @@ def test_kafka_zookeeper(tmp_path):
     pairs = kafka_zookeeper.run(judge, ZOOKEEPER_SEEDS, jobs=2)
     assert missed(judge) == ""
     kafka_zookeeper.plot(pairs, tmp_path / "kafka_zookeeper.png")
+
+
+def test_ensemble_pause(tmp_path):
+    judge = Judge(reduced=True)
+    cases = ensemble_pause.run(judge, ENSEMBLE_PAUSE_SEEDS, jobs=2)
+    assert len(cases) == 4
+    assert missed(judge) == ""
+    ensemble_pause.plot(cases, tmp_path / "ensemble_pause.png")
 
 
 def test_published(tmp_path):
