@@ -50,7 +50,8 @@ endif()
 add_compile_options(-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch -ffp-contract=off)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   # False alarms: on `"text" + std::string` (GCC bug 105651); on the same and on fmt, when a program is linked.
-  add_compile_options(-Wno-restrict)
+  # -Wstringop-overread takes the heap branch of Boost's small_vector for a read from its inline buffer.
+  add_compile_options(-Wno-restrict -Wno-stringop-overread)
   add_link_options(-Wno-stringop-overflow)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
@@ -172,7 +173,7 @@ if(KRAFTSIM_TESTS)
                  tests/interop/controller/network.cpp)
   kraftsim_use(interop_controller core/node)
   target_link_libraries(interop_controller PRIVATE Threads::Threads)
-  foreach(name IN ITEMS kafka_reads_ours mixed_quorum storage planned_migration)
+  foreach(name IN ITEMS kafka_reads_ours mixed_quorum storage planned_migration remedies migration_remedies)
     add_test(NAME interop/${name} COMMAND ${Python_EXECUTABLE} tests/interop/${name}.py WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     set_tests_properties(interop/${name} PROPERTIES LABELS interop TIMEOUT 600 SKIP_RETURN_CODE 77 RESOURCE_LOCK kafka_ports
       ENVIRONMENT "KRAFTSIM_BIN=${KRAFTSIM_BIN};KRAFTSIM_CONTROLLER=$<TARGET_FILE:interop_controller>")

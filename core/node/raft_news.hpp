@@ -17,14 +17,14 @@ namespace kraft::node {
 using Batches = boost::container::small_vector<records::BatchRef, 2>;
 
 struct RaftNews {
-  raft::LeaderAndEpoch leader;  // as the replica knows it
+  raft::LeaderAndEpoch leader{};  // as the replica knows it
   /// This node leads, and everything up to the start of its epoch is committed and told.
   bool leads = false;
   Offset next_offset{0};         // if it leads: of the next record
-  records::SnapshotRef snapshot;  // to be loaded first, where the log no longer reaches back
-  Batches committed;              // the next ones, in order
-  Batches appended;               // if it leads: new in its log, committed or not
-  std::optional<raft::VoterHistory::Entry> quorum;  // who votes as of the last committed batch, if that is new
+  records::SnapshotRef snapshot{};  // to be loaded first, where the log no longer reaches back
+  Batches committed{};            // the next ones, in order
+  Batches appended{};             // if it leads: new in its log, committed or not
+  std::optional<raft::VoterHistory::Entry> quorum{};  // who votes as of the last committed batch, if that is new
 };
 
 }  // namespace kraft::node

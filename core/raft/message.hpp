@@ -77,7 +77,7 @@ struct FetchRequest {  // api key 1
   Epoch last_fetched_epoch;
   Duration max_wait{};
   /// The fetcher's (KAFKA-14145); none: unknown. `kNotTold`: it wants to hear of records only.
-  std::optional<Offset> high_watermark;
+  std::optional<Offset> high_watermark{};
   static constexpr Offset kNotTold{INT64_MAX};  // the field's default in FetchRequest.json
   void say(auto& text) const {
     text(" e", current_leader_epoch)(" at=", fetch_offset)("@", last_fetched_epoch)(" hw=", high_watermark);

@@ -36,7 +36,7 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   if (result.trace.enabled()) frames.push_back(report::trace_frame(result));
   return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
                         report::reproduce_line(scenario, result), shown(std::move(frames)),
-                        report::story_text(result.measures.story),
+                        report::not_modelled_text(result.measures) + report::story_text(result.measures.story),
                         result.trace.enabled() ? report::packed_events(result) : "");
 }
 

@@ -112,6 +112,16 @@ class Run:
         return self._facts["summary"]
 
     @property
+    def lower_bounds(self) -> dict[str, int]:
+        """The metrics that were still growing when the run ended, each with its value so far."""
+        return self._facts["lower_bounds"]
+
+    @property
+    def not_modelled(self) -> list[dict[str, str]]:
+        """Behaviour of Kafka that this run depends on and the simulator lacks, as dicts with mechanism and text."""
+        return self._facts["not_modelled"]
+
+    @property
     def story(self) -> list[dict[str, Any]]:
         """What happened, in order of time. Each entry is a dict: at_ns, kind, nodes (their names), text, cause (the index
         of the entry that caused it, or None), duration_ns (or None), open (True: the duration is a lower bound), count,
@@ -131,7 +141,8 @@ class Run:
         "controller": no controller could commit. "changes": clients asked for metadata changes, and none succeeded.
         "partitions": partitions had no working leader; the sum over all of them. "controller_longest",
         "changes_longest", "partitions_longest": the longest single outage of each kind. "write_gap": the longest time
-        between two changes that succeeded. "commits" is a deprecated name of "controller".
+        between two changes that succeeded. "commits" is a deprecated name of "controller". An outage that had not
+        ended counts up to the end of the run; see `lower_bounds`.
         """
         return self._facts["unavailable_ns"]
 

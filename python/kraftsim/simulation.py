@@ -141,7 +141,7 @@ class Simulation:
         high. It also follows what other cells do with this simulation.
 
         Tried in JupyterLab and marimo; VS Code shows such widgets, too. Raises ImportError unless anywidget is installed:
-        `pip install 'kraftsim[notebook]'`.
+        `pip install anywidget`.
         """
         try:
             from .panel import Panel

@@ -105,10 +105,10 @@ inline constexpr std::string_view kClusterId = "kraftsim-AAAAAAAAAAAAA";
 
 struct NodeSpec {
   NodeId id;
-  std::optional<std::string> rack;
-  ConfigValues config;
-  world::DiskProfile disk;
-  ServiceTimes service;
+  std::optional<std::string> rack{};
+  ConfigValues config{};
+  world::DiskProfile disk{};
+  ServiceTimes service{};
   std::int32_t log_dirs = 1;  // KRaft: of a broker
   Duration clock_skew{};  // how far its clock is ahead
   std::int32_t clock_drift_ppm = 0;

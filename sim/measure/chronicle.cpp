@@ -222,8 +222,8 @@ class Teller : Narrative {
                                          cluster::kMigrationEnable);
     if (ended.over) return text + ", while " + names(ended.left) + " still needed ZooKeeper";
     const bool one = ended.waiting.size() == 1;
-    return text + fmt::format("; {} still {} ZooKeeper: restart {} with KRaft", names(ended.waiting),
-                              one ? "needs" : "need", one ? "it" : "them");
+    return text + fmt::format("; {} still {} ZooKeeper; {}", names(ended.waiting), one ? "needs" : "need",
+                              line(cluster::Advice(cluster::KafkaDocs::kMigration)));
   }
   void tell_early_end() {
     for (const EndedEarly& ended : seen_.ended_early) {
@@ -268,7 +268,8 @@ class Teller : Narrative {
   }
 
   static std::string with_flag(const std::vector<NodeId>& nodes) {
-    return fmt::format("; restart {} with {}=true", nodes.size() == 1 ? "it" : "them", cluster::kMigrationEnable);
+    if (cluster::is_broker(nodes.front())) return "; " + line(cluster::Advice(cluster::KafkaDocs::kMigration));
+    return "; " + line(cluster::Advice(cluster::Remedy::kEnableMigration));
   }
   /// `help`: what to do about it, if it was not over when the run was.
   void add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why, Cause caused_by,

@@ -98,7 +98,7 @@ constexpr std::array kMetrics{
         .open_if(phase_so_far<Phase::kActive>),
     Metric{"last_broker_told", Unit::kNanoseconds, "failover", "all live brokers were told", "",
            phase<Phase::kLastBrokerTold>, kZookeeper}.open_if(phase_so_far<Phase::kLastBrokerTold>),
-    Metric{"brokers_served", Unit::kNanoseconds, "failover", "every broker that was up had a response from it", "",
+    Metric{"brokers_served", Unit::kNanoseconds, "failover", "it had answered all brokers that were up", "",
            phase<Phase::kBrokersServed>}.open_if(phase_so_far<Phase::kBrokersServed>),
     Metric{"election_latency", Unit::kNanoseconds, "failover",
            "from detected to elected, all rounds together (Kafka's metric starts anew with every round)",

@@ -16,7 +16,7 @@ namespace {
 using measure::Entry;
 using measure::kKinds;
 
-constexpr std::size_t kMostLines = 16;  // beside the one for the rest
+constexpr std::size_t kMostLines = 14;  // beside the one for the rest
 
 /// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
 /// ends something, come last.

@@ -172,7 +172,8 @@ TEST_CASE("who may lead when nobody is in sync (KIP-966)") {
       if (step.how == Step::kGoes) {
         image = after(image, fence(*image, step.broker, row.rules));
       } else if (step.how == Step::kStartsAnew) {
-        image = after(image, decide(*image, {step.broker, {7, image->history + 1}, {}}, false, row.rules).records);
+        const BrokerRegistrationRequest request{.broker_id = step.broker, .incarnation_id = {7, image->history + 1}};
+        image = after(image, decide(*image, request, false, row.rules).records);
       } else {
         image = fenced(image, step.broker, false);
         MetadataRecords records;

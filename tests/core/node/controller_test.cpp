@@ -111,11 +111,13 @@ TEST_CASE("an administrator's call is decided on like any other, and too large a
   metadata::IncrementalAlterConfigsRequest group{
       .resources = {metadata::change_of({metadata::ResourceType::kGroup, "g"}, "consumer.session.timeout.ms", "5")},
       .validate_only = true};
+  const auto configs = [&] { return cluster.controller(active.value()).committed_image()->settings.configs.size(); };
+  const std::size_t at_activation = configs();  // the cluster-wide min.insync.replicas
   CHECK(ask(group) == Error::kNone);
-  CHECK(cluster.controller(active.value()).committed_image()->settings.configs.empty());
+  CHECK(configs() == at_activation);
   group.validate_only = false;
   CHECK(ask(group) == Error::kNone);
-  CHECK(cluster.controller(active.value()).committed_image()->settings.configs.size() == 1);
+  CHECK(configs() == at_activation + 1);
   CHECK(ask(metadata::AllocateProducerIdsRequest{NodeId(7), BrokerEpoch(1)}) == Error::kStaleBrokerEpoch);
   metadata::CreateAclsRequest rules;
   for (int i = 0; i < 10'001; ++i) {

@@ -339,7 +339,7 @@ TEST_CASE("a move that stands still says whom its controller waits for, why, and
   CHECK(stood.at == Time(6s));
   CHECK(stood.duration == 84s);
   CHECK(stood.text == "the move stands still until the end (at least 84 s): " + waits +
-                          "; restart it with zookeeper.metadata.migration.enable=true");
+                          "; " + line(cluster::Advice(cluster::Remedy::kEnableMigration)));
   CHECK(why(open, stood) ==
         "fault: controller 2 restarts with zookeeper.metadata.migration.enable=0; it starts again after 2 s");
   CHECK(open.summary.starts_with("the move was not complete when the run ended: " + waits +
@@ -424,7 +424,7 @@ TEST_CASE("a controller without the flag ends the move, however long ago it was 
   run.at(202s).tell(2, cluster::MigrationEnded{{NodeId(101), NodeId(102), NodeId(103)}});
   const std::string ends =
       "controller 2 becomes active without zookeeper.metadata.migration.enable and ends the move; brokers 1 to 3 still "
-      "need ZooKeeper: restart them with KRaft";
+      "need ZooKeeper; " + line(cluster::Advice(cluster::KafkaDocs::kMigration));
   const Measures open = run.recorder.finish(Time(300s));
   REQUIRE(find(open, Kind::kMoveEnded) != nullptr);
   CHECK(find(open, Kind::kMoveEnded)->text == ends);

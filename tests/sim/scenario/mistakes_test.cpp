@@ -31,12 +31,12 @@ TEST_CASE("the story says why no controller can act, and what would be right") {
   };
   const std::vector<Row> rows{
       {"mistake_voters_at_localhost",
-       {"no controller can act, from the start to the end: ",
+       {"no controller can act, from the start to the end (at least 30 s): ",
         "has the other voters at localhost: each asks only itself", "[correct-voter-addresses]"}},
       {"mistake_another_cluster_id",
        {"no controller can act for 30.5 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
       {"mistake_no_voters_after_upgrade",
-       {"from the start to the end: controllers 2 and 3 are down; ", "the settings of controllers 2 and 3 name no",
+       {"from the start to the end (at least 30 s): controllers 2 and 3 are down; ", "the settings of controllers 2 and 3 name no",
         "[restore-voters]"}},
       {"mistake_two_controllers", {"for 30.2 s: controller 2 is down; ", "there are two voters", "#kraft_reconfig"}},
       {"mistake_disk_replaced",

@@ -94,7 +94,7 @@ TEST_CASE("a shipped scenario is read as it stands") {
   CHECK(line(partition.groups[0].at(1)) == "coordinator:1");
   CHECK(get<cluster::CrashFault>(scenario.faults[2].action).restart_after.fixed() == 20s);
   REQUIRE(scenario.expect.size() == 2);
-  CHECK(scenario.expect[0].quantile_millionths == 990'000);
+  CHECK(scenario.expect[0].quantile_millionths == 1'000'000);
   CHECK(scenario.expect[0].below == 5s);
   CHECK(scenario.expect[1].within == 30s);
 }
