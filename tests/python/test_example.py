@@ -44,7 +44,7 @@ def project(tmp_path_factory, repository, command):
 
 
 def install(site: Path, repository: Path) -> None:
-    """What `pip install 'kraftsim[test]'` does, without a network: from the distribution, and from the build tree."""
+    """What `pip install '.[test]'` does, without a network: from the distribution, and from the build tree."""
     for name in INSTALLED:
         distribution = metadata.distribution(name)
         modules = (distribution.read_text("top_level.txt") or name).split()

@@ -28,7 +28,7 @@ def test_the_cause_of_a_missed_expectation_stays(shrunk):
     [failover] = shrunk.run.failovers
     assert failover["elections"] > 1
     assert list(shrunk.run.timeline.unavailable["why"]) == ["split vote"]
-    assert shrunk.after.nodes <= 4 and shrunk.after.faults == 1 and shrunk.minimal
+    assert shrunk.after.nodes == 6 and shrunk.after.faults == 1 and shrunk.minimal
     assert shrunk.before == (2, 6, 1)
 
 

@@ -208,7 +208,8 @@ def test_planned_controllers_are_secured_as_the_brokers_are_and_no_secret_is_sai
             "sasl.mechanism.controller.protocol=PLAIN", "listener.name.controller.plain.sasl.jaas.config=...",
             "ssl.keystore.location=/etc/kafka/b1.jks", "ssl.keystore.password=...", "zookeeper.ssl.client.enable=true",
             "super.users=User:admin;User:kafka"} <= set(controllers)
-    assert "[check] The controllers have the brokers' secrets." in checks and "[holds] Controllers and brokers are super users" in checks
+    assert "[check] The controllers have the brokers' secrets." in checks
+    assert "[check] Controllers and brokers are super users" in checks  # one broker's file proves nothing about all
     controllers, checks = plan(SECURED.replace("protocol=PLAIN", "protocol=SCRAM-SHA-512").replace("plain", "scram-sha-512"))
     assert "sasl.mechanism.controller.protocol=PLAIN" in controllers and "[check] The controllers' listener has a login other" in checks
     controllers, _ = plan(SECURED.replace("CLIENT", "CONTROLLER"))  # a broker's listener has that name already

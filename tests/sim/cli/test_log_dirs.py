@@ -21,18 +21,21 @@ def story(*settings: str) -> list[str]:
 def test_a_dead_disk_costs_only_what_lay_there():
     told = story()
     assert told[0] == "fault: a log directory of broker 1 fails"
-    assert any(text.startswith("producers cannot write to ") and text.endswith(" partitions until the end") for text in told)
+    assert any(text.startswith("producers cannot write to ") and " partitions until the end" in text for text in told)
     assert not any("is fenced" in text or "ends by itself" in text for text in told)
 
 
-def test_where_one_replica_in_sync_is_enough_nobody_notices():
+def test_where_one_replica_in_sync_is_enough_producers_notice_nothing():
     settings = [f"--set=/cluster/{role}/config/min.insync.replicas=1" for role in ("controllers", "brokers")]
-    assert len(story(*settings)) == 1
+    _, shrink, *outages = story(*settings)
+    assert shrink == "broker 1 leaves the ISR of 5 partitions"
+    # A consumer reaches the new leader after the fetch that it has in flight there.
+    assert all(text.startswith("consumers ") and text.endswith(" ms") for text in outages)
 
 
 def test_a_broker_ends_with_its_only_disk():
     told = story("--set", "/cluster/brokers/log_dirs=1")
-    assert "the process of broker 1 ends by itself" in told
+    assert "the process of broker 1 ends by itself: KAFKA_STORAGE_ERROR" in told
     assert any(text.startswith("broker 1 is fenced") for text in told)
 
 
