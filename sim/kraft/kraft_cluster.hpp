@@ -22,6 +22,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/kraft/clients.hpp"
+#include "sim/kraft/fence_changes.hpp"
 #include "sim/kraft/host.hpp"
 #include "sim/kraft/leaderships.hpp"
 #include "sim/kraft/partition_events.hpp"
@@ -224,6 +225,7 @@ class KraftCluster final : public cluster::ControlPlane {
   kraft::Epoch served_epoch_{-1};
   Leaderships leaderships_;
   PartitionEvents partition_events_;
+  FenceChanges fence_changes_;
   cluster::ReasonThrottle throttle_;
 
   Clients clients_;

@@ -82,6 +82,10 @@ void KraftCluster::observe(Host& host, const node::BatchCommitted& batch) {
 }
 
 void KraftCluster::observe(Host& host, const node::Notice& notice) {
+  const auto decided = [&](NodeId broker, bool fenced) {
+    if (active_ != host.id) return;
+    fence_changes_.decided({broker, fenced, active_epoch_, host.controller()->latest_image()->end_offset});
+  };
   visit(
       kraft::overloaded{
           [&](const node::BecameActive& active) {
@@ -107,11 +111,9 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
                                                        .key = "broker.session.timeout.ms",
                                                        .timeout = host.controller()->config().broker_session_timeout});
             }
-            if (active_ == host.id) emit(fenced.broker_id, cluster::BrokerFenceChanged{true});
+            decided(fenced.broker_id, true);
           },
-          [&](const node::BrokerUnfenced& unfenced) {
-            if (active_ == host.id) emit(unfenced.broker_id, cluster::BrokerFenceChanged{false});
-          },
+          [&](const node::BrokerUnfenced& unfenced) { decided(unfenced.broker_id, false); },
           [&](const node::ControllerFound& found) {
             if (found.channel != node::Channel::kHeartbeat && found.channel != node::Channel::kForwarding) return;
             const bool for_clients = found.channel == node::Channel::kForwarding;
@@ -218,6 +220,9 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   const node::Controller* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
   const kraft::metadata::Image& image = *controller->committed_image();
+  for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
+    emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
+  }
   for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image())) {
     emit_and_trace(id, std::move(fact));
   }

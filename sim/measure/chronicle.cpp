@@ -25,6 +25,7 @@ constexpr std::size_t kManyFaults = 20;                        // of that many, 
 constexpr Duration kTogether = std::chrono::seconds(2);        // things of one kind this close are one thing
 constexpr std::int64_t kUsualAttempts = 10;                     // until somebody wins an election
 constexpr std::int64_t kManySessions = 10;                      // fewer are noticed by nobody but their owners
+constexpr Duration kSlowStop = std::chrono::seconds(5);         // a healthy broker needs up to two heartbeat intervals
 constexpr Duration kExitDelay = std::chrono::seconds(10);
 constexpr Duration kStands = std::chrono::seconds(30);          // a move that does not go on for less is on its way
 
@@ -91,7 +92,7 @@ class Teller : Narrative {
       }
     }
     for (const FaultWaiting& fault : seen_.waiting) {
-      if (never_struck(fault)) add(fault.fault + " never struck");
+      if (fault.is_pending(facts_.end)) add(fault.fault + " never struck");
     }
     return text;
   }
@@ -381,7 +382,7 @@ class Teller : Narrative {
 
   void tell_never_struck() {
     for (const FaultWaiting& fault : seen_.waiting) {
-      if (!never_struck(fault)) continue;
+      if (!fault.is_pending(facts_.end)) continue;
       add({.at = facts_.end,
            .kind = Kind::kNeverStruck,
            .nodes = {},
@@ -391,9 +392,6 @@ class Teller : Narrative {
            .cause = {},
            .duration = {}});
     }
-  }
-  [[nodiscard]] bool never_struck(const FaultWaiting& fault) const {
-    return !fault.since || *fault.since + fault.after >= facts_.end;
   }
 
   void tell_vanished_topics() {
@@ -425,10 +423,12 @@ class Teller : Narrative {
     const Duration took = end - stop.asked;
     if (!stop.ended && took < kNoticed) return;
     std::vector<Reason> reasons;
-    if (took >= kTogether) {
+    if (took >= kSlowStop) {
       reasons = facts_.reasons.behind(stop.asked, end, [&](NodeId node, const Reason& reason) {
-        if (node != stop.node || reason.request == "Fetch") return false;  // replication does not delay a shutdown
-        return !cluster::is_broker(node) || !expired_unsent(reason);
+        if (node != stop.node) return false;
+        if (!cluster::is_broker(node)) return reason.request == "EndQuorumEpoch";
+        return (reason.request == "BrokerHeartbeat" || reason.request == "ControlledShutdown") &&
+               !expired_unsent(reason);
       });
     }
     std::string text = name(stop.node);
@@ -692,8 +692,13 @@ class Teller : Narrative {
   /// `lost`: they run, and have yet to find the new controller.
   void tell_thrown_out(const std::vector<NodeId>& brokers, Time at, bool lost) {
     const bool one = brokers.size() == 1;
-    const Cause why = lost ? cause(at, {}, {Kind::kController, Kind::kControllerLost})
-                           : cause(at, with_controller(brokers, at), {Kind::kFault, Kind::kSessionsExpired});
+    const std::vector<Reason> reasons = expired_sessions(brokers, at);
+    Cause why = lost ? cause(at, {}, {Kind::kController, Kind::kControllerLost})
+                     : cause(at, with_controller(brokers, at), {Kind::kFault, Kind::kSessionsExpired});
+    if (!lost && why && entries_[*why].kind == Kind::kFault) {
+      const Cause earlier = cause(silent_by(facts_.reasons, brokers.front(), at), {.nodes = brokers}, {Kind::kFault});
+      if (earlier && share_a_node(entries_[*earlier].nodes, brokers)) why = earlier;
+    }
     std::string text = names(brokers) + (one ? " is " : " are ") + std::string(out());
     if (lost) {
       text += one ? " although it is up: it has not found the new controller yet"
@@ -701,7 +706,6 @@ class Teller : Narrative {
     } else if (why && entries_[*why].kind == Kind::kFault && share_a_node(entries_[*why].nodes, brokers)) {
       text += fmt::format(", {} after the fault", about(at - entries_[*why].at));
     }
-    const std::vector<Reason> reasons = expired_sessions(brokers, at);
     add({.at = at,
          .kind = Kind::kBrokersFenced,
          .nodes = brokers,

@@ -113,6 +113,8 @@ struct FaultWaiting {
   std::string state;
   Duration after{};
   std::optional<Time> since{};  // that state
+
+  [[nodiscard]] bool is_pending(Time end) const { return !since || *since + after >= end; }
 };
 /// The end of a process, which may be followed by its next start.
 struct Restart {

@@ -89,7 +89,8 @@ Bound controller(const Measures& measures, std::size_t) {
 
 Bound changes(const Measures& measures, std::size_t) {
   return measured_if(!measures.operations.asked.empty() &&
-                     (measures.is_open(Missed::What::kChanges) || measures.unfinished.recent_fault));
+                     (measures.is_open(Missed::What::kChanges) || measures.is_open(Missed::What::kController) ||
+                      measures.unfinished.recent_fault));
 }
 
 Bound partitions(const Measures& measures, std::size_t) {
@@ -102,7 +103,14 @@ Bound reading(const Measures& measures, std::size_t) { return client_outage(meas
 
 /// The next leader's log decides which records survive, so the loss of a partition without a leader is not known yet.
 Bound records_lost(const Measures& measures, std::size_t) {
-  return measured_if(measures.is_open(Missed::What::kPartitions) && measures.is_open(Missed::What::kWriting));
+  return measured_if(measures.unfinished.records_at_risk ||
+                     (measures.is_open(Missed::What::kPartitions) && measures.is_open(Missed::What::kWriting)));
+}
+
+Bound fencings(const Measures& measures, std::size_t) { return measured_if(measures.unfinished.silent_broker); }
+
+Bound zookeeper_behind(const Measures& measures, std::size_t) {
+  return measured_if(measures.unfinished.zookeeper_lags);
 }
 
 Bound shutdown(const Measures& measures, std::size_t) { return bound_of(measures.unfinished.shutdown); }

@@ -201,6 +201,10 @@ struct Unfinished {
   std::vector<NodeId> brokers{};                // live brokers that have not found the controller of the last failover
   bool established = false;                     // a reachable voter does not yet follow the leader of the last failover
   bool recent_fault = false;                    // a fault began too recently for clients to have detected an outage
+  bool pending_fault = false;                   // a fault was still waiting for a state of the migration
+  bool records_at_risk = false;                 // acknowledged records may be lost that `Data::lost` does not count
+  bool silent_broker = false;                   // a broker has failed, and its session has not expired yet
+  bool zookeeper_lags = false;                  // dual-write mode: ZooKeeper has been behind for more than a second
 };
 
 struct Measures {
@@ -236,6 +240,8 @@ struct Measures {
 
   /// Times that a broker was thrown out without having asked for it.
   [[nodiscard]] std::int64_t brokers_fenced() const;
+  /// The run ended early, or before all its faults were injected.
+  [[nodiscard]] bool is_incomplete() const { return cut_short || unfinished.pending_fault; }
   /// Whether such an outage had not ended when the run did.
   [[nodiscard]] bool is_open(Missed::What what) const;
 };

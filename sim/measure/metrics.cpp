@@ -159,7 +159,9 @@ constexpr std::array kMetrics{
              return m.operations.asked.empty() ? Value() : Value(m.unavailable.changes_longest.count());
            }}.open_if(so_far::changes),
     Metric{"write_gap", Unit::kNanoseconds, "run", "the longest time between two client operations that succeeded", "",
-           [](const Measures& m, std::size_t) { return Value(m.unavailable.write_gap.count()); }}
+           [](const Measures& m, std::size_t) {
+             return m.operations.asked.empty() ? Value() : Value(m.unavailable.write_gap.count());
+           }}
         .open_if(so_far::changes),
     Metric{"unavailable_partitions", Unit::kPartitionNanoseconds, "run",
            "time without a working leader, summed over all partitions",
@@ -196,7 +198,7 @@ constexpr std::array kMetrics{
     Metric{"brokers_fenced", Unit::kCount, "run",
            "how often a broker was fenced (ZooKeeper: taken for dead) without having asked for it",
            "kafka.controller:type=KafkaController,name=FencedBrokerCount",
-           [](const Measures& m, std::size_t) { return Value(m.brokers_fenced()); }},
+           [](const Measures& m, std::size_t) { return Value(m.brokers_fenced()); }}.open_if(so_far::fencings),
     Metric{"heartbeats_found", Unit::kNanoseconds, "broker",
            "the broker switched to the new controller; its first heartbeat follows within broker.heartbeat.interval.ms",
            "", turned<&Turned::heartbeats>, kKraft}.open_if(so_far::heartbeats),
@@ -214,7 +216,8 @@ constexpr std::array kMetrics{
     Metric{"voters_behind", Unit::kCount, "run", "voters that were up at the end but had not caught up", "",
            [](const Measures& m, std::size_t) { return Value(m.voters_behind); }, kKraft},
     Metric{"sessions_expired", Unit::kCount, "run", "ZooKeeper sessions that expired", "",
-           [](const Measures& m, std::size_t) { return Value(m.sessions.expired); }, kZookeeper},
+           [](const Measures& m, std::size_t) { return Value(m.sessions.expired); }, kZookeeper}
+        .open_if(so_far::fencings),
     Metric{"connects_per_second", Unit::kCount, "run", "the most ZooKeeper clients that connected within a second", "",
            [](const Measures& m, std::size_t) { return Value(m.sessions.connects_most); }, kZookeeper},
     Metric{"zookeeper_writes", Unit::kCount, "run", "writes to ZooKeeper of clients that are no brokers", "",
@@ -237,7 +240,8 @@ constexpr std::array kMetrics{
            "the most records that KRaft had committed and ZooKeeper did not have yet, while both were written to; "
            "Kafka's metric is 0 when the writes have stopped for good",
            "kafka.controller:type=KafkaController,name=ZkWriteBehindLag",
-           [](const Measures& m, std::size_t) { return Value(m.zookeeper_behind); }, cluster::Coordination::kMigration},
+           [](const Measures& m, std::size_t) { return Value(m.zookeeper_behind); }, cluster::Coordination::kMigration}
+        .open_if(so_far::zookeeper_behind),
     Metric{"topics_lost", Unit::kCount, "run",
            "topics that clients had created and that a return to ZooKeeper lost, since ZooKeeper never got them", "",
            [](const Measures& m, std::size_t) { return Value(m.topics_lost); }, cluster::Coordination::kMigration},
@@ -267,7 +271,7 @@ std::optional<Sample> Metric::sample(const Measures& measures, std::size_t which
     if (measured || *bound > 0 || per != "run") return Sample{std::max(*bound, measured.value_or(0)), true};
   }
   if (!measured) return std::nullopt;
-  return Sample{.value = *measured, .open = applies && per == "run" && measures.cut_short};
+  return Sample{.value = *measured, .open = applies && per == "run" && measures.is_incomplete()};
 }
 
 std::vector<Sample> Metric::observed(const Measures& measures) const {

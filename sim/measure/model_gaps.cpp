@@ -51,8 +51,31 @@ std::vector<NodeId> restarted_brokers(const Chronicle& seen, bool unclean_only) 
 
 }  // namespace
 
+std::vector<IsrChange> last_copies_destroyed(const Chronicle& seen) {
+  std::vector<IsrChange> changes;
+  for (const IsrChange& change : seen.isr_changes) {
+    if (change.what.last_in_sync == 0) continue;
+    const auto destroyed_them = [&](const FaultSeen& fault) {
+      if (!fault.action || fault.at > change.at ||
+          std::ranges::count(brokers_in(seen, fault.nodes), change.broker) == 0)
+        return false;
+      if (!wipes(fault) && !is_one_of<cluster::FailLogDirFault>(fault)) return false;
+      return std::ranges::none_of(seen.isr_changes, [&](const IsrChange& copied) {
+        return copied.what.joined && copied.broker == change.broker && copied.at > fault.at && copied.at < change.at;
+      });
+    };
+    if (std::ranges::any_of(seen.faults, destroyed_them)) changes.push_back(change);
+  }
+  return changes;
+}
+
 std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   std::vector<NotModelled> gaps;
+  const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
+  if (pending != seen.waiting.end()) {
+    gaps.push_back({.mechanism = "pending_fault",
+                    .text = "the effect of " + pending->fault + ". The run ended before this fault was injected."});
+  }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
                         const std::string& consequence, bool hides_client_outages) {
@@ -70,15 +93,25 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   note("data_disk", brokers_hit(seen, delays_appends), "appends to the stalled or slow disk of ",
        "The page cache hides only short stalls; then appends block, and producers wait on a broker that still leads.",
        true);
+  const auto fails_unnoticed = [&](const FaultSeen& fault) {
+    const auto exited = [&](const auto& exit) {
+      return exit.second >= fault.at && std::ranges::count(fault.nodes, exit.first) > 0;
+    };
+    return is_one_of<cluster::FailDiskFault>(fault) &&
+           std::ranges::count_if(seen.ended, exited) < std::ssize(fault.nodes);
+  };
+  note("data_disk_errors", brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
+       "A real broker takes the log directory offline, and exits if it has no other.", true);
   note("request_cpu", brokers_hit(seen, is_one_of<cluster::SlowCpuFault>), "the CPU time of Produce and Fetch on ",
        "A real broker with a slow CPU also serves clients slowly.", true);
   note("data_corruption",
        brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
        "damage to topic logs on ", "Only the metadata log is damaged.", false);
-  if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) {
-    note("untracked_records", brokers_hit(seen, wipes), "the records on the erased disk of ",
-         "Data loss is measured only with producers in the workload.", false);
-  }
+  std::vector<NodeId> erased;
+  if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) erased = brokers_hit(seen, wipes);
+  for (const IsrChange& change : last_copies_destroyed(seen)) erased.push_back(change.broker);
+  note("untracked_records", erased, "the records on the erased or failed disk of ",
+       "Lost records are counted only in partitions that producers use, and only once these have a new leader.", false);
   note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean stop of ",
        "It can keep a real broker offline for minutes.", false);
   note("replica_catch_up", restarted_brokers(seen, false), "the time to copy missed records after the restart of ",

@@ -14,6 +14,9 @@ using cluster::Observation;
 
 namespace {
 
+// Partitions that a new leader takes over lose what they lose within moments of each other.
+constexpr Duration kLossEpisode = std::chrono::seconds(2);
+
 Missed::Why why(const Outage& outage, Duration length, const std::vector<Failover>& failovers) {
   using Why = Missed::Why;
   if (2 * outage.no_majority > length) return outage.one_voter ? Why::kAlone : Why::kNoMajority;
@@ -23,6 +26,13 @@ Missed::Why why(const Outage& outage, Duration length, const std::vector<Failove
   });
   if (ended_it == failovers.end()) return Why::kInterrupted;
   return ended_it->elections > 1 ? Why::kSplitVote : Why::kElection;
+}
+
+/// Faults that stay in effect if the scenario gives them no duration.
+bool degrades_until_healed(const std::optional<cluster::FaultAction>& action) {
+  const auto is_any = [&]<class... Faults>() { return (holds_alternative<Faults>(*action) || ...); };
+  return action && is_any.operator()<cluster::PartitionFault, cluster::CutFault, cluster::FlakyFault,
+                                     cluster::BadLinkFault, cluster::SlowCpuFault, cluster::SlowDiskFault>();
 }
 
 /// Times since the scenario's time 0.
@@ -124,7 +134,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   if (const auto* crash = get_if<cluster::CrashFault>(&fault.action); knows_disks_ && crash && crash->wipe) {
     for (const NodeId node : fault.nodes) command_.disk_replaced(node, presence_, at);
   }
-  if (chronicle_.faults.back().lasts) ++standing_;
+  if (chronicle_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
   if (effects.stalls_disks) stall(fault.nodes, true, at);
   return chronicle_.faults.size() - 1;
 }
@@ -300,7 +310,8 @@ void Recorder::on(const Observation& observation, const cluster::BrokerFenceChan
   const NodeId broker = observation.node;
   const Time at = observation.at;
   const auto leader = failovers_.leader();
-  const bool could = leader && presence_.talk(broker, *leader);
+  // With ZooKeeper, a broker without a session is unknown to the controller, even if it could reach it.
+  const bool could = leader && !cluster::is_broker(*leader) && presence_.talk(broker, *leader);
   failovers_.excused(broker, changed.fenced && !could);
   if (!changed.fenced) {
     not_ready_.erase(broker);
@@ -456,11 +467,9 @@ void Recorder::on(const Observation& observation, const cluster::RecordsFailed& 
 void Recorder::on(const Observation& observation, const cluster::RecordsLost& lost) {
   if (observation.at < began_ || !lost.acks) return;  // who wrote them has a say already
   measures_.data.lost += lost.records;
-  // Partitions that a new leader takes over lose what they lose within moments of each other.
-  constexpr Duration kTogether = std::chrono::seconds(2);
   std::vector<RecordsGone>& gone = chronicle_.gone;
   const auto same = std::ranges::find_if(gone, [&](const RecordsGone& each) {
-    return each.acks == *lost.acks && observation.at - each.at <= kTogether;
+    return each.acks == *lost.acks && observation.at - each.at <= kLossEpisode;
   });
   if (same == gone.end()) {
     gone.push_back({.at = observation.at, .acks = *lost.acks, .records = lost.records});
@@ -582,7 +591,9 @@ void Recorder::on(const Observation& observation, const cluster::TopicVanished& 
   gone.back().partitions += vanished.partitions;
 }
 
-void Recorder::on(const Observation&, const cluster::ZookeeperBehind& behind) {
+void Recorder::on(const Observation& observation, const cluster::ZookeeperBehind& behind) {
+  zookeeper_behind_since_ =
+      behind.records == 0 ? std::nullopt : std::optional(zookeeper_behind_since_.value_or(observation.at));
   measures_.zookeeper_behind = std::max(measures_.zookeeper_behind, behind.records);
 }
 
@@ -743,7 +754,40 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
   open.recent_fault = std::ranges::any_of(chronicle_.faults, [&](const FaultSeen& fault) {
     return !fault.ended && !fault.nodes.empty() && end - fault.at < detection;
   });
+  open.pending_fault =
+      std::ranges::any_of(chronicle_.waiting, [&](const auto& fault) { return fault.is_pending(end); });
+  open.records_at_risk = open.recent_fault || are_records_at_risk(end);
+  open.silent_broker = std::ranges::any_of(brokers_, [&](NodeId broker) {
+    const std::optional<NodeId>& active = command_.active();
+    const bool heard = presence_.runs(broker) && (!active || presence_.linked(broker, *active));
+    return !heard && !is_fenced(broker);
+  });
+  open.zookeeper_lags = zookeeper_behind_since_ && end - *zookeeper_behind_since_ > std::chrono::seconds(1) &&
+                        std::ranges::any_of(measures.migration, [](const Moving& state) { return !state.to; });
   return open;
+}
+
+bool Recorder::is_fenced(NodeId broker) const {
+  return std::ranges::any_of(chronicle_.fencings,
+                             [&](const Fencing& fencing) { return fencing.broker == broker && !fencing.back; });
+}
+
+/// A leader that is isolated, paused or deposed without knowing it acknowledges acks=1 writes that no follower gets.
+bool Recorder::are_records_at_risk(Time end) const {
+  if (!last_copies_destroyed(chronicle_).empty()) return true;
+  const auto acks_one = [](const cluster::DataClients& each) {
+    return !each.reads && each.acks == cluster::Acks::kLeader;
+  };
+  if (std::ranges::none_of(chronicle_.clients, acks_one)) return false;
+  const auto is_cut_off = [&](NodeId broker) {
+    return std::ranges::any_of(brokers_, [&](NodeId other) { return !presence_.linked(broker, other); });
+  };
+  const auto is_stale = [&](NodeId broker) {
+    return presence_.state(broker) != ProcessState::kDown &&
+           (!serves(broker) || is_fenced(broker) || is_cut_off(broker));
+  };
+  const auto is_recent = [&](const RecordsGone& gone) { return end - gone.at < kLossEpisode; };
+  return std::ranges::any_of(brokers_, is_stale) || std::ranges::any_of(chronicle_.gone, is_recent);
 }
 
 /// Whoever was fenced, with the fault that had struck it before that.
@@ -756,9 +800,13 @@ std::vector<Fenced> Recorder::fencings() const {
                       .asked = fencing.asked,
                       .after = {},
                       .back = {}});
-    const auto struck = std::find_if(chronicle_.faults.rbegin(), chronicle_.faults.rend(), [&](const FaultSeen& fault) {
-      return fault.at <= fencing.at && std::ranges::count(fault.nodes, fencing.broker) > 0;
-    });
+    const auto last_until = [&](Time until) {
+      return std::find_if(chronicle_.faults.rbegin(), chronicle_.faults.rend(), [&](const FaultSeen& fault) {
+        return fault.at <= until && std::ranges::count(fault.nodes, fencing.broker) > 0;
+      });
+    };
+    auto struck = last_until(silent_by(reasons_, fencing.broker, fencing.at));
+    if (struck == chronicle_.faults.rend()) struck = last_until(fencing.at);
     if (struck == chronicle_.faults.rend()) continue;
     result.back().after = fencing.at - struck->at;
     if (fencing.back) result.back().back = *fencing.back - struck->at;

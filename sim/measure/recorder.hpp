@@ -111,6 +111,8 @@ class Recorder {
   [[nodiscard]] When when() const;
   [[nodiscard]] std::vector<Fenced> fencings() const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
+  [[nodiscard]] bool is_fenced(NodeId broker) const;
+  [[nodiscard]] bool are_records_at_risk(Time end) const;
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void blame_faults(Time at);
@@ -145,6 +147,7 @@ class Recorder {
   std::int64_t new_sessions_ = 0;  // since the last expiry
   Time second_{};                  // the one in which connects are being counted
   std::int64_t connects_ = 0;
+  std::optional<Time> zookeeper_behind_since_;
 };
 
 }  // namespace kraftsim::measure

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/measure/metrics.hpp"
+#include "sim/measure/model_gaps.hpp"
 #include "sim/measure/narrative.hpp"
 #include "sim/measure/outage_entries.hpp"
 #include "sim/measure/replica_entries.hpp"
@@ -51,7 +52,7 @@ std::string kinds_of(const std::vector<cluster::DataClients>& clients) {
 }
 
 /// What became of producers and consumers: of each set of clients its worst stretch.
-std::vector<std::string> data_troubles(const Chronicle& seen, const Measures& measures) {
+std::vector<std::string> data_troubles(const Chronicle& seen, const Facts& facts, const Measures& measures) {
   std::vector<std::string> parts;
   const auto add_worst = [&](std::int32_t client, bool over) {
     std::int64_t most = 0;  // perhaps at another time than the longest
@@ -69,6 +70,11 @@ std::vector<std::string> data_troubles(const Chronicle& seen, const Measures& me
       for (const Entry& entry : measures.story) open += entry.client == client && entry.open ? *entry.count : 0;
       most = open;
       times = 1;
+    } else {  // the narrative has an entry for each wave of an outage
+      const auto is_theirs = [&](const DataStandstill& outage) {
+        return outage.client == client && outage.longest >= kNoticed;
+      };
+      times = std::min(times, static_cast<int>(std::ranges::count_if(facts.data, is_theirs)));
     }
     const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
     const std::string how_long = over ? fmt::format("for {}{}", most == 1 && times == 1 ? "" : "up to ", about(longest))
@@ -108,6 +114,13 @@ std::vector<std::string> losses(const Chronicle& seen, const Measures& measures)
              std::ranges::count(measures.story, Kind::kUncleanElection, &Entry::kind) > 0) {
     parts.emplace_back("an unclean leader election can lose acknowledged records");
   }
+  std::int64_t destroyed = 0;
+  for (const IsrChange& change : last_copies_destroyed(seen))
+    destroyed = std::min(destroyed + change.what.last_in_sync, change.total);
+  if (destroyed > 0) {
+    parts.push_back(plural(destroyed, "partition", "partitions") +
+                    " lost the disk of the last in-sync replica, so acknowledged records may be gone");
+  }
   return parts;
 }
 
@@ -120,8 +133,12 @@ std::string absence_of_impact(const Chronicle& seen, const Measures& measures, b
   if (measures.unfinished.recent_fault) return "the run ended before the last fault could affect clients";
   const bool asked = measures.operations.ok + measures.operations.failed > 0;
   if (seen.clients.empty() && (!quiet || !asked)) return quiet ? "no client asked for anything" : "";
+  if (measures.unfinished.records_at_risk) return "acknowledged records may still be lost after the end of the run";
+  if (!seen.clients.empty() && measures.unavailable.partitions_longest >= kNoticed) {
+    return kinds_of(seen.clients) + " had no outage: they use other partitions, or reached the previous leaders";
+  }
   if (!gaps.empty()) {
-    return fmt::format("{} had no outage in the simulation, but part of the recovery is not modelled",
+    return fmt::format("{} had no outage in the simulation, but part of the scenario is not modelled",
                        quiet ? "clients" : kinds_of(seen.clients));
   }
   return quiet ? "clients noticed nothing" : kinds_of(seen.clients) + " went on as usual";
@@ -169,7 +186,7 @@ std::string summary(const Chronicle& seen, const Facts& facts, const Measures& m
     add(fmt::format("{}{} of {}{} had no working leader, {}", one ? "" : "up to ", grouped(most.partitions),
                     plural(total, "partition", "partitions"), one ? "" : " at a time", durations_text(seen, all)));
   }
-  for (const std::string& part : data_troubles(seen, measures)) add(part);
+  for (const std::string& part : data_troubles(seen, facts, measures)) add(part);
   if (unavailable.controller_longest >= kNoticed) {
     add("no controller could act " +
         how_long(Missed::What::kController, unavailable.controller_longest, unavailable.controller));
@@ -218,7 +235,7 @@ std::string summary_sentence(const Chronicle& seen, const Facts& facts, const Me
   if (seen.cut_short) {
     parts.push_back(fmt::format("the run ended early, after {}, so later effects are unknown",
                                 about(std::max(Duration{}, measures.end.time_since_epoch()))));
-  } else if (!lost && data_troubles(seen, measures).empty()) {
+  } else if (!lost && data_troubles(seen, facts, measures).empty()) {
     if (std::string rest = absence_of_impact(seen, measures, outages.empty()); !rest.empty()) parts.push_back(rest);
   }
   return fmt::format("{}", fmt::join(parts, "; "));

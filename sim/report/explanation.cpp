@@ -84,7 +84,8 @@ std::string tried_text(const Explanation& explanation) {
       keys[number] = paragraph(fmt::format("({}) {}: {}", number, moment(at), tried.text), 2);
     }
     const std::string cost = effect.is_time && tried.cost != 0
-                                 ? (tried.cost > 0 ? "-" : "+") + duration_text(std::abs(tried.cost))
+                                 ? (tried.cost > 0 ? "-" : "+") + duration_text(std::abs(tried.cost)) +
+                                       (effect.open ? " or more" : "")
                                  : "";
     std::string verdict = line(tried.verdict);
     if (tried.enough_runs > 0) verdict += ": " + has(tried.enough_still, tried.enough_runs);
@@ -150,13 +151,19 @@ std::string in_common_text(const scenario::InCommon& found, const std::string& c
   text += paragraph(fmt::format("The worst {} of {} runs by {}: {} to {}. The median of all is {}.", found.worst.size(),
                                 count_text(found.runs), found.metric, size(found.least), size(found.most),
                                 size(found.median)));
+  if (found.open > 0) {
+    text += paragraph(fmt::format("In {} of the runs it had not ended, so these figures are lower bounds.",
+                                  found.open == found.runs ? "all" : count_text(found.open)));
+  }
   Table table({kLeft, kRight, kRight});
   table.row({"", "worst", "others"});
   for (const scenario::Trait& trait : found.traits) {
     table.row({trait.text, share_text(trait.worst, found.worst.size()),
                share_text(trait.rest, found.runs - found.worst.size())});
   }
-  text += found.traits.empty() ? paragraph("Nothing that the others do not have as often.") : "\n" + table.text(2);
+  if (found.open < found.runs) {
+    text += found.traits.empty() ? paragraph("Nothing that the others do not have as often.") : "\n" + table.text(2);
+  }
   return text + fmt::format("\nwhy     {} --seed {} --metric {}\n", command, found.worst.front(), found.metric);
 }
 
@@ -165,6 +172,7 @@ std::string in_common_json(const Build& build, const scenario::Scenario& scenari
   json.update(Json{{"metric", found.metric},
                    {"unit", found.is_time ? "ns" : "count"},
                    {"runs", found.runs},
+                   {"open", found.open},
                    {"median", found.median},
                    {"least", found.least},
                    {"most", found.most}});

@@ -42,7 +42,8 @@ KRAFTSIM_KEPT(measure::Term, controller, from, to);
 KRAFTSIM_KEPT(measure::Turned, broker, heartbeats, forwarding);
 KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, changes_longest, write_gap, partitions,
               partitions_longest, partitions_most);
-KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault);
+KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
+              pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
               ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
               processes, faults, fencings, missed, jmx, migration, zookeeper_behind, topics_lost, metadata_lost,

@@ -60,6 +60,12 @@ std::string client_conflict(const Configured& clients, std::string_view key) {
   return {};
 }
 
+bool kraft_brokers_read(std::string_view key) {
+  return std::ranges::any_of(known_keys(), [&](const KnownKey& known) {
+    return known.coordination == Coordination::kKraft && known.key.role == KeyRole::kBroker && known.key.name == key;
+  });
+}
+
 class ConfigWarner {
  public:
   ConfigWarner(const ObjectView& root, const Scenario& scenario, Problems& problems)
@@ -125,11 +131,25 @@ class ConfigWarner {
     }
   }
 
+  /// A broker key that works with ZooKeeper, but that KRaft reads on the controllers, would distort a comparison.
+  static std::string read_by_controllers(const std::vector<Configured>& all, std::string_view key) {
+    for (const Configured& each : all) {
+      if (each.role != KeyRole::kBroker || each.spec->coordination == Coordination::kZookeeper) continue;
+      const Configured controller{.spec = each.spec, .role = KeyRole::kController};
+      if (kraft_brokers_read(key) || controller.find(key) == nullptr ||
+          each.spec->coordinators.front().config.contains(key))
+        continue;
+      return fmt::format(
+          "{} has no effect with KRaft, whose controllers read it; state it in /cluster/controllers/config too", key);
+    }
+    return {};
+  }
+
   static std::string no_effect(const std::vector<Configured>& all, std::string_view key) {
     std::string why = "the simulated cluster has no such nodes";
     for (const Configured& each : all) {
       std::string own = why_no_effect(each, key);
-      if (own.empty()) return {};
+      if (own.empty()) return read_by_controllers(all, key);
       if (&each == &all.front() || each.find(key) != nullptr) why = std::move(own);
     }
     return fmt::format("{} has no effect: {}", key, why);

@@ -77,10 +77,11 @@ std::optional<bool> is_within(const measure::Range& range, const Expectation& ex
 }
 
 /// An expectation that holds for part of a run says nothing about the rest.
-void discount_if_cut_short(const measure::Measures& measures, ExpectationResult& result) {
-  if (!measures.cut_short || result.held != true) return;
+void discount_if_incomplete(const measure::Measures& measures, ExpectationResult& result) {
+  if (!measures.is_incomplete() || result.held == false) return;
   result.held.reset();
-  result.observed = "no violation until the run ended early";
+  result.observed = measures.cut_short ? "no violation until the run ended early"
+                                       : "no violation, but the run ended before a fault was injected";
 }
 
 /// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
@@ -133,7 +134,7 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
     if (expected.over_sweep || expected.coordination.value_or(result.coordination) != result.coordination) continue;
     ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
     name_model_gap(expected, result.measures, judged);
-    discount_if_cut_short(result.measures, judged);
+    discount_if_incomplete(result.measures, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {
       if (result.verdict == Verdict::kInconclusive) continue;  // the first reason stays

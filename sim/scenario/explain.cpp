@@ -184,7 +184,8 @@ class Explainer {
           scenarios[which], result_.coordination, result_.seeds[luck], result_.faults,
           which == 0 ? left_out : std::vector<std::set<std::size_t>>(), options,
           [&](std::size_t lacks, const RunResult& run, const Parts& parts) {
-            const std::int64_t size = size_in(run, *result_.effect, parts, whenever_);
+            const auto size_of = which > 0 ? size_with_setting : size_in;
+            const std::int64_t size = size_of(run, *result_.effect, parts, whenever_);
             const std::lock_guard lock(mutex);
             if (options_.on_progress) options_.on_progress(++done, total);
             if (which > 0) {
@@ -208,7 +209,7 @@ class Explainer {
       AgainOptions options = again();
       options.keep_going = [&] { return workers.keep_going(); };
       const auto note = [&](std::size_t, const RunResult& run, const Parts& parts) {
-        sizes[luck] = size_in(run, *result_.effect, parts, whenever_);  // each luck has a place of its own
+        sizes[luck] = size_with_setting(run, *result_.effect, parts, whenever_);  // each luck has a place of its own
       };
       static_cast<void>(run_again(scenario, result_.coordination, result_.seeds[luck], result_.faults, {},
                                   options, note));
@@ -359,6 +360,7 @@ class Explainer {
     std::vector<std::int64_t> costs;
     std::uint64_t before = 0;
     std::uint64_t more = 0;
+    std::uint64_t less = 0;
     for (std::size_t i = 0; i < sizes.size(); ++i) {
       if (!sizes[i] || !outcome_.as_it_was[i]) continue;
       left.push_back(*sizes[i]);
@@ -366,6 +368,7 @@ class Explainer {
       if (is_there(*sizes[i])) ++tried.still;
       if (is_there(*outcome_.as_it_was[i])) ++before;
       if (costs.back() > 0) ++more;
+      if (costs.back() < 0) ++less;
     }
     tried.runs = left.size();
     tried.usual = median(left);
@@ -376,6 +379,8 @@ class Explainer {
       tried.verdict = Tried::Verdict::kNeeded;
     } else if (4 * more >= 3 * tried.runs && 10 * tried.cost >= result_.luck.usual) {
       tried.verdict = Tried::Verdict::kAdds;
+    } else if (4 * less >= 3 * tried.runs && -10 * tried.cost >= result_.luck.usual) {
+      tried.verdict = Tried::Verdict::kReduces;
     } else {
       tried.verdict = Tried::Verdict::kIrrelevant;
     }
@@ -503,6 +508,7 @@ std::string line(Tried::Verdict verdict) {
     case Tried::Verdict::kEnough: return "enough alone, as others were";
     case Tried::Verdict::kTogether: return "enough together";
     case Tried::Verdict::kAdds: return "adds to it";
+    case Tried::Verdict::kReduces: return "the change makes it worse";
     case Tried::Verdict::kIrrelevant: return "makes no difference";
     case Tried::Verdict::kUnknown: return "unknown";
   }

@@ -55,6 +55,7 @@ struct Tried {
     kEnough,      // not needed, since others would have done; but enough by itself
     kTogether,    // the same, but only with the others of this verdict: there is no effect without one of them
     kAdds,        // without it there is less of it
+    kReduces,     // without it there is more of it
     kIrrelevant,
     kUnknown,     // it was not tried often enough
   } verdict{};

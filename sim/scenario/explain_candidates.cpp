@@ -111,6 +111,9 @@ void add_links(const Document& document, std::vector<Tried>& tried) {
 /// The effect's own reasons, and those of processes that exited while it lasted.
 std::vector<cluster::Reason> reasons_around(const RunResult& run, const measure::Entry& effect) {
   std::vector<cluster::Reason> reasons = effect.reasons;
+  if (effect.client && effect.open && reasons.empty()) {  // clients that get no error keep their stale metadata
+    reasons.push_back({.key = data::kMetadataMaxAgeKey, .timeout = effect.duration, .client = effect.client});
+  }
   for (const measure::Entry& entry : run.measures.story) {
     const bool meanwhile = entry.at >= effect.at && entry.at <= effect.at + effect.duration.value_or(Duration{});
     if (entry.kind == measure::Kind::kProcessEnded && meanwhile) {
@@ -274,6 +277,15 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
     if (!document.contains(place) || document.at(place) != true) return;
     tried.push_back({.what = Tried::What::kSetting, .text = what, .changed = instead, .pointers = {pointer}});
   };
+  for (std::size_t i = 0; states(document, fmt::format("/cluster/topics/{}", i)); ++i) {
+    const std::string pointer = fmt::format("/cluster/topics/{}/min_insync_replicas", i);
+    if (!states(document, pointer) || document.at(Document::json_pointer(pointer)) <= 1) continue;
+    const std::string text = "min_insync_replicas = " + document.at(Document::json_pointer(pointer)).dump();
+    if (known.try_emplace(text, tried.size()).second) {
+      tried.push_back({.what = Tried::What::kSetting, .text = text, .changed = "min_insync_replicas = 1", .value = 1});
+    }
+    tried[known.at(text)].pointers.push_back(pointer);
+  }
   forgets("forget_migration", "the way back leaves /migration behind", "/migration is deleted");
   forgets("forget_epoch", "the way back leaves /controller_epoch as it is", "/controller_epoch is raised");
   for (const char* role : roles_of(spec.coordination)) look(fmt::format("/cluster/{}/config", role), node_keys, "");
@@ -369,7 +381,8 @@ std::vector<Tried> defaults_to_try(const Document& document, const cluster::Clus
     const auto [pointers, value] = places_of(document, spec, reason);
     const auto is_stated = [&](const std::string& pointer) { return states(document, pointer); };
     if (pointers.empty() || std::ranges::any_of(pointers, is_stated)) continue;
-    const std::int64_t other = reason.kind == cluster::Reason::Kind::kExit ? 4 * value : value / 2;
+    const std::int64_t waited = std::min<std::int64_t>(value, *reason.timeout / std::chrono::milliseconds(1));
+    const std::int64_t other = reason.kind == cluster::Reason::Kind::kExit ? 4 * value : waited / 2;
     tried.push_back({.what = Tried::What::kSetting,
                      .text = fmt::format("{} = {}, the default", reason.key, value),
                      .changed = fmt::format("{} = {}", reason.key, other),

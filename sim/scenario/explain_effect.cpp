@@ -235,4 +235,14 @@ std::int64_t size_in(const RunResult& run, const Effect& effect, const Parts& pa
   return size;
 }
 
+std::int64_t size_with_setting(const RunResult& run, const Effect& effect, const Parts& parts, bool whenever) {
+  const std::int64_t in_place = size_in(run, effect, parts, whenever);
+  if (in_place > 0 || effect.what != Effect::What::kEntry) return in_place;
+  const auto count = std::ranges::count_if(run.measures.story, [&](const Entry& entry) {
+    return entry.kind == effect.entry->kind && entry.client == effect.entry->client;
+  });
+  // Events of this kind that the explained run had at other times are not the effect.
+  return count > std::ssize(effect.others) + (effect.has_sibling ? 1 : 0) ? size_in(run, effect, parts, true) : 0;
+}
+
 }  // namespace kraftsim::scenario

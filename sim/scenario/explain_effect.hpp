@@ -18,5 +18,8 @@ inline constexpr Duration kShift = std::chrono::seconds(3);
 /// How much there was of it in another run, where each node plays the part of another. `whenever`: no fault ties the
 /// effect to a time.
 [[nodiscard]] std::int64_t size_in(const RunResult& run, const Effect& effect, const Parts& parts, bool whenever);
+/// The same for a run with another setting, which may move the effect to another time instead of removing it.
+[[nodiscard]] std::int64_t size_with_setting(const RunResult& run, const Effect& effect, const Parts& parts,
+                                             bool whenever);
 
 }  // namespace kraftsim::scenario

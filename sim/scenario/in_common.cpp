@@ -148,15 +148,17 @@ std::vector<Trait> traits(std::span<const Noted> worst, std::span<const Noted> r
 InCommon in_common(const std::vector<const RunResult*>& runs, const measure::Metric& metric, std::uint64_t per_mille) {
   std::vector<std::pair<std::int64_t, const RunResult*>> order;
   std::vector<std::int64_t> values;
+  std::uint64_t open = 0;
   for (const RunResult* run : runs) {
-    if (const auto value = measure::Censored(metric.observed(run->measures)).lower_bounds().max()) {
-      order.emplace_back(*value, run);
-      values.push_back(*value);
+    if (const auto sample = measure::Censored(metric.observed(run->measures)).max()) {
+      order.emplace_back(sample->value, run);
+      values.push_back(sample->value);
+      if (sample->open) ++open;
     }
   }
   std::ranges::stable_sort(order, std::greater(), &std::pair<std::int64_t, const RunResult*>::first);
   InCommon result{.metric = std::string(metric.name), .is_time = metric.unit == measure::Unit::kNanoseconds,
-                  .runs = order.size()};
+                  .runs = order.size(), .open = open};
   const std::size_t worst = std::max<std::size_t>(kFewestOfWorst, order.size() * per_mille / 1000);
   if (order.size() < 2 * worst) return result;
   result.most = order.front().first;
@@ -165,6 +167,7 @@ InCommon in_common(const std::vector<const RunResult*>& runs, const measure::Met
   std::vector<Noted> noted;
   for (const auto& [value, run] : order) noted.push_back(note(*run));
   for (std::size_t i = 0; i < worst; ++i) result.worst.push_back(order[i].second->seed);
+  if (open == order.size()) return result;  // lower bounds cannot be ranked
   result.traits = traits(std::span(noted).first(worst), std::span(noted).subspan(worst));
   return result;
 }

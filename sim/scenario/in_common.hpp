@@ -28,6 +28,7 @@ struct InCommon {
   std::int64_t least = 0;               // of the worst
   std::int64_t most = 0;
   std::int64_t median = 0;              // of all runs
+  std::uint64_t open = 0;               // runs whose value is a lower bound
   std::vector<Trait> traits{};          // the most telling first
 };
 

@@ -21,14 +21,21 @@ std::vector<cluster::NodeId> short_of(std::int64_t target, const cluster::Contro
 
 }  // namespace
 
+Recovery::Mark Recovery::mark(const cluster::ControlPlane& plane) {
+  const cluster::ControlPlane::Progress progress = plane.progress();
+  return {.at = plane.world().now(),
+          .committed = progress.committed,
+          .of_ensemble = progress.leader && cluster::is_of_ensemble(*progress.leader)};
+}
+
 void Recovery::committed(const cluster::ControlPlane& plane, bool quiet) {
   const kraft::Time now = plane.world().now();
   if (now >= newer_.at + kEnough) {
     older_ = newer_;
-    newer_ = {now, plane.progress().committed};
+    newer_ = mark(plane);
   }
   if (!quiet || live_at_) return;
-  if (!first_) first_ = {now, plane.progress().committed};
+  if (!first_ || first_->of_ensemble != mark(plane).of_ensemble) first_ = mark(plane);
   if (short_of(first_->committed, plane).empty()) live_at_ = now;
 }
 
@@ -39,6 +46,7 @@ std::optional<kraft::Time> Recovery::live_at(const cluster::ControlPlane& plane)
 }
 
 std::vector<cluster::NodeId> Recovery::behind(const cluster::ControlPlane& plane) const {
+  if (older_.of_ensemble != mark(plane).of_ensemble) return {};
   return short_of(older_.committed, plane);
 }
 

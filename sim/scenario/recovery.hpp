@@ -30,7 +30,10 @@ class Recovery {
   struct Mark {
     kraft::Time at{};
     std::int64_t committed = 0;
+    bool of_ensemble = false;  // in a migration: a zxid, which cannot be compared with an offset
   };
+  [[nodiscard]] static Mark mark(const cluster::ControlPlane& plane);
+
   std::optional<Mark> first_;  // commit after the last fault
   std::optional<kraft::Time> live_at_;
   Mark newer_;

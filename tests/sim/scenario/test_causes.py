@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from scenario_cli import THREE_ZONES, entries, on_scenario, run, small_cluster
+from scenario_cli import THREE_ZONES, entries, kraftsim, on_scenario, run, small_cluster, warnings
 
 SECOND = 1_000_000_000
 
@@ -145,3 +145,44 @@ def test_a_migration_names_the_broker_that_cannot_reach_the_controllers():
     assert "broker 1 cannot register with the KRaft controllers" in summary
     assert "Fetch cannot connect to controller" in summary
     assert "no new connection can be made from the brokers" in explain(scenario)["answer"]
+
+
+def test_fencing_counts_from_the_fault_that_let_the_session_expire():
+    faults = [{"at": "10s", "pause": {"node": "broker:1", "for": "30s"}}, {"at": "17s", "crash": {"node": "broker:1"}}]
+    result = run(small_cluster(faults))
+    assert result["story"][entries(result, "brokers_fenced")[0]["cause"]]["at_ns"] == 10 * SECOND
+    assert result["timeline"]["fencings"][0]["fenced_after"] > 7 * SECOND
+
+
+def test_explain_does_not_call_an_effect_gone_that_only_came_earlier():
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
+    found = explain(scenario, "--what", "brokers_fenced")
+    assert [each["verdict"] for each in found["defaults"]] == ["makes no difference"]
+
+
+def test_explain_says_when_the_default_would_be_worse():
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
+    scenario["cluster"]["controllers"] = {"config": {"broker.session.timeout.ms": 6000}}
+    tried = {each["text"]: each["verdict"] for each in explain(scenario)["tried"]}
+    assert tried["broker.session.timeout.ms = 6000"] == "the change makes it worse"
+
+
+def test_explain_names_the_min_isr_of_a_topic():
+    scenario = small_cluster([{"at": "10s", "stop": {"node": ["broker:1", "broker:2"]}}])
+    assert "min_insync_replicas = 2" in explain(scenario, "--what", "writing_stood")["answer"]
+
+
+def test_explain_sweep_does_not_rank_outages_that_never_end(tmp_path):
+    path = tmp_path / "lost_quorum.json"
+    faults = [{"at": "10s", "crash": {"node": "coordinators"}}]
+    path.write_text(json.dumps({"version": 1, "description": "test", "duration": "20s", "faults": faults}))
+    found = json.loads(kraftsim("explain", "sweep", str(path), "--seeds", "1-8", "--format", "json"))
+    assert (found["open"], found["traits"]) == (8, [])
+
+
+def test_a_broker_key_that_kraft_reads_on_the_controllers_is_warned_of():
+    config = {"config": {"unclean.leader.election.enable": True}}
+    scenario = {"coordination": ["kraft", "zookeeper"], "cluster": {"brokers": config}}
+    assert "no effect with KRaft" in warnings(scenario)["/cluster/brokers/config/unclean.leader.election.enable"]
+    scenario["cluster"]["controllers"] = config
+    assert not warnings(scenario)

@@ -132,3 +132,95 @@ def test_recovery_time_is_not_modelled(fault, mechanisms):
     result = run(small_cluster([{"at": "10s"} | fault]))
     assert [gap["mechanism"] for gap in result["not_modelled"]] == mechanisms
     assert not mechanisms or "noticed nothing" not in result["summary"]
+
+
+def at_most(metric, count):
+    return [{"metric": metric, "most": count}]
+
+
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+@pytest.mark.parametrize(
+    ("fault", "metric"),
+    [
+        ({"partition": {"groups": [["broker:1"], ["coordinators", "broker:2", "broker:3"]]}}, "records_lost"),
+        ({"crash": {"node": "broker:1"}}, "brokers_fenced"),
+    ],
+)
+def test_a_count_that_is_about_to_grow_is_a_lower_bound(mode, fault, metric):
+    scenario = small_cluster([{"at": "55s"} | fault]) | {"coordination": mode, "expect": at_most(metric, 0)}
+    scenario["workload"] = [{"clients": {"producers": 1, "acks": 1}}]
+    assert run(scenario)["verdict"] == "inconclusive"
+    assert run(scenario | {"duration": "100s"})["verdict"] == "violated"
+
+
+def test_zookeeper_lag_that_persists_is_a_lower_bound():
+    fault = {"at": "2s", "when": {"migration": "DUAL_WRITE"}, "crash": {"node": ["zookeeper:1", "zookeeper:2"]}}
+    scenario = small_cluster([fault]) | {"coordination": "migration", "duration": "120s"}
+    scenario |= {"migration": {"last_step": "migrating_brokers"}, "workload": [{"create_topics": {"every": "1s"}}]}
+    assert run(scenario)["lower_bounds"]["zookeeper_behind"] > 0
+    assert "zookeeper_behind" not in run(scenario | {"faults": []})["lower_bounds"]
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [{"crash": {"node": "broker:1", "wipe": True, "restart_after": "20s"}}, {"fail_log_dir": {"node": "broker:1"}}],
+)
+def test_losing_the_only_copy_of_a_partition_leads_the_summary(fault):
+    scenario = {
+        "cluster": {"brokers": {"log_dirs": 2}, "topics": [{"partitions": 3, "replication": 3}, {"partitions": 12}]},
+        "workload": [{"clients": {"producers": 1, "partitions": 3}}],
+        "faults": [{"at": "10s"} | fault],
+        "expect": at_most("records_lost", 0),
+    }
+    result = run(scenario)
+    assert "lost the disk of the last in-sync replica" in result["summary"].split(";")[0]
+    assert result["verdict"] == "inconclusive"
+
+
+def test_disk_errors_that_a_broker_does_not_notice_are_not_modelled():
+    scenario = small_cluster([{"at": "10s", "fail_disk": {"node": "brokers", "error": "eio_write"}}])
+    result = run(scenario | {"coordination": "zookeeper", "expect": below("unavailable_writing_longest", "1s")})
+    assert (result["verdict"], result["not_modelled"][0]["mechanism"]) == ("inconclusive", "data_disk_errors")
+
+
+def test_a_fault_that_was_never_injected_decides_nothing():
+    fault = {"at": "1s", "when": {"migration": "DUAL_WRITE"}, "crash": {"node": "broker:1"}}
+    scenario = small_cluster([fault]) | {"coordination": "migration", "migration": {"controllers": "100s"}}
+    result = run(scenario | {"expect": below("unavailable_writing_longest", "5s")})
+    assert (result["verdict"], result["not_modelled"][0]["mechanism"]) == ("inconclusive", "pending_fault")
+
+
+def test_a_metadata_outage_that_no_request_has_met_yet_is_a_lower_bound():
+    scenario = {
+        "workload": [{"create_topics": {"every": "30s"}}],
+        "faults": [{"at": "35s", "crash": {"node": "coordinators"}}],
+    }
+    assert (
+        run(scenario | {"duration": "55s", "expect": below("unavailable_changes", "5s")})["verdict"] == "inconclusive"
+    )
+    assert run(scenario | {"workload": [], "expect": below("write_gap", "5s")})["verdict"] == "inconclusive"
+
+
+def test_fencing_that_is_never_committed_is_not_reported():
+    isolate = {"partition": {"groups": [["controller:1"], ["controller:2"], ["controller:3"], ["*"]]}}
+    result = run(small_cluster([{"at": "10s"} | isolate]) | {"kafka": "3.5"})
+    assert result["timeline"]["fencings"] == []
+
+
+def test_healthy_voters_are_not_behind_after_the_copy():
+    scenario = small_cluster([]) | {"coordination": "migration", "expect": at_most("voters_behind", 0)}
+    scenario["workload"].append({"create_topics": {"every": "500ms", "replication": 3}})
+    assert [run(scenario | {"duration": f"{seconds}s"})["verdict"] for seconds in (25, 30, 35)] == ["held"] * 3
+
+
+def test_brokers_without_a_session_do_not_prolong_a_zookeeper_failover():
+    fault = {"at": "10s", "partition": {"groups": [["coordinators"], ["brokers"]], "for": "35s"}}
+    result = run(small_cluster([fault]) | {"coordination": "zookeeper", "expect": below("brokers_served", "40s")})
+    assert result["verdict"] == "held"
+
+
+def test_a_permanent_slow_link_counts_as_during_faults():
+    fault = {"at": "10s", "bad_link": {"from": "coordinators", "to": "coordinators", "latency": "100ms"}}
+    commits = run({"faults": [fault]})["commit_latency_by_time_ns"]
+    assert commits["during"]["count"] > 0
+    assert commits["after"]["count"] == 0
