@@ -51,10 +51,7 @@ int import_main(const Arguments& arguments) {
     print(imported.scenario);
     return kHeld;
   }
-  for (const auto& [original, copy] : files.back_up()) {
-    fmt::print(stderr, "note: replacing {}; the previous version is kept as a backup in {}\n", original.string(),
-               copy.string());
-  }
+  files.back_up();
   files.write();
   fmt::print(stderr, "\nNext:\n  kraftsim run {}\n", scenario::shell_word(path.string()));
   return kHeld;

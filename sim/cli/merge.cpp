@@ -15,7 +15,8 @@ void merge_options(Options& options) {
 }
 
 int merge_main(const Arguments& arguments) {
-  const auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
+  auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
+  prepare_jmx_table(arguments, points, /*runs_are_saved=*/true);
   const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
   if (!not_recorded.empty()) {
     announce(arguments,

@@ -87,7 +87,7 @@ Plan plan_of(const Arguments& arguments) {
   return plan;
 }
 
-std::vector<Point> points_of(const Plan& plan) {
+std::vector<Point> points_of(const Plan& plan, bool side_files) {
   std::vector<std::string> pointers;
   for (const Axis& axis : plan.grid) pointers.push_back(axis.pointer);
   const std::vector<std::string> names = report::names_of(pointers);
@@ -104,12 +104,23 @@ std::vector<Point> points_of(const Plan& plan) {
   }
   std::vector<Point> points;
   for (const auto& choice : choices) {
-    scenario::ReadOptions options{.overrides = plan.settings, .only = plan.coordination};
+    scenario::ReadOptions options{.overrides = plan.settings, .only = plan.coordination, .side_files = side_files};
     for (const report::PointValue& value : choice) options.overrides.push_back({value.pointer, value.value});
     points.push_back({.values = choice, .scenario = scenario::read_text(plan.text, plan.path, options)});
     if (plan.shuffle_ties) points.back().scenario.arguments += " --shuffle-ties";
   }
   return points;
+}
+
+void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved) {
+  if (!wants_jmx_table(arguments)) return;
+  if (!runs_are_saved) {
+    for (Point& point : points) sample_jmx(point.scenario);
+  } else if (std::ranges::any_of(points, [](const Point& point) { return point.scenario.jmx == kraft::Duration{}; })) {
+    std::fputs("kraftsim: --table jmx: saved results have JMX samples only if the scenario sets \"jmx\"; run the sweep "
+               "with --set /jmx=1s and a new --keep file\n",
+               stderr);
+  }
 }
 
 std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of) {

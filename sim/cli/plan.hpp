@@ -45,8 +45,11 @@ struct Point {
   scenario::Scenario scenario;
   scenario::SweepResult result{};
 };
-/// Every combination of the grid's values; without a grid one. Throws ScenarioError.
-[[nodiscard]] std::vector<Point> points_of(const Plan& plan);
+/// Every combination of the grid's values; without a grid one. `side_files` as in ReadOptions. Throws ScenarioError.
+[[nodiscard]] std::vector<Point> points_of(const Plan& plan, bool side_files = true);
+/// For --table jmx: turns sampling on, unless the runs are saved. Those have only the samples that their scenario asks
+/// for, and a note says so.
+void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved);
 
 /// Some seeds of one point.
 struct Piece {

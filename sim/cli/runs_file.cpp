@@ -151,6 +151,16 @@ void expect_same_sweep(const std::string& path, const RunsHeader& found, const R
   }
 }
 
+/// A report needs neither profile nor checkpoint. Format 1 lacks the scenario's hash, which covers both, so they are
+/// read if they are there.
+std::vector<Point> points_to_report(const RunsHeader& header) {
+  try {
+    if (header.scenario_hashes.empty()) return points_of(header.plan);
+  } catch (const scenario::ScenarioError&) {  // any other error is thrown again below
+  }
+  return points_of(header.plan, /*side_files=*/false);
+}
+
 enum class LastLine : std::uint8_t { kComplete, kLacksLineBreak, kTruncated };
 
 LastLine read_runs(const std::string& path, const RunsHeader& header, std::vector<Point>& points) {
@@ -228,11 +238,11 @@ void RunsFile::close() const {
 MergedRuns merge_files(const std::vector<std::string>& paths) {
   const RunsHeader first = read_header(paths.front());
   MergedRuns merged{.plan = first.plan,
-                    .points = points_of(first.plan),
+                    .points = points_to_report(first),
                     .recorded_by = first.simulator == report::simulator_id() ? "" : first.build,
                     .not_recorded = not_recorded_in(first)};
   for (std::size_t i = 0; i < std::min(first.scenario_hashes.size(), merged.points.size()); ++i) {
-    const std::string& hash = first.scenario_hashes[i];  // the profile may have changed since
+    const std::string& hash = first.scenario_hashes[i];
     std::from_chars(hash.data(), hash.data() + hash.size(), merged.points[i].scenario.hash, 16);
   }
   for (const std::string& path : paths) {

@@ -12,6 +12,7 @@
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/shell_word.hpp"
 #include "sim/scenario/shrink.hpp"
+#include "sim/scenario/side_files.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -66,7 +67,12 @@ int shrink_main(const Arguments& arguments) {
     print(fmt::format("{}: {}; there is nothing to shrink\n", path, line(result.run.verdict)));
     return exit_code({result.run});
   }
-  file.write(scenario::text_of(result.document));
+  scenario::Document smaller = result.document;
+  if (const auto profile = file.is_stream() ? std::nullopt : scenario::relocate(smaller, path, out)) {
+    OutputFile(profile->path, {}, OutputFile::Mode::kInNewTree).write(profile->text);
+    announce(arguments, fmt::format("note: the scenario's profile is copied to {}", profile->path));
+  }
+  file.write(scenario::text_of(smaller));
   print(fmt::format("invariant  {}\ndetail     {}\nshrunk     {}\nreplay     kraftsim replay {}\n",
                     *result.run.invariant, result.run.detail, report::shrunk_text(result), scenario::shell_word(out)));
   return kViolated;

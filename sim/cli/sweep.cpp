@@ -70,6 +70,7 @@ int sweep_main(const Arguments& arguments) {
     if (!point.scenario.warnings.empty()) break;  // most are the same at every point
   }
 
+  prepare_jmx_table(arguments, points, /*runs_are_saved=*/keep.has_value());
   std::optional<RunsFile> file;
   if (keep) file.emplace(*keep, plan, points);
   const std::vector<Piece> missing = missing_of(shard_of(plan, shard.number, shard.of), points);

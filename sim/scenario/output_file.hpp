@@ -1,5 +1,6 @@
 // The only way to write a file. A command reserves each output before it starts long work, and writes it afterwards.
-// An output is refused if it is a file that this process has read (text_file.hpp), another output, or read-only.
+// An output is refused if it is a file that this process has read (text_file.hpp), another output, read-only, or
+// the data of a Kafka node. Other files that cannot be generated again are backed up (machine/file_kinds.hpp).
 //
 // Implemented in machine/; the WebAssembly build writes no files.
 #pragma once
@@ -46,6 +47,7 @@ class OutputFile {
 
   /// Replaces a regular file atomically and keeps its permissions; with kAppend, appends to it. Symbolic links are
   /// followed. Devices, pipes and /dev/stdout are written in place. Throws if any reserved output has become an input.
+  /// A backup is named on standard error.
   void write(const std::function<void(const Sink&)>& produce) const;
   void write(std::string_view content) const;
   /// For kAppend: removes a last line that has no line break, which a killed writer leaves behind.
@@ -54,8 +56,11 @@ class OutputFile {
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   /// Whether it is a regular file that is not empty.
   [[nodiscard]] bool has_content() const;
+  /// Whether it is a device, a pipe or a file descriptor.
+  [[nodiscard]] bool is_stream() const;
 
  private:
+  friend class OutputFiles;
   [[noreturn]] void refuse(std::string_view reason) const;
   void expect_writable() const;
   void expect_not_input() const;
@@ -66,6 +71,7 @@ class OutputFile {
   std::string option_;
   Mode mode_;
   int descriptor_ = -1;  // of this process, if the path names one
+  bool is_backed_up_ = false;
 };
 
 /// Reserves all files, then writes them in order.
@@ -73,12 +79,9 @@ class OutputFiles {
  public:
   void add(std::filesystem::path path, std::string content, std::string option = {},
            OutputFile::Mode mode = OutputFile::Mode::kInNewTree);
-  struct Backup {
-    std::filesystem::path original;
-    std::filesystem::path copy;
-  };
   /// Copies each file that would be replaced to NAME.N.bak, with the lowest N that is free for all of them.
-  [[nodiscard]] std::vector<Backup> back_up() const;
+  /// The backup of a scenario refers to the backup of its checkpoint.
+  void back_up();
   void write() const;
 
  private:

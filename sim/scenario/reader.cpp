@@ -69,9 +69,11 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   const std::filesystem::path file(path);
   const BuiltIn* same_name = find(built_in_scenarios(), path);
   const bool built_in = same_name != nullptr && same_name->text == text;
-  const auto surroundings = profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems);
+  const auto surroundings = options.side_files
+                                ? profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems)
+                                : profile(Value{}, std::nullopt, problems);
   Scenario scenario = build(*root, surroundings ? &*surroundings : nullptr, options.only, problems);
-  add_checkpoint(*root, file.parent_path(), scenario, problems);
+  if (options.side_files) add_checkpoint(*root, file.parent_path(), scenario, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
   if (options.simulation_warnings) {

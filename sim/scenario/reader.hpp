@@ -44,6 +44,7 @@ struct ReadOptions {
   std::vector<Override> overrides;
   std::optional<Coordination> only;  // of the coordinations that the scenario names, or instead of them
   bool simulation_warnings = true;   // false: only the warnings that also apply to the real cluster
+  bool side_files = true;  // false: the default profile and no checkpoint, which suffices to report on saved results
 };
 
 /// What lets faults strike at random moments of the nodes' timers, the same ones for every design under the same seed:

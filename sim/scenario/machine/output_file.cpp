@@ -14,7 +14,10 @@
 #include <mutex>
 #include <utility>
 
+#include "sim/scenario/machine/file_kinds.hpp"
 #include "sim/scenario/machine/input_registry.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/scenario/side_files.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -60,6 +63,18 @@ class OpenFile {
   void fill(const std::function<void(const OutputFile::Sink&)>& produce) const {
     produce([this](std::string_view bytes) { put(bytes); });
   }
+  /// The next `most` bytes; fewer at the end of the file.
+  [[nodiscard]] std::string take(std::size_t most) const {
+    std::string bytes(most, '\0');
+    std::size_t size = 0;
+    for (ssize_t count = -1; size < most && count != 0;) {
+      count = ::read(descriptor_, bytes.data() + size, most - size);
+      if (count < 0 && errno != EINTR) fail_to_write(path_);
+      if (count > 0) size += static_cast<std::size_t>(count);
+    }
+    bytes.resize(size);
+    return bytes;
+  }
   void sync() const {
     if (::fsync(descriptor_) != 0 && errno != EINVAL && errno != ENOTSUP) fail_to_write(path_);
   }
@@ -96,11 +111,6 @@ ResolvedPath resolve_output(const fs::path& path) {
   return {error ? current : target.has_filename() ? target : target.parent_path()};
 }
 
-bool is_stream(const fs::path& path) {
-  std::error_code error;
-  return fs::is_other(path, error);
-}
-
 bool is_redirected_to(int descriptor, const fs::path& path) {
   struct stat stream{};
   struct stat file{};
@@ -113,7 +123,43 @@ bool is_prefix_of(const fs::path& file, const fs::path& other) {
   return std::mismatch(file.begin(), file.end(), other.begin(), other.end()).first == file.end();
 }
 
-void replace_atomically(const fs::path& target, const fs::path& path,
+constexpr std::size_t kInspectedBytes = kMaxScenarioBytes + 1;
+
+/// Unlike the functions of text_file.hpp, this does not make the file an input.
+OpenFile open_to_inspect(const fs::path& path) { return {::open(path.c_str(), O_RDONLY | O_CLOEXEC), path}; }
+
+bool have_same_content(const fs::path& one, const fs::path& other) {
+  const OpenFile first = open_to_inspect(one);
+  const OpenFile second = open_to_inspect(other);
+  for (;;) {
+    const std::string piece = first.take(kInspectedBytes);
+    if (piece != second.take(kInspectedBytes)) return false;
+    if (piece.empty()) return true;
+  }
+}
+
+/// ".N.bak" with the lowest N that is free for all `paths`.
+std::string free_backup_suffix(const std::vector<fs::path>& paths) {
+  for (int number = 1;; ++number) {
+    std::string suffix = fmt::format(".{}.bak", number);
+    std::error_code error;
+    const auto is_taken = [&](const fs::path& path) {
+      return fs::exists(fs::symlink_status(path.string() + suffix, error));
+    };
+    if (std::ranges::none_of(paths, is_taken)) return suffix;
+  }
+}
+
+void copy_to_backup(const fs::path& path, const std::string& suffix) {
+  const std::string copy = path.string() + suffix;
+  std::error_code error;
+  if (!fs::copy_file(path, copy, error)) fail_to_write(copy, error.value());
+  fmt::print(stderr, "note: replacing {}; the previous version is kept as a backup in {}\n", path.string(), copy);
+}
+
+enum class OldContent : std::uint8_t { kInspect, kDiscard };
+
+void replace_atomically(const fs::path& target, const fs::path& path, OldContent old_content,
                         const std::function<void(const OutputFile::Sink&)>& produce) {
   struct stat old{};
   const bool replaces = ::stat(target.c_str(), &old) == 0;
@@ -134,6 +180,10 @@ void replace_atomically(const fs::path& target, const fs::path& path,
     }
     file.sync();
     file.close();
+    if (replaces && old_content == OldContent::kInspect &&
+        needs_backup(target, open_to_inspect(target).take(kInspectedBytes)) && !have_same_content(target, temporary)) {
+      copy_to_backup(path, free_backup_suffix({path}));
+    }
     if (::rename(temporary.c_str(), target.c_str()) != 0) fail_to_write(path);
   } catch (...) {
     ::unlink(temporary.c_str());
@@ -151,7 +201,10 @@ OutputFile::OutputFile(fs::path path, std::string option, Mode mode)
   descriptor_ = resolved.descriptor;
   expect_not_input();
   expect_writable();
-  const bool is_shareable = descriptor_ >= 0 || is_stream(target_);
+  if (!option_.empty() && mode_ != Mode::kDirectory && is_node_data(target_)) {
+    refuse("this is a file of Kafka's or ZooKeeper's data; name another file");
+  }
+  const bool is_shareable = is_stream();
   if (!is_shareable && (is_redirected_to(STDOUT_FILENO, target_) || is_redirected_to(STDERR_FILENO, target_))) {
     refuse("standard output or standard error is redirected to the same file; name another file");
   }
@@ -230,6 +283,11 @@ bool OutputFile::has_content() const {
   return descriptor_ < 0 && fs::is_regular_file(target_, error) && fs::file_size(target_, error) > 0;
 }
 
+bool OutputFile::is_stream() const {
+  std::error_code error;
+  return descriptor_ >= 0 || fs::is_other(target_, error);
+}
+
 void OutputFile::write(std::string_view content) const {
   write([&](const Sink& sink) { sink(content); });
 }
@@ -239,8 +297,8 @@ void OutputFile::write(const std::function<void(const Sink&)>& produce) const {
   std::error_code error;
   if (mode_ == Mode::kInNewTree) fs::create_directories(target_.parent_path(), error);
   if (error) fail_to_write(path_, error.value());
-  if (descriptor_ < 0 && mode_ != Mode::kAppend && !is_stream(target_)) {
-    return replace_atomically(target_, path_, produce);
+  if (mode_ != Mode::kAppend && !is_stream()) {
+    return replace_atomically(target_, path_, is_backed_up_ ? OldContent::kDiscard : OldContent::kInspect, produce);
   }
   std::fflush(stdout);  // the descriptor may be a copy of it
   OpenFile file(descriptor_ >= 0 ? ::dup(descriptor_)
@@ -266,23 +324,25 @@ void OutputFiles::add(fs::path path, std::string content, std::string option, Ou
   contents_.push_back(std::move(content));
 }
 
-std::vector<OutputFiles::Backup> OutputFiles::back_up() const {
-  std::error_code error;
-  const auto copy_of = [](const OutputFile& file, int number) {
-    return fs::path(fmt::format("{}.{}.bak", file.path().string(), number));
-  };
-  int number = 1;
-  const auto is_taken = [&](const OutputFile& file) {
-    return fs::exists(fs::symlink_status(copy_of(file, number), error));
-  };
-  while (std::ranges::any_of(files_, is_taken)) ++number;
-  std::vector<Backup> backups;
-  for (const OutputFile& file : files_) {
+void OutputFiles::back_up() {
+  std::vector<fs::path> paths;
+  for (const OutputFile& file : files_) paths.push_back(file.path());
+  const std::string suffix = free_backup_suffix(paths);
+  for (OutputFile& file : files_) {
     if (!file.has_content()) continue;
-    backups.push_back({file.path(), copy_of(file, number)});
-    if (!fs::copy_file(file.path(), backups.back().copy, error)) fail_to_write(backups.back().copy, error.value());
+    copy_to_backup(file.path(), suffix);
+    file.is_backed_up_ = true;
+    const std::string text = open_to_inspect(file.path()).take(kInspectedBytes);
+    for (const fs::path& other : paths) {
+      const std::string adjusted = with_checkpoint_suffix(text, file.path(), other, suffix);
+      if (adjusted == text) continue;
+      const fs::path copy = file.path().string() + suffix;
+      replace_atomically(fs::absolute(copy), copy, OldContent::kDiscard,
+                         [&](const OutputFile::Sink& sink) { sink(adjusted); });
+      fmt::print(stderr, "note: {} now refers to {}{}; any other scenario that names {} gets the new topics\n",
+                 copy.string(), other.string(), suffix, other.string());
+    }
   }
-  return backups;
 }
 
 void OutputFiles::write() const {

@@ -105,15 +105,16 @@ def test_a_scenario_and_its_profile_are_not_replaced(command: str, path: str) ->
 )
 @pytest.mark.usefixtures("imported")
 def test_side_files_are_not_replaced(command: str) -> None:
-    Path("disks/controller-1/meta.json").symlink_to("meta.properties")
+    Path("disks/controller-1/server.properties").write_text("process.roles=controller\nnode.id=1\n")
+    Path("disks/controller-1/meta.json").symlink_to("server.properties")
     assert_refused(command, "would overwrite the input")
 
 
-@pytest.mark.parametrize("path", ["disks/controller-1/orders-0/partition.metadata", f"{LOG}/new.json"])
+@pytest.mark.parametrize("path", ["disks/controller-1/orders-0/notes", f"{LOG}/new.json"])
 @pytest.mark.usefixtures("imported")
 def test_an_input_directory_is_not_damaged(path: str) -> None:
     Path("disks/controller-1/orders-0").mkdir()
-    Path("disks/controller-1/orders-0/partition.metadata").write_text("never read")
+    Path("disks/controller-1/orders-0/notes").write_text("never read")
     assert_refused(f"import disks --out {path}", "inside the input directory")
 
 
@@ -207,3 +208,93 @@ def test_import_keeps_every_scenario_and_checkpoint_that_it_replaces() -> None:
         "mine.checkpoint.2.bak": "snapshot 2",
     }
     assert kraftsim("check mine.json").returncode == 0
+
+
+@pytest.mark.usefixtures("imported")
+def test_the_backup_of_an_imported_scenario_keeps_its_topics() -> None:
+    def digest(path: str) -> str:
+        return json.loads(kraftsim(f"run {path} --set /duration=12s --format json").stdout)["runs"][0]["digest"]
+
+    before = digest("mine.json")
+    assert kraftsim("run s.json --set /cluster/topics/0/partitions=9 --log-dirs other").returncode == 0
+    assert "refers to mine.checkpoint.1.bak" in kraftsim("import other/controller-1 --out mine.json").stderr
+    assert digest("mine.json.1.bak") == before != digest("mine.json")
+
+
+def write_failing(path: str, scenario: dict[str, Any]) -> None:
+    faults = [{"at": "1s", "crash": {"node": "active_controller"}}]
+    expect = [{"metric": "controller_failover", "max": {"below": "1ms"}}]
+    Path(path).write_text(json.dumps(scenario | {"duration": "8s", "faults": faults, "expect": expect}))
+
+
+@pytest.mark.parametrize(
+    "content",
+    [json.dumps(SCENARIO), '{"version": 1, unfinished', '{"format":2,"kraftsim":"0.1.0"}\n0 run\n', "\0" * 8 + "batch"],
+    ids=["scenario", "invalid", "results", "checkpoint"],
+)
+@pytest.mark.parametrize(
+    "command", ["run s.json --html", "run s.json --trace", "swarm --seeds 1 --junit", "calibrate --rtt ping.json --out"]
+)
+def test_a_file_that_cannot_be_generated_again_is_backed_up(command: str, content: str) -> None:
+    Path("out.json").write_text(content)
+    assert "backup in out.json.1.bak" in kraftsim(f"{command} out.json").stderr
+    assert "backup" not in kraftsim(f"{command} out.json").stderr
+    assert {path.name: path.read_text() for path in Path().glob("*.bak")} == {"out.json.1.bak": content}
+
+
+@pytest.mark.parametrize("option", ["--html", "--trace"])
+def test_an_earlier_report_is_replaced_silently(option: str) -> None:
+    for seed in (1, 2):
+        assert "backup" not in kraftsim(f"run s.json --seed {seed} {option} out").stderr
+    assert not list(Path().glob("*.bak"))
+
+
+def test_an_edited_result_of_shrink_is_backed_up() -> None:
+    write_failing("bad.json", SCENARIO)
+    Path("bad.shrunk.json").write_text('{"description": "edited"}')
+    assert "backup in bad.shrunk.json.1.bak" in kraftsim("shrink bad.json").stderr
+
+
+@pytest.mark.parametrize("name", [f"{LOG}/{0:020}.log", f"{LOG}/quorum-state", "disks/controller-1/meta.properties"])
+@pytest.mark.parametrize("command", ["run s.json --trace", "sweep s.json --seeds 1 --keep"])
+@pytest.mark.usefixtures("imported")
+def test_the_data_of_a_node_is_not_replaced(command: str, name: str) -> None:
+    assert_refused(f"{command} {name}", "Kafka's or ZooKeeper's data")
+
+
+@pytest.mark.parametrize("other_profile", [False, True])
+@pytest.mark.usefixtures("imported")
+def test_a_shrunk_scenario_finds_its_side_files_from_another_directory(other_profile: bool) -> None:
+    write_failing("bad.json", json.loads(Path("mine.json").read_text()) | {"profile": "mine"})
+    Path("sub/profiles").mkdir(parents=True)
+    if other_profile:
+        shutil.copy(ROOT / "scenarios/profiles/wan.json", "sub/profiles/mine.json")
+    before = contents()
+    assert kraftsim("shrink bad.json --out sub/x.json").returncode == 1
+    assert "in the same run to the byte" in kraftsim("replay sub/x.json").stdout
+    assert before.items() <= contents().items()
+
+
+@pytest.mark.usefixtures("imported")
+def test_side_files_are_compared_on_resuming_and_not_needed_for_merging() -> None:
+    sweep = "sweep mine.json --set /profile=mine --set /duration=12s --seeds 1-2"
+    whole = {name: kraftsim(f"{sweep} --format {name}").stdout for name in ("text", "json")}
+    for part in (1, 2):
+        assert kraftsim(f"{sweep} --shard {part}/2 --keep {part}.runs").returncode == 0
+    kraftsim("run s.json --set /cluster/topics/0/partitions=9 --log-dirs other")
+    kraftsim("import other/controller-1 --out other.json")
+    Path("other.checkpoint").replace("mine.checkpoint")
+    assert "profile or checkpoint differs" in kraftsim(f"{sweep} --keep 1.runs").stderr
+    for name in ("mine.json", "mine.checkpoint", "profiles/mine.json"):
+        Path(name).unlink()
+    for name, expected in whole.items():
+        assert kraftsim(f"merge 1.runs 2.runs --format {name}").stdout == expected != ""
+
+
+def test_a_sweep_has_the_jmx_table_of_its_runs() -> None:
+    table = kraftsim("run s.json --table jmx").stdout
+    assert table.count("\n") > 1 and kraftsim("sweep s.json --seeds 1 --table jmx").stdout == table
+    for command in ("sweep s.json --seeds 1 --keep plain.runs", "merge plain.runs"):
+        assert "--set /jmx=1s" in kraftsim(f"{command} --table jmx").stderr
+    kraftsim("sweep s.json --seeds 1 --set /jmx=1s --keep sampled.runs")
+    assert kraftsim("merge sampled.runs --table jmx").stdout == table
