@@ -7,6 +7,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/tools/import.hpp"
 #include "sim/tools/quorum_evidence.hpp"
 #include "sim/tools/quorum_problems.hpp"
 
@@ -34,13 +35,15 @@ int quorum_main(const Arguments& arguments) {
   if (all || flag(arguments, "status")) print(tools::status(quorum));
   if (all) print("\n");
   if (all || flag(arguments, "replication")) print(tools::replication(quorum));
-  const std::vector<tools::Problem> problems = tools::find_problems(quorum);
+  const bool is_newer =
+      std::ranges::any_of(quorum.nodes, [](const tools::QuorumNode& node) { return !node.newer_format().empty(); });
+  std::vector<tools::Problem> problems = tools::find_problems(quorum);
+  if (!is_newer) std::ranges::move(tools::find_timeout_conflicts(quorum), std::back_inserter(problems));
   for (const tools::Problem& problem : problems) fmt::print(stderr, "\n{}", tools::text(problem));
   for (const tools::Problem& unknown : tools::missing_evidence(quorum))
     fmt::print(stderr, "\n{}", tools::text(unknown));
   if (std::ranges::count(problems, tools::Problem::Severity::kProblem, &tools::Problem::severity) > 0) return kViolated;
-  const auto is_newer = [](const tools::QuorumNode& node) { return !node.newer_format().empty(); };
-  return std::ranges::any_of(quorum.nodes, is_newer) ? kInconclusive : kHeld;
+  return is_newer ? kInconclusive : kHeld;
 }
 
 }  // namespace

@@ -58,6 +58,7 @@ void anonymise(Properties& settings, Replacements& names) {
   constexpr std::string_view kAddresses[] = {"controller.quorum.voters", "controller.quorum.bootstrap.servers",
                                              "listeners", "controller.listener.names"};
   constexpr std::string_view kHarmless[] = {"process.roles", "node.id", "num.partitions", "default.replication.factor"};
+  if (!settings.hidden_key.empty()) settings.hidden_key = "that key";
   for (auto& [key, value] : settings) {
     if (std::ranges::find(kAddresses, key) != std::end(kAddresses)) {
       std::vector<std::string> addresses = settings.list(key);

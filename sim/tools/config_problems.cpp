@@ -33,7 +33,14 @@ bool predates_default_elr(const std::string& release) {
 
 void find_refused_values(const Quorum& quorum, std::vector<cluster::Problem>& problems) {
   std::map<std::pair<std::string, bool>, std::vector<std::string>> sources;
+  const auto report_hidden_key = [&](const std::string& file, const Properties& properties) {
+    if (properties.hidden_key.empty()) return;
+    problems.push_back(
+        {byte_order_mark_text(file, properties.hidden_key), cluster::Advice(cluster::KafkaDocs::kConfiguration)});
+  };
   for (const QuorumNode& node : quorum.nodes) {
+    report_hidden_key(node.settings_from, node.settings);
+    report_hidden_key("meta.properties of " + node.path, node.meta);
     for (const RefusedValue& value : refused_values(node.settings))
       sources[{value.what, value.certain}].push_back(node.settings_from);
   }

@@ -17,6 +17,7 @@
 #include "sim/scenario/versions.hpp"
 #include "sim/tools/anonymise.hpp"
 #include "sim/tools/config_problems.hpp"
+#include "sim/tools/config_values.hpp"
 #include "sim/tools/quorum_output.hpp"
 #include "sim/tools/role_settings.hpp"
 #include "sim/tools/topic_checkpoint.hpp"
@@ -53,6 +54,20 @@ class Import {
     take_settings();
   }
 
+  /// From the nodes' configurations alone.
+  explicit Import(const Quorum& quorum) : quorum_{.nodes = {}, .voters = quorum.voters, .dynamic = quorum.dynamic} {
+    for (const QuorumNode& node : quorum.members()) {
+      if (!node.is_controller() && !node.settings.has("process.roles", "broker")) continue;
+      quorum_.nodes.push_back({.path = node.path, .id = node.id, .settings = node.settings});
+    }
+    tell_apart();
+    find_controllers();
+    find_brokers();
+    take_settings();
+  }
+
+  [[nodiscard]] const std::vector<Problem>& timeout_conflicts() const { return timeout_conflicts_; }
+
   Imported run() {
     Document cluster = Document::object();
     if (with_zookeeper_) {
@@ -75,12 +90,16 @@ class Import {
     if (with_zookeeper_) document["coordination"] = "zookeeper";
     if (const std::string version = release(); !version.empty()) document["kafka"] = version;
     document["cluster"] = std::move(cluster);
-    if (broker_count() > 0) document["workload"] = Document::array({{{"create_topics", new_topics()}}});
+    if (broker_count() > 0) {
+      const Document load = new_topics(document["cluster"].value("topics", Document::array()));
+      document["workload"] = Document::array({{{"create_topics", load}}});
+    }
     document["faults"] =
         Document::array({{{"at", "10s"}, {"crash", {{"node", "active_controller"}, {"restart_after", "20s"}}}}});
     std::string text = scenario::text_of(document);
     try {
-      const scenario::Scenario read = scenario::read_text(text, "the scenario");
+      const scenario::Scenario read =
+          scenario::read_text(text, "the scenario", {.overrides = {}, .only = {}, .simulation_warnings = false});
       std::set<std::string> said;  // once, whichever nodes it is about; and what the files were found to have before
       for (const Problem& mistake : cluster::mistakes_in_files(read.clusters.front())) said.insert(line(mistake));
       for (const bool can_add : {false, true}) {
@@ -90,7 +109,9 @@ class Import {
         const std::string key = warning.pointer.substr(warning.pointer.rfind('/') + 1);
         const bool is_setting = key.find('.') != std::string::npos;
         if (!said.insert(is_setting ? key : warning.message).second) continue;
-        problems_.push_back({(is_setting ? key + ": " : "") + warning.message});
+        problems_.push_back(is_setting ? timeout_conflict(key, warning.message, read.clusters.front())
+                                       : Problem{warning.message});
+        if (is_setting) timeout_conflicts_.push_back(problems_.back());
       }
     } catch (const scenario::ScenarioError& error) {
       throw FileError(fmt::format("this cluster cannot be simulated:\n{}", error.what()));
@@ -109,6 +130,27 @@ class Import {
  private:
   void note(std::string text) {
     if (!text.empty() && std::ranges::find(notes_, text) == notes_.end()) notes_.push_back(std::move(text));
+  }
+
+  /// It is a problem only if the given files show that a broker's session expires between two heartbeats.
+  [[nodiscard]] Problem timeout_conflict(const std::string& key, const std::string& message,
+                                         const cluster::ClusterSpec& spec) const {
+    constexpr std::string_view kInterval = "broker.heartbeat.interval.ms";
+    constexpr std::string_view kSessionTimeout = "broker.session.timeout.ms";
+    const auto value = [](const cluster::NodeSpec& node, std::string_view name) {
+      if (const auto set = node.config.find(name); set != node.config.end()) return set->second;
+      return std::ranges::find(scenario::known_keys(), name, [](const auto& known) { return known.key.name; })
+          ->key.default_value;
+    };
+    const bool knows_session = std::ranges::any_of(quorum_.nodes, [&](const QuorumNode& node) {
+      return node.is_controller() && !has_placeholder(node.settings.value(kSessionTimeout));
+    });
+    const bool expires = key == kInterval && knows_session && std::ranges::any_of(spec.brokers, [&](const auto& node) {
+                           return value(node, kInterval) >= value(spec.coordinators.front(), kSessionTimeout);
+                         });
+    return {fmt::format("{}: {}", key, message),
+            {},
+            expires ? Problem::Severity::kProblem : Problem::Severity::kWarning};
   }
 
   // ---- reading ----
@@ -133,6 +175,10 @@ class Import {
       }
     }
     deployment_ = read_deployment(settings);
+    if (const auto unread = add_settings_in_log_dirs(all, deployment_); !unread.empty()) {
+      note(fmt::format("found but not read: {}; name the file that the node uses",
+                       options_.anonymous ? "several configurations" : fmt::format("{}", fmt::join(unread, ", "))));
+    }
     std::ranges::for_each(deployment_.notes, [&](const std::string& text) { note(text); });
     described_ = read_quorum_output(outputs);
     read_zookeeper(zookeeper, nodes);
@@ -511,10 +557,11 @@ class Import {
     return result;
   }
 
-  /// As the brokers make them if nothing else is said.
-  Document new_topics() {
-    const auto set_to = [&](std::string_view key) {
-      std::size_t number = 1;
+  /// With the brokers' defaults. Without default.replication.factor, they are replicated like the existing `topics`.
+  Document new_topics(const Document& topics) {
+    std::size_t existing = 1;
+    for (const Document& topic : topics) existing = std::max(existing, topic["replication"].get<std::size_t>());
+    const auto set_to = [&](std::string_view key, std::size_t number = 1) {
       for (const QuorumNode& node : quorum_.nodes) {
         const std::string text = node.settings.value(key);
         std::from_chars(text.data(), text.data() + text.size(), number);
@@ -523,8 +570,7 @@ class Import {
     };
     Document result{{"every", "500ms"}, {"keep", 20}};
     if (const std::size_t partitions = set_to("num.partitions"); partitions > 1) result["partitions"] = partitions;
-    const std::size_t replicas = std::min(set_to("default.replication.factor"), broker_count());
-    if (replicas > 1) result["replication"] = replicas;
+    result["replication"] = std::clamp<std::size_t>(set_to("default.replication.factor", existing), 1, broker_count());
     return result;
   }
 
@@ -631,12 +677,22 @@ class Import {
   std::set<std::string> ignored_;
   std::vector<std::string> notes_;
   std::vector<Problem> problems_;
+  std::vector<Problem> timeout_conflicts_;  // among problems_
 };
 
 }  // namespace
 
 Imported import_cluster(const std::vector<fs::path>& paths, const ImportOptions& options) {
   return Import(paths, options).run();
+}
+
+std::vector<Problem> find_timeout_conflicts(const Quorum& quorum) {
+  Import settings(quorum);
+  try {
+    settings.run();
+  } catch (const FileError&) {  // a cluster that cannot be simulated has no timeouts to compare
+  }
+  return settings.timeout_conflicts();
 }
 
 }  // namespace kraftsim::tools

@@ -32,4 +32,7 @@ struct Imported {
 [[nodiscard]] Imported import_cluster(const std::vector<std::filesystem::path>& paths,
                                       const ImportOptions& options = {});
 
+/// The conflicts between timeouts that `import_cluster` reports for the configurations of these nodes.
+[[nodiscard]] std::vector<Problem> find_timeout_conflicts(const Quorum& quorum);
+
 }  // namespace kraftsim::tools

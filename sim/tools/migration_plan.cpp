@@ -13,6 +13,7 @@
 #include "sim/scenario/shell_word.hpp"
 #include "sim/tools/config_values.hpp"
 #include "sim/tools/controller_security.hpp"
+#include "sim/tools/disputed_settings.hpp"
 #include "sim/tools/log_file.hpp"
 #include "sim/tools/quorum.hpp"
 #include "sim/tools/zookeeper_data.hpp"
@@ -77,15 +78,6 @@ std::string counted(std::size_t count, const char* one, const char* many) {
   return fmt::format("{} {}", count, count == 1 ? one : many);
 }
 
-/// The same for a list in any order: "b,a/kafka" and "a,b/kafka", "User:b;User:a" and "User:a;User:b".
-std::string in_order(std::string value) {
-  std::ranges::replace(value, ';', ',');
-  const std::size_t end = std::min(value.find('/'), value.size());
-  std::vector<std::string> parts = split_list(value.substr(0, end));
-  std::ranges::sort(parts);
-  return fmt::format("{}{}", fmt::join(parts, ","), value.substr(end));
-}
-
 /// As a snapshot has it: what a migration writes for topics, and the settings that are known.
 std::int64_t metadata_bytes(const ClusterToMigrate& cluster) {
   using namespace kraft::records;
@@ -129,9 +121,12 @@ std::optional<NodeId> configured_broker_id(const Deployment::Node& node) {
 class Planner {
  public:
   Planner(const ClusterToMigrate& cluster, const PlanOptions& options)
+      : Planner(cluster, options, settings_of(cluster)) {}
+
+  Planner(const ClusterToMigrate& cluster, const PlanOptions& options, Properties settings)
       : cluster_(cluster),
         options_(options),
-        settings_(settings_of(cluster)),
+        settings_(std::move(settings)),
         security_(controller_security(settings_)) {
     std::int32_t first = kFirstController;
     const auto is_taken = [&] {
@@ -210,6 +205,17 @@ class Planner {
     return all;
   }
   [[nodiscard]] std::string setting(std::string_view key) const { return settings_.value(key); }
+
+  /// Part of a generated file, without the values that depend on which broker's configuration it is generated from.
+  [[nodiscard]] std::string undisputed(std::string (Planner::*generate)() const) const {
+    std::vector<std::string> variants;
+    for (const Deployment::Node& node : cluster_.settings) {
+      Properties effective = node.settings;
+      effective.erase(node.settings.hidden_key);
+      variants.push_back((Planner(cluster_, options_, std::move(effective)).*generate)());
+    }
+    return mark_disputed((this->*generate)(), variants);
+  }
 
   [[nodiscard]] std::string addresses() const {
     std::vector<std::string> found;
@@ -557,6 +563,11 @@ class Planner {
                        "ZooKeeper's data, which lists the brokers."});
     }
     for (const Deployment::Node& node : cluster_.settings) {
+      if (!node.settings.hidden_key.empty()) {
+        found.push_back({CheckState::kProblem, fmt::format("Kafka reads every key in {}.", node.from),
+                         fmt::format("{}. {}", byte_order_mark_text(node.from, node.settings.hidden_key),
+                                     see(KafkaDocs::kConfiguration))});
+      }
       for (const RefusedValue& value : refused_values(node.settings)) {
         found.push_back({value.certain ? CheckState::kProblem : CheckState::kUnknown,
                          fmt::format("Kafka accepts the values in {}.", node.from),
@@ -594,7 +605,7 @@ class Planner {
                                "authorizer.class.name",      "super.users"};
     keys.insert(std::begin(kDecisions), std::end(kDecisions));
     for (const std::string& line : security_.for_controllers) keys.insert(line.substr(0, line.find('=')));
-    std::erase_if(keys, [](const std::string& key) { return key.find("ssl.key") != std::string::npos; });
+    std::erase_if(keys, is_own_certificate);
     return keys;
   }
 
@@ -604,8 +615,7 @@ class Planner {
       std::map<std::string, std::vector<std::string>> others;  // files, by what they say
       for (const Deployment::Node& node : cluster_.settings) {
         const std::string value = node.settings.value(key);
-        const bool is_default = key == "delete.topic.enable" && value.empty() && setting(key) == "true";
-        if (is_default || in_order(value) == in_order(setting(key))) continue;
+        if (is_same_value(key, value, setting(key))) continue;
         others[value.empty() ? "not set" : is_secret ? "another" : value].push_back(node.from);
       }
       if (others.empty()) continue;
@@ -617,8 +627,9 @@ class Planner {
         found.push_back({CheckState::kUnknown, what, fmt::format("It is {}: copy the right one.", is)});
       } else {
         found.push_back({CheckState::kProblem, what,
-                         fmt::format("The files below go by {}, but it is {}. Settle first which is right.",
-                                     setting(key), is)});
+                         fmt::format("It is {}; the other brokers have {}. Choose the value: the files below have "
+                                     "\"...\" for each setting that depends on it.",
+                                     is, setting(key))});
       }
     }
   }
@@ -850,7 +861,7 @@ class Planner {
         .id = "controllers",
         .title = "Start the controllers",
         .what = {"They find ZooKeeper and wait for the brokers; nothing changes for anybody."},
-        .files = {{"controller.properties", controller_properties()}},
+        .files = {{"controller.properties", undisputed(&Planner::controller_properties)}},
         .unavailable = {"nothing"},
         .signs = {{"active controller", controller_metric("ZkMigrationState"), "2"},
                   {"active controller", "transitioning from WAIT_FOR_CONTROLLER_QUORUM to WAIT_FOR_BROKERS", "", true}},
@@ -908,7 +919,7 @@ class Planner {
                                             (generated ? "broker.id.generation.enable=false\n" : "") +
                                             "zookeeper.metadata.migration.enable=true\n"
                                             "inter.broker.protocol.version=3.9\n" +
-                                            way_to_controllers()}},
+                                            undisputed(&Planner::way_to_controllers)}},
         .commands = {"bin/kafka-server-stop.sh", "bin/kafka-server-start.sh -daemon server.properties"},
         .unavailable = missing_in_a_roll(),
         .signs = {{"active controller", controller_metric("MigratingZkBrokerCount"),
@@ -1013,9 +1024,9 @@ class Planner {
   }
 
   [[nodiscard]] PlanStep second_roll() const {
-    std::string settings =
-        "process.roles=broker\n# the number that broker.id was:\nnode.id=...\n" + way_to_controllers();
-    settings += authorizer_lines();
+    std::string settings = "process.roles=broker\n# the number that broker.id was:\nnode.id=...\n";
+    settings += undisputed(&Planner::way_to_controllers);
+    settings += undisputed(&Planner::authorizer_lines);
     settings += "# removed: broker.id, inter.broker.protocol.version, control.plane.listener.name, zookeeper.*\n";
     std::vector<std::string> back{
         see_that_zookeeper_follows(),
@@ -1092,6 +1103,7 @@ ClusterToMigrate read_cluster_to_migrate(const std::vector<fs::path>& given) {
   std::vector<fs::path> settings;
   std::ranges::copy_if(paths, std::back_inserter(settings), is_deployment);
   Deployment deployment = read_deployment(settings);
+  add_settings_in_log_dirs(paths, deployment);
   cluster.releases = std::move(deployment.releases);
   for (Deployment::Node& node : deployment.nodes) {
     if (node.settings.contains("process.roles")) {

@@ -259,7 +259,9 @@ std::optional<Endpoint> read_endpoint(std::string name, std::string_view text) {
 }
 
 NodeSettings read_node_settings(const std::filesystem::path& path) {
-  return read_node_settings(path.string(), read_properties(path));
+  Properties settings = read_properties(path);
+  if (!settings.hidden_key.empty()) throw FileError(byte_order_mark_text(path.string(), settings.hidden_key));
+  return read_node_settings(path.string(), std::move(settings));
 }
 
 NodeSettings read_node_settings(const std::string& path, Properties settings) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <sstream>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -183,15 +184,32 @@ std::string property_line(std::string_view key, std::string_view value) {
   return property_escaped(key, "\\=: #!") + "=" + property_escaped(value, "\\");
 }
 
+std::string byte_order_mark_text(std::string_view file, std::string_view key) {
+  return fmt::format("{} begins with a UTF-8 byte order mark, which Kafka reads as part of the first key, so {} is not "
+                     "set",
+                     file, key);
+}
+
 Properties read_properties(const std::filesystem::path& path, FileEncoding encoding) {
   const scenario::TextFile read = scenario::read_text_file(path);
   if (!read.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), read.error));
+  if (read.text.starts_with("\xFF\xFE") || read.text.starts_with("\xFE\xFF")) {
+    throw FileError(path.string() + ": expected ISO 8859-1 or ASCII, found a UTF-16 byte order mark");
+  }
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  const bool has_mark = read.text.starts_with(kByteOrderMark);
+  const std::string text = read.text.substr(has_mark ? kByteOrderMark.size() : 0);
+  // Before a comment or an empty line, the mark only adds a key that Kafka ignores.
+  bool hides_key = has_mark && !entries(text.substr(0, text.find_first_of("\r\n"))).empty();
   Properties properties;
-  for (const std::string& line : entries(read.text)) {
+  for (const std::string& line : entries(text)) {
     const std::size_t end = end_of_key(line);
     std::string value = trimmed(std::string_view(line).substr(end));
     if (value.starts_with('=') || value.starts_with(':')) value = trimmed(std::string_view(value).substr(1));
-    properties[unescaped(std::string_view(line).substr(0, end), encoding)] = unescaped(value, encoding);
+    const std::string key = unescaped(std::string_view(line).substr(0, end), encoding);
+    properties[key] = unescaped(value, encoding);
+    if (key == properties.hidden_key) properties.hidden_key.clear();
+    if (std::exchange(hides_key, false)) properties.hidden_key = key;
   }
   return properties;
 }

@@ -22,6 +22,10 @@ struct Properties : std::map<std::string, std::string, std::less<>> {
   [[nodiscard]] std::vector<std::string> list(std::string_view key) const { return split_list(value(key)); }
   /// Whether that list has `part`.
   [[nodiscard]] bool has(std::string_view key, std::string_view part) const;
+
+  /// The key that directly follows a UTF-8 byte order mark, if any. The map has it, but java.util.Properties reads the
+  /// mark as part of the key.
+  std::string hidden_key{};
 };
 
 /// Nothing if the text is more or less than a number that fits.
@@ -41,6 +45,8 @@ enum class FileEncoding : std::uint8_t { kLatin1, kUtf8 };
 /// Keys and values are returned in UTF-8. Throws FileError.
 [[nodiscard]] Properties read_properties(const std::filesystem::path& path,
                                          FileEncoding encoding = FileEncoding::kLatin1);
+/// The diagnosis of a `hidden_key` in `file`.
+[[nodiscard]] std::string byte_order_mark_text(std::string_view file, std::string_view key);
 /// "key=value" in ASCII, escaped so that java.util.Properties reads exactly this key and value.
 [[nodiscard]] std::string property_line(std::string_view key, std::string_view value);
 

@@ -16,6 +16,7 @@
 #include "sim/scenario/newer_format.hpp"
 #include "sim/scenario/text_file.hpp"
 #include "sim/tools/config_values.hpp"
+#include "sim/tools/quorum_membership.hpp"
 #include "sim/tools/zookeeper_data.hpp"
 
 namespace kraftsim::tools {
@@ -128,16 +129,20 @@ void find_voters(Quorum& quorum, const DescribedQuorum& described) {
   if (metadata != nullptr && metadata->voters) {
     quorum.dynamic = true;
     quorum.voters = voters_in(*metadata->voters);
+    quorum.voters_may_be_outdated = std::ranges::any_of(quorum.members(), [&](const QuorumNode& node) {
+      const LogExtent& extent = node.corrupt_extent;
+      return std::pair(extent.epoch, extent.end_offset) > std::pair(metadata->last_epoch, metadata->end_offset);
+    });
     return;
   }
   quorum.voters = described.voters;
   quorum.dynamic = std::ranges::any_of(described.voters, [](const QuorumVoter& voter) {
     return !voter.directory_id.empty() && voter.directory_id != line(kraft::Uuid());
   });
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (quorum.voters.empty()) quorum.voters = voters_in(node.settings);
   }
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (!quorum.voters.empty() || !node.quorum_state) continue;
     for (const NodeId id : node.quorum_state->current_voters) quorum.voters.push_back({id});
   }
@@ -213,6 +218,19 @@ bool is_part_of_log(const fs::directory_entry& entry) {
   return entry.path().extension() == ".log" || entry.path().extension() == ".checkpoint";
 }
 
+bool is_node_configuration(const fs::path& file) {
+  if (file.extension() != ".properties") return false;
+  const Properties settings = read_properties(file);
+  return settings.contains("process.roles") || settings.contains("zookeeper.connect");
+}
+
+/// The id in the meta.properties of a directory; -1 without one.
+NodeId id_of_log_dir(const fs::path& folder) {
+  std::error_code error;
+  const fs::path meta = folder / "meta.properties";
+  return fs::exists(meta, error) ? settings_id(read_properties(meta)) : NodeId(-1);
+}
+
 bool has_known_end(const QuorumNode& node) { return node.has_log_dir && (node.metadata || node.unreadable.empty()); }
 
 std::string members(const std::vector<QuorumVoter>& members) {
@@ -229,7 +247,7 @@ std::string members(const std::vector<QuorumVoter>& members) {
 
 std::vector<QuorumVoter> observers(const Quorum& quorum) {
   std::vector<QuorumVoter> found;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (node.has_log_dir && !quorum.votes(node)) {
       found.push_back({node.id, node.meta.value("directory.id")});
     }
@@ -251,8 +269,15 @@ std::string QuorumNode::newer_format() const {
 bool Quorum::votes(const QuorumNode& node) const {
   const QuorumVoter* const listed = voter(node.id);
   const std::string directory = node.meta.value("directory.id");
-  return listed != nullptr &&
-         (!dynamic || listed->directory_id.empty() || directory.empty() || directory == listed->directory_id);
+  if (listed == nullptr || !node.is_member()) return false;
+  if (voters_may_be_outdated && !node.unreadable.empty()) return true;
+  return !dynamic || listed->directory_id.empty() || directory.empty() || directory == listed->directory_id;
+}
+
+std::vector<std::reference_wrapper<const QuorumNode>> Quorum::members() const {
+  std::vector<std::reference_wrapper<const QuorumNode>> found;
+  std::ranges::copy_if(nodes, std::back_inserter(found), &QuorumNode::is_member);
+  return found;
 }
 
 NodeId QuorumNode::configured_id() const { return settings_id(settings); }
@@ -263,22 +288,23 @@ const QuorumVoter* Quorum::voter(NodeId id) const {
 }
 
 const QuorumNode* Quorum::node(NodeId id) const {
-  const auto found = std::ranges::find(nodes, id, &QuorumNode::id);
+  const auto found =
+      std::ranges::find_if(nodes, [&](const QuorumNode& node) { return node.id == id && node.is_member(); });
   return found == nodes.end() ? nullptr : &*found;
 }
 
 const ClusterState* Quorum::newest_metadata() const {
   const auto how_far = [](const QuorumNode& node) {
-    return node.metadata ? std::pair(node.metadata->last_epoch, node.metadata->end_offset)
-                         : std::pair(std::int64_t{-1}, std::int64_t{-1});
+    return node.metadata && node.is_member() ? std::pair(node.metadata->last_epoch, node.metadata->end_offset)
+                                             : std::pair(std::int64_t{-1}, std::int64_t{-1});
   };
   const auto newest = std::ranges::max_element(nodes, {}, how_far);
-  return newest == nodes.end() || !newest->metadata ? nullptr : &*newest->metadata;
+  return newest == nodes.end() || !newest->metadata || !newest->is_member() ? nullptr : &*newest->metadata;
 }
 
 QuorumStateFile Quorum::latest() const {
   QuorumStateFile latest;
-  for (const QuorumNode& node : nodes) {
+  for (const QuorumNode& node : members()) {
     if (!node.quorum_state) continue;
     const QuorumStateFile& state = *node.quorum_state;
     const bool tells_more = state.leader_epoch == latest.leader_epoch && latest.leader_id < 0;
@@ -315,10 +341,7 @@ std::vector<fs::path> look_into(const fs::path& path) {
     if (entry.path().filename() == "lost+found") continue;  // of a disk that holds nothing yet
     any = true;
     if (is_part_of_log(entry)) return {path};  // a copy of what lies in the log's folder
-    if (entry.path().extension() == ".properties") {
-      const Properties settings = read_properties(entry.path());
-      if (settings.contains("process.roles") || settings.contains("zookeeper.connect")) found.push_back(entry.path());
-    }
+    if (is_node_configuration(entry.path())) found.push_back(entry.path());
     if (!entry.is_directory(error)) continue;
     if (is_log_dir(entry.path()) || is_zookeeper_data(entry.path())) found.push_back(entry.path());
   }
@@ -330,6 +353,38 @@ std::vector<fs::path> look_into(const fs::path& path) {
   }
   std::ranges::sort(found);
   return found.empty() ? std::vector{path} : found;
+}
+
+std::vector<std::string> add_settings_in_log_dirs(const std::vector<fs::path>& paths, Deployment& deployment) {
+  std::set<NodeId> configured;
+  for (const Deployment::Node& node : deployment.nodes) {
+    const NodeId around = node.is_whole ? id_of_log_dir(fs::path(node.from).parent_path()) : NodeId(-1);
+    configured.insert(around.value() >= 0 ? around : settings_id(node.settings));
+  }
+  std::vector<std::string> unread;
+  for (const fs::path& path : paths) {
+    const NodeId id = id_of_log_dir(path);
+    if (id.value() < 0 || configured.contains(id)) continue;
+    std::vector<std::string> files;
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(path, error)) {
+      try {
+        if (is_node_configuration(entry.path())) files.push_back(entry.path().string());
+      } catch (const FileError&) {
+        unread.push_back(entry.path().string());
+      }
+    }
+    const std::string usual = (path / "server.properties").string();
+    if (std::ranges::count(files, usual) > 0) files = {usual};
+    if (files.size() == 1) {
+      deployment.nodes.push_back({files.front(), read_properties(files.front()), /*is_whole=*/true});
+      configured.insert(id);
+    } else {
+      unread.insert(unread.end(), files.begin(), files.end());
+    }
+  }
+  std::ranges::sort(unread);
+  return unread;
 }
 
 QuorumNode read_disk(const fs::path& path) {
@@ -363,6 +418,13 @@ QuorumNode read_log_dir(const fs::path& path) {
   const fs::path state = partition / "quorum-state";
   if (fs::exists(state, error)) attempt([&] { node.quorum_state = read_quorum_state(state); });
   attempt([&] { node.metadata = read_cluster_state(path); });
+  if (node.unreadable_cause == FileError::Cause::kCorruptLog) {
+    try {
+      node.corrupt_extent = read_log_extent(partition);
+    } catch (const FileError&) {
+      node.unreadable_cause = FileError::Cause::kOther;  // an inaccessible segment may contain anything
+    }
+  }
   return node;
 }
 
@@ -372,6 +434,7 @@ Quorum make_quorum(std::vector<QuorumNode> nodes, std::vector<Deployment::Node> 
   give_settings(settings, quorum.nodes);
   for (Deployment::Node& file : settings) take_settings(quorum.nodes.emplace_back(QuorumNode{.path = file.from}), file);
   std::ranges::stable_sort(quorum.nodes, {}, &QuorumNode::id);
+  find_membership(quorum.nodes);
   find_voters(quorum, described);
   return quorum;
 }
@@ -397,7 +460,9 @@ Quorum read_quorum(const std::vector<fs::path>& paths) {
     }
   }
   Deployment deployment = read_deployment(settings);
+  std::vector<std::string> unread = add_settings_in_log_dirs(all, deployment);
   Quorum quorum = make_quorum(std::move(nodes), std::move(deployment.nodes));
+  quorum.unread_settings = std::move(unread);
   quorum.releases = std::move(deployment.releases);
   return quorum;
 }
@@ -407,7 +472,7 @@ std::string status(const Quorum& quorum) {
   std::string cluster_id;
   std::int64_t most = 0;
   std::int64_t least = std::numeric_limits<std::int64_t>::max();
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (cluster_id.empty()) cluster_id = node.meta.value("cluster.id");
     if (quorum.voter(node.id) == nullptr || !node.has_log_dir) continue;
     most = std::max(most, node.end_offset());
@@ -436,16 +501,18 @@ std::string replication(const Quorum& quorum) {
       {"NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"}};
   const std::int64_t leader = quorum.latest().leader_id;
   std::int64_t most = 0;
-  for (const QuorumNode& node : quorum.nodes) most = std::max(most, node.end_offset());
+  for (const QuorumNode& node : quorum.members()) most = std::max(most, node.end_offset());
   const auto add = [&](const char* role, auto belongs) {
-    for (const QuorumNode& node : quorum.nodes) {
+    for (const QuorumNode& node : quorum.members()) {
       if (!node.has_log_dir || !belongs(node)) continue;
       rows.push_back({line(node.id), node.meta.value("directory.id"),
                       std::to_string(has_known_end(node) ? node.end_offset() : -1),
                       std::to_string(has_known_end(node) ? most - node.end_offset() : -1), "-1", "-1", role});
     }
   };
-  const auto leads = [&](const QuorumNode& node) { return leader >= 0 && node.id.value() == leader; };
+  const auto leads = [&](const QuorumNode& node) {
+    return leader >= 0 && node.id.value() == leader && (quorum.votes(node) || quorum.voter(node.id) == nullptr);
+  };
   const auto votes = [&](const QuorumNode& node) { return quorum.votes(node); };
   add("Leader", leads);
   add("Follower", [&](const QuorumNode& node) { return votes(node) && !leads(node); });

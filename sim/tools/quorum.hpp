@@ -3,7 +3,9 @@
 // `status` and `replication` say it in the words of kafka-metadata-quorum; quorum_problems.hpp says what is wrong.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,6 +13,7 @@
 
 #include "sim/tools/cluster_state.hpp"
 #include "sim/tools/deployment.hpp"
+#include "sim/tools/log_extent.hpp"
 #include "sim/tools/properties.hpp"
 
 namespace kraftsim::tools {
@@ -30,6 +33,12 @@ struct BootstrapFile {
 };
 
 struct QuorumNode {
+  enum class Membership : std::uint8_t {
+    kMember,
+    kOtherCluster,  // its directory has another cluster id
+    kOtherQuorum,   // it has this cluster's id and a conflicting voter set
+  };
+
   std::string path;  // of its log directory, or of its settings if there is none
   kraft::NodeId id{-1};   // of its disk; where that has none, of its settings
   Properties meta{};      // meta.properties; empty: there is no such file
@@ -43,7 +52,10 @@ struct QuorumNode {
   std::string unreadable{};  // why there is no metadata, though there are files
   FileError::Cause unreadable_cause = FileError::Cause::kOther;
   bool has_partitions = false;  // the log directory also contains topic data
+  LogExtent corrupt_extent{};   // how far the log reaches if it is corrupt
+  Membership membership = Membership::kMember;
 
+  [[nodiscard]] bool is_member() const { return membership == Membership::kMember; }
   /// Describes what is newer than this kraftsim in its files; empty if nothing is.
   [[nodiscard]] std::string newer_format() const;
   [[nodiscard]] bool is_controller() const;
@@ -71,12 +83,17 @@ struct Quorum {
   bool dynamic = false;  // the voters are in the log (kraft.version 1)
   bool voters_are_assumed = false;   // they are the registered controllers, which may include observers
   std::set<std::string> releases{};  // of Kafka, where the deployment files name them
+  bool voters_may_be_outdated = false;  // a corrupt log reaches beyond the one that they were read from
+  std::vector<std::string> unread_settings{};  // files in the log directories that were found and not read
 
+  /// The nodes without those of another cluster or quorum.
+  [[nodiscard]] std::vector<std::reference_wrapper<const QuorumNode>> members() const;
   /// Whether the node is a voter, and has the directory that the voter set records.
   [[nodiscard]] bool votes(const QuorumNode& node) const;
   [[nodiscard]] const QuorumVoter* voter(kraft::NodeId id) const;
+  /// The member with this id.
   [[nodiscard]] const QuorumNode* node(kraft::NodeId id) const;
-  /// The metadata of the node whose log reaches farthest; nullptr if there is none.
+  /// The metadata of the member whose log reaches farthest; nullptr if there is none.
   [[nodiscard]] const ClusterState* newest_metadata() const;
   /// What the newest quorum-state says.
   [[nodiscard]] QuorumStateFile latest() const;
@@ -88,6 +105,10 @@ struct Quorum {
 /// what lies there, ZooKeeper's data included; __cluster_metadata-0 for the log directory around it; any other path for
 /// itself. Throws FileError if a folder holds something else.
 [[nodiscard]] std::vector<std::filesystem::path> look_into(const std::filesystem::path& path);
+/// Adds the configuration that lies beside meta.properties in each of `paths`, unless `deployment` already has one for
+/// that node. Returns the files that were not read because it is unclear which of several is in use.
+std::vector<std::string> add_settings_in_log_dirs(const std::vector<std::filesystem::path>& paths,
+                                                  Deployment& deployment);
 /// A node by its `log.dirs` or `metadata.log.dir`.
 [[nodiscard]] QuorumNode read_log_dir(const std::filesystem::path& path);
 /// The same of a folder that may be a copy of the metadata log alone, which tells nothing of its node. Throws

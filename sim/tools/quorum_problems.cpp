@@ -51,6 +51,7 @@ void id_given_twice(const Quorum& quorum, Problems& problems) {
     const QuorumNode& a = quorum.nodes[i - 1];
     const QuorumNode& b = quorum.nodes[i];
     if (a.id != b.id || a.id.value() < 0) continue;
+    if (a.membership != b.membership && a.meta.value("cluster.id") != b.meta.value("cluster.id")) continue;
     const std::string directory = a.meta.value("directory.id");
     const bool by_settings = !a.settings.empty() && !b.settings.empty() && (a.meta.empty() || b.meta.empty());
     const bool is_copy = !directory.empty() && directory == b.meta.value("directory.id");
@@ -83,7 +84,8 @@ void another_node_id(const Quorum& quorum, Problems& problems) {
     const std::string id = said.value() < 0 ? "has no node.id" : "says node.id=" + line(said);
     problems.push_back({fmt::format("{} {}, and its disk, {}, is node {}'s: Kafka does not start", node.settings_from,
                                     id, node.path, node.id.value()),
-                        Advice(Remedy::kRestoreNodeId, {line(node.id), node.settings_from})});
+                        node.is_member() ? Advice(Remedy::kRestoreNodeId, {line(node.id), node.settings_from})
+                                         : Advice(KafkaDocs::kProvisioning)});
   }
 }
 
@@ -120,12 +122,26 @@ std::string cluster_of(const QuorumNode& node) {
   return (node.meta.empty() ? node.settings : node.meta).value("cluster.id");
 }
 
-/// A node whose log is intact, from a majority of such voters other than `node`; nullptr if the given files show no
-/// such majority. Without one, the files of `node` may be the last copy of committed metadata.
+std::int64_t latest_epoch(const QuorumNode& node) {
+  return std::max(node.quorum_state ? node.quorum_state->leader_epoch : 0,
+                  node.metadata ? node.metadata->last_epoch : node.corrupt_extent.epoch);
+}
+
+/// Whether the corrupt files of `node` have a record or an epoch that the intact log of `other` lacks.
+bool is_ahead_of(const QuorumNode& node, const QuorumNode& other) {
+  return node.unreadable_cause == FileError::Cause::kCorruptLog &&
+         (node.corrupt_extent.end_offset > other.end_offset() ||
+          node.corrupt_extent.epoch > other.metadata->last_epoch || latest_epoch(node) > latest_epoch(other));
+}
+
+/// A node whose log is intact and not behind that of `node`, from a majority of such voters; nullptr if the given files
+/// show no such majority. Without one, the files of `node` may be the last copy of committed metadata.
 const QuorumNode* intact_majority_without(const Quorum& quorum, const QuorumNode& node) {
+  if (quorum.voters_may_be_outdated) return nullptr;
   std::map<std::string, std::set<NodeId>> intact;  // by cluster id
   for (const QuorumNode& other : quorum.nodes) {
     if (other.id == node.id || !quorum.votes(other) || !other.unreadable.empty() || other.end_offset() == 0) continue;
+    if (is_ahead_of(node, other)) continue;
     std::set<NodeId>& voters = intact[cluster_of(other)];
     voters.insert(other.id);
     if (2 * voters.size() > quorum.voters.size() && !cluster_of(other).empty()) return &other;
@@ -158,6 +174,29 @@ void another_cluster(const Quorum& quorum, Problems& problems) {
       problems);
 }
 
+/// Formatting with --standalone or --initial-controllers writes a voter set, which the node uses until it fetches one.
+void another_quorum(const Quorum& quorum, Problems& problems) {
+  std::set<std::int32_t> ours;
+  for (const QuorumVoter& voter : quorum.voters) ours.insert(voter.id.value());
+  for (const QuorumNode& node : quorum.nodes) {
+    if (node.membership != QuorumNode::Membership::kOtherQuorum) continue;
+    std::set<std::int32_t> own;
+    if (node.metadata->voters) {
+      for (const auto& voter : node.metadata->voters->voters) own.insert(voter.voter_id.value());
+    }
+    const std::string consequence =
+        node.end_offset() == 0
+            ? "It was formatted with --standalone or --initial-controllers, and can form a second quorum"
+            : "Its log belongs to a second quorum, and both logs may contain committed records";
+    problems.push_back(
+        {fmt::format("{} has this cluster's id and a conflicting voter set: {} in its own log, [{}]{} in the others. "
+                     "{}. The node must not start on this directory",
+                     named(node), own.empty() ? "static voters" : fmt::format("[{}]", fmt::join(own, ", ")),
+                     fmt::join(ours, ", "), own == ours ? " with other directory ids" : "", consequence),
+         Advice(KafkaDocs::kProvisioning)});
+  }
+}
+
 void not_formatted(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.nodes) {
     if (!node.has_log_dir || !node.meta.empty()) continue;
@@ -183,9 +222,10 @@ void log_cannot_be_read(const Quorum& quorum, Problems& problems) {
         problem.advice =
             Advice(Remedy::kRefetchMetadata, {(std::filesystem::path(node.path) / "__cluster_metadata-0").string()});
       } else {
-        problem.what +=
-            ". The given files do not show a majority of voters with intact logs, so this "
-            "__cluster_metadata-0 may contain the last copy of committed metadata";
+        problem.what += fmt::format(
+            ". Its files reach offset {} and epoch {}. The given files do not show a majority of voters with intact "
+            "logs that reach as far, so this __cluster_metadata-0 may contain the last copy of committed metadata",
+            node.corrupt_extent.end_offset, latest_epoch(node));
         problem.advice = Advice(KafkaDocs::kDiskReplacement);
       }
     }
@@ -271,7 +311,7 @@ void settings_are_refused(const Quorum& quorum, Problems& problems) {
 /// QuorumState.initialize compares the two up to Kafka 3.7.
 void voters_were_edited(const Quorum& quorum, Problems& problems) {
   if (quorum.dynamic) return;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (!node.quorum_state || has_unresolved_topology(node)) continue;
     std::set<std::int32_t> stored;
     std::set<std::int32_t> configured;
@@ -294,7 +334,7 @@ void lost_its_voters(const Quorum& quorum, Problems& problems) {
   const ClusterState* const metadata = quorum.newest_metadata();
   if (quorum.dynamic || metadata == nullptr || metadata->end_offset == 0) return;
   std::vector<std::string> names;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (node.is_controller() && node.settings.list("controller.quorum.voters").empty() &&
         !node.settings.list("controller.quorum.bootstrap.servers").empty()) {
       names.push_back(named(node));
@@ -311,8 +351,8 @@ void lost_its_voters(const Quorum& quorum, Problems& problems) {
 
 /// Of the voters' endpoints in the log, a node looks for the one with the name of its own first controller listener.
 void another_listener(const Quorum& quorum, Problems& problems) {
-  if (!quorum.dynamic) return;
-  for (const QuorumNode& node : quorum.nodes) {
+  if (!quorum.dynamic || quorum.voters_may_be_outdated) return;
+  for (const QuorumNode& node : quorum.members()) {
     const std::vector<std::string> names = node.settings.list("controller.listener.names");
     if (names.empty() || has_placeholder(names.front())) continue;
     const std::string name = in_capitals(names.front());
@@ -406,11 +446,11 @@ void listener_is_missing(const Quorum& quorum, Problems& problems) {
 
 /// Under kraft.version 1 the log alone says who votes (KIP-853).
 void settings_and_log_disagree(const Quorum& quorum, Problems& problems) {
-  if (!quorum.dynamic) return;
+  if (!quorum.dynamic || quorum.voters_may_be_outdated) return;
   std::set<std::string> in_log;
   for (const QuorumVoter& voter : quorum.voters) in_log.insert(line(voter.id));
   std::map<std::set<std::string>, std::vector<std::string>> configured;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (has_placeholder(node.settings.value("controller.quorum.voters"))) continue;
     std::set<std::string> ids;
     for (const std::string& voter : node.settings.list("controller.quorum.voters")) {
@@ -425,7 +465,21 @@ void settings_and_log_disagree(const Quorum& quorum, Problems& problems) {
   }
 }
 
+/// Kafka writes a new directory.id into a meta.properties that lacks one (KafkaRaftServer.initializeLogDirs).
+void lacks_directory_id(const Quorum& quorum, Problems& problems) {
+  if (!quorum.dynamic) return;
+  for (const QuorumNode& node : quorum.members()) {
+    if (!quorum.votes(node) || !node.metadata || node.meta.empty() || node.meta.contains("directory.id")) continue;
+    problems.push_back(
+        {fmt::format("meta.properties of {} has no directory.id, and the voter set has {} for this node: Kafka "
+                     "generates another id at the next start, and the node then does not count as that voter",
+                     named(node), quorum.voter(node.id)->directory_id),
+         Advice(KafkaDocs::kDiskReplacement)});
+  }
+}
+
 void another_disk(const Quorum& quorum, Problems& problems) {
+  if (quorum.voters_may_be_outdated) return;
   const auto is_replaced = [&](const QuorumNode& node) {
     const auto is_voting_directory = [&](const QuorumNode& other) {
       return other.id == node.id && quorum.votes(other);
@@ -435,7 +489,7 @@ void another_disk(const Quorum& quorum, Problems& problems) {
   };
   const bool can_elect = 2 * std::ranges::count_if(quorum.nodes, is_replaced) < std::ssize(quorum.voters);
   for (const QuorumNode& node : quorum.nodes) {
-    if (!is_replaced(node)) continue;
+    if (!node.is_member() || !is_replaced(node)) continue;
     problems.push_back(can_elect ? cluster::new_disk(named(node), node.id, node.meta.value("directory.id"),
                                                      quorum.voter(node.id)->directory_id)
                                  : cluster::new_disk_without_majority(named(node), {}));
@@ -443,7 +497,7 @@ void another_disk(const Quorum& quorum, Problems& problems) {
 }
 
 void two_voters(const Quorum& quorum, Problems& problems) {
-  if (quorum.voters.size() != 2 || quorum.voters_are_assumed) return;
+  if (quorum.voters.size() != 2 || quorum.voters_are_assumed || quorum.voters_may_be_outdated) return;
   problems.push_back(cluster::two_voters(quorum.dynamic));
 }
 
@@ -472,7 +526,7 @@ void votes_were_split(const Quorum& quorum, Problems& problems) {
   if (latest.leader_id >= 0 || latest.leader_epoch == 0) return;
   std::vector<std::string> votes;
   std::map<std::int64_t, std::size_t> counts;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (quorum.voter(node.id) == nullptr || !node.quorum_state || node.quorum_state->voted_id < 0) continue;
     if (node.quorum_state->leader_epoch != latest.leader_epoch) continue;
     votes.push_back(fmt::format("{} for {}", node.id.value(), node.quorum_state->voted_id));
@@ -492,7 +546,7 @@ void votes_were_split(const Quorum& quorum, Problems& problems) {
 void later_epoch_elsewhere(const Quorum& quorum, Problems& problems) {
   const QuorumNode* ahead = nullptr;
   const QuorumNode* leader = nullptr;
-  for (const QuorumNode& node : quorum.nodes) {
+  for (const QuorumNode& node : quorum.members()) {
     if (quorum.voter(node.id) == nullptr || !node.quorum_state) continue;
     const QuorumStateFile& state = *node.quorum_state;
     if (state.leader_id == node.id.value()) leader = &node;
@@ -535,13 +589,18 @@ std::vector<Problem> find_problems(const Quorum& quorum) {
     for (Problem& problem : problems) problem.advice = {};
     return problems;
   }
-  for (const auto look : {id_given_twice,      another_node_id,           another_cluster,      not_formatted,
-                          log_cannot_be_read,  configured_differently,    one_address_for_all,  knows_no_controller,
-                          lost_its_voters,     settings_are_refused,      find_refused_values,  find_overridden_min_isr,
-                          voters_were_edited,  listener_is_missing,       another_listener,     different_protocols,
-                          another_port,        settings_and_log_disagree, another_disk,         two_voters,
-                          bootstrap_too_large, votes_were_split,          later_epoch_elsewhere}) {
+  for (const auto look :
+       {id_given_twice, another_node_id, another_cluster, another_quorum, not_formatted, log_cannot_be_read,
+        configured_differently, one_address_for_all, knows_no_controller, lost_its_voters, settings_are_refused,
+        find_refused_values, find_overridden_min_isr, voters_were_edited, listener_is_missing, another_listener,
+        different_protocols, another_port, settings_and_log_disagree, lacks_directory_id, another_disk, two_voters,
+        bootstrap_too_large, votes_were_split, later_epoch_elsewhere}) {
     look(quorum, problems);
+  }
+  if (std::ranges::count(quorum.nodes, QuorumNode::Membership::kOtherQuorum, &QuorumNode::membership) > 0) {
+    for (Problem& problem : problems) {  // most remedies start a node
+      if (problem.advice.is_remedy()) problem.advice = Advice(KafkaDocs::kProvisioning);
+    }
   }
   return problems;
 }

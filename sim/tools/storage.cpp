@@ -192,6 +192,7 @@ Properties read_meta(const fs::path& dir) {
   const fs::path path = dir / "meta.properties";
   const Properties all = read_properties(path);
   const auto fail = [&](std::string_view what) { throw FileError(fmt::format("{}: {}", path.string(), what)); };
+  if (!all.hidden_key.empty()) throw FileError(byte_order_mark_text(path.string(), all.hidden_key));
   const std::string version = all.contains("version") ? all.value("version") : "0";
   if (to_number<int>(version) > 1) fail(scenario::newer_than_kraftsim("version " + version));
   if (version != "0" && version != "1") fail("version is neither 0 nor 1");
@@ -256,6 +257,19 @@ void expect_ours(const Directories& found, const NodeSettings& node, const std::
   }
 }
 
+/// A directory that has lost only its meta.properties is not empty. Files that an interrupted format left are no log.
+void expect_no_metadata_log(const std::string& dir) {
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(fs::path(dir) / "__cluster_metadata-0", error)) {
+    const fs::path& file = entry.path();
+    const bool has_records = file.extension() == ".log" && entry.file_size(error) > 0;
+    if (!has_records && name_of(file).offset == 0 && file.filename() != "quorum-state") continue;
+    throw FileError(fmt::format("{}: it has a metadata log and no meta.properties. Formatting would give the log a new "
+                                "identity, so nothing was written; {}",
+                                dir, line(cluster::Advice(cluster::KafkaDocs::kProvisioning))));
+  }
+}
+
 FormatPlan::Directory plan(const std::string& dir, const NodeSettings& node, const FormatRequest& request,
                            const kraft::records::MetadataRecords& records, const Voters& voters) {
   FormatPlan::Directory planned{.path = dir, .kind = "data directory"};
@@ -305,6 +319,7 @@ FormatPlan plan_format(const NodeSettings& node, const FormatRequest& request) {
   if (found.empty.empty() && found.formatted.empty()) {
     throw FileError("no log directory can be used: " + found.unreadable.begin()->second);
   }
+  std::ranges::for_each(found.empty, expect_no_metadata_log);
   FormatPlan planned{.unreadable = found.unreadable,
                      .metadata_version = std::string(metadata::metadata_version_name(levels.at(kRelease)))};
   for (const std::string& dir : found.empty) planned.directories.push_back(plan(dir, node, request, records, voters));

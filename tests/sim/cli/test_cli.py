@@ -863,9 +863,9 @@ def test_a_plan_tells_where_brokers_differ_in_what_controllers_take_over(tmp_pat
 
     assert not problems(**{"zookeeper.connect": "b:2181,a:2181/kafka", "log.retention.hours": "9"})[0]
     found, settings = problems(**{"zookeeper.connect": "a:2181,b:2181", "min.insync.replicas": "1", "super.users": "User:x"})
-    assert "min.insync.replicas=2\n" in settings and "zookeeper.connect=a:2181,b:2181/kafka\n" in settings
+    assert "min.insync.replicas=...\n" in settings and "zookeeper.connect=...\n" in settings
     assert list(found) == [f"All brokers have the same {key}." for key in ("min.insync.replicas", "super.users", "zookeeper.connect")]
-    assert f"go by 2, but it is 1 in {tmp_path}/1.properties." in found["All brokers have the same min.insync.replicas."]
+    assert f"1 in {tmp_path}/1.properties; the other brokers have 2." in found["All brokers have the same min.insync.replicas."]
 
 
 def test_a_plan_takes_the_brokers_settings_beside_a_scenario(write, tmp_path):

@@ -146,6 +146,7 @@ def test_a_second_log_directory_is_neither_a_duplicate_node_nor_a_new_disk(cli, 
 
 
 def test_checks_without_their_files_are_unknown(cli, nodes):
+    (nodes[0] / "server.properties").unlink()
     done = cli("quorum", "describe", nodes[0])
     assert done.returncode == 0 and re.search(r"MaxFollowerLag: +-1", done.stdout)
     assert re.search(r"unknown: .* of node 2, 3, 101.*: no log directory", done.stderr)
@@ -211,3 +212,47 @@ def test_min_isr_on_the_brokers_alone_is_overridden(cli, tmp_path):
     assert json.loads(done.stdout)["cluster"]["controllers"]["config"]["min.insync.replicas"] == 1
     (tmp_path / "c.properties").write_text(CONTROLLER + "min.insync.replicas=2\n")
     assert "min.insync.replicas" not in cli("import", *files).stderr
+
+
+@pytest.mark.parametrize("command", [("quorum", "describe"), ("import",)])
+@pytest.mark.parametrize(
+    ("interval", "files", "label"), [(20000, "bc", "problem"), (5000, "bc", "warning"), (20000, "b", "warning")]
+)
+def test_both_commands_report_conflicting_timeouts(cli, tmp_path, command, interval, files, label):
+    (tmp_path / "c.properties").write_text(CONTROLLER)
+    (tmp_path / "b.properties").write_text(f"{BROKER}broker.heartbeat.interval.ms={interval}\n")
+    done = cli(*command, *(f"{name}.properties" for name in files))
+    assert f"{label}: broker.heartbeat.interval.ms" in done.stderr
+    assert done.returncode == (label == "problem" and command != ("import",))
+
+
+def test_import_states_the_replication_of_its_workload(cli, nodes, tmp_path):
+    (nodes[0] / "server.properties").unlink()
+    done = cli("import", nodes[0])
+    assert json.loads(done.stdout)["workload"][0]["create_topics"]["replication"] == 3 and "problem:" not in done.stderr
+    (tmp_path / "b.properties").write_text(BROKER + "node.id=101\ndefault.replication.factor=1\n")
+    assert (
+        json.loads(cli("import", nodes[0], "b.properties").stdout)["workload"][0]["create_topics"]["replication"] == 1
+    )
+
+
+@pytest.mark.parametrize(
+    ("command", "text"),
+    [
+        (("quorum", "describe"), "process.roles=broker\nnode.id=2\n" + COMMON),
+        (("import",), "process.roles=broker\nnode.id=2\n" + COMMON),
+        (("storage", "format", "-t", "x", "-c"), "node.id=2\nprocess.roles=broker\nlog.dirs=disk\n" + COMMON),
+        (("plan", "migration", "--no-runs", "--format", "json"), "broker.id=1\nzookeeper.connect=z:2181\n"),
+    ],
+    ids=["describe", "import", "format", "plan"],
+)
+def test_a_byte_order_mark_is_named_if_it_hides_a_key(cli, tmp_path, command, text):
+    def printed(content: str, encoding: str) -> str:
+        (tmp_path / "b.properties").write_text(content, encoding=encoding)
+        done = cli(*command, "b.properties")
+        return done.stdout + done.stderr
+
+    hidden = printed(text, "utf-8-sig")
+    assert re.search(f"UTF-8 byte order mark.* {text.split('=')[0]} is not set", hidden) and "is missing" not in hidden
+    assert "byte order mark" not in printed("# a comment\n" + text, "utf-8-sig")
+    assert "UTF-16 byte order mark" in printed(text, "utf-16")

@@ -183,3 +183,34 @@ def test_differences_of_the_last_patch_release_are_named(plan, data):
     result = plan(data, settings="alter.config.policy.class.name=a.B")
     assert result.check(LEFT_BEHIND)["state"] == "check" and "3.9.2" in result.check(LEFT_BEHIND)["how"]
     assert "alter.config.policy.kraft.compatibility.enable" in result.check("The AlterConfigPolicy")["how"]
+
+
+@pytest.mark.parametrize(
+    ("common", "odd", "key", "steps"),
+    [
+        ("", "unclean.leader.election.enable=true", None, ["controllers"]),
+        ("min.insync.replicas=2", "min.insync.replicas=1", None, ["controllers"]),
+        ("log.retention.hours=1", "log.retention.hours=9", None, ["controllers"]),
+        ("", AUTHORIZER, None, ["controllers", "brokers_kraft"]),
+        (
+            "",
+            "security.inter.broker.protocol=SSL",
+            "listener.security.protocol.map",
+            ["controllers", "brokers_migrating", "brokers_kraft"],
+        ),
+    ],
+)
+def test_a_setting_on_which_brokers_disagree_is_left_open(plan, tmp_path, common, odd, key, steps):
+    (tmp_path / "odd.properties").write_text(f"broker.id=103\nzookeeper.connect=z:2181\n{odd}")
+    result = plan(tmp_path / "odd.properties", settings=common, brokers=(101, 102))
+    key = key or odd.split("=")[0]
+    for step in steps:
+        assert [line for line in result.lines(step) if line.startswith(key)] == [f"{key}=..."]
+        assert "#   1 of 3: " in "".join(result.step(step)["files"].values())
+
+
+def test_a_stated_default_is_no_disagreement(plan, tmp_path):
+    line = "unclean.leader.election.enable=false"
+    (tmp_path / "odd.properties").write_text(f"broker.id=103\nzookeeper.connect=z:2181\n{line}")
+    result = plan(tmp_path / "odd.properties")
+    assert line in result.lines() and "problem" not in [check["state"] for check in result["checks"]]
