@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import base64
 import csv
 import json
 import os
 import shutil
 import subprocess
 import tarfile
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -145,3 +147,10 @@ def test_released_replay_files_run_and_say_that_the_simulator_changed(tmp_path: 
     scenario["replay"]["digest"] = done.stdout.split("digest ")[1][:16]
     paths[0].write_text(json.dumps(scenario))
     assert "differs" not in kraftsim("replay", paths[0]).stdout
+
+
+def test_the_scenario_in_a_released_playground_link_runs(tmp_path: Path) -> None:
+    fragment = (HERE / "b66ebc8.link").read_text().strip().removeprefix("#run=")
+    (tmp_path / "link.json").write_bytes(zlib.decompress(base64.urlsafe_b64decode(fragment + "=="), wbits=-15))
+    done = kraftsim("replay", tmp_path / "link.json")
+    assert done.returncode == 0 and "the simulator has changed" in done.stdout

@@ -77,6 +77,10 @@ try {
   const link = await page.evaluate(() => window.copied);
   const theirs = await open({}, link);
   expect(await theirs.locator("#text").inputValue() === file, `a link of ${link.length} characters holds the run`);
+  const released = await open({}, address + readFileSync("tests/compat/b66ebc8.link", "utf8").trim());
+  await released.waitForFunction(() => document.querySelector("#happened").textContent.includes("shared with you"));
+  expect((await released.locator("#happened").textContent()).includes("the simulator has changed"),
+         "a link of an earlier release runs, and says that the simulator has changed");
 
   // ---- ZooKeeper, a scene, a mistake, the keyboard ----
   const other = await open({viewport: {width: 1280, height: 900}});
