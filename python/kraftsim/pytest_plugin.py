@@ -274,6 +274,11 @@ def _shown(path: Path) -> str:
 def _add(files: dict[Path, str | bytes], path: Path, scenario: kraftsim.Scenario) -> str:
     """Adds a scenario to `files`, with the profile that stood beside it. Returns the path, for a shell."""
     files[path] = scenario.text
+    document = scenario.to_dict()
+    if checkpoint := document.get("cluster", {}).get("checkpoint"):
+        moved = os.path.relpath((Path(scenario.path).parent / checkpoint).resolve(), path.parent.resolve())
+        document["cluster"]["checkpoint"] = moved
+        files[path] = json.dumps(document, indent=2) + "\n"
     profile = Path("profiles", f"{scenario.to_dict().get('profile')}.json")
     beside = Path(scenario.path).parent / profile
     if beside.is_file():

@@ -3,6 +3,8 @@ from __future__ import annotations
 
 import json
 import subprocess
+import tarfile
+from pathlib import Path
 
 import pytest
 
@@ -193,3 +195,12 @@ def test_options_that_make_no_sense_are_named(project, options, said):
     result = project.run_pytest(*options)
     assert result.ret == pytest.ExitCode.USAGE_ERROR and said in result.stderr.str()
     assert "Traceback" not in result.stderr.str()
+
+
+def test_a_saved_scenario_finds_its_checkpoint(project):
+    with tarfile.open(Path(__file__).resolve().parents[1] / "interop/kafka_metadata.tar.xz") as archive:
+        snapshot = archive.extractfile(f"./controller-1/__cluster_metadata-0/{5073:020}-{7:010}.checkpoint").read()
+    (project.path / "topics.checkpoint").write_bytes(snapshot)
+    project.write("cluster", MISSED | {"cluster": {"brokers": {"count": 3}, "checkpoint": "topics.checkpoint"}})
+    project.run_pytest()
+    assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "violated"
