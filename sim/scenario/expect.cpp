@@ -2,6 +2,7 @@
 #include "sim/scenario/expect.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/measure/chronicle.hpp"
 #include "sim/measure/lower_bounds.hpp"
@@ -69,10 +70,14 @@ ExpectationResult judge(const Expectation& expected, std::optional<kraft::Durati
 
 /// Whether every value in the range is within the limits, or none is.
 std::optional<bool> is_within(const measure::Range& range, const Expectation& expected) {
-  const auto below = expected.below ? std::optional(expected.below->count()) : std::nullopt;
-  const auto above = expected.above ? std::optional(expected.above->count()) : std::nullopt;
-  if ((below && range.low >= *below) || (above && range.high && *range.high <= *above)) return false;
-  if ((below && !(range.high && *range.high < *below)) || (above && range.low <= *above)) return std::nullopt;
+  const auto holds_for = [&](std::int64_t value) {
+    return std::pair(!expected.above || Duration(value) > *expected.above,
+                     !expected.below || Duration(value) < *expected.below);
+  };
+  const auto [low_is_above, low_is_below] = holds_for(range.low);
+  const auto [high_is_above, high_is_below] = holds_for(range.high.value_or(Duration::max().count()));
+  if (!low_is_below || !high_is_above) return false;
+  if (!low_is_above || !high_is_below) return std::nullopt;
   return true;
 }
 

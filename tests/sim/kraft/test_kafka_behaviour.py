@@ -3,13 +3,8 @@
 The tests read the trace, so they do not depend on the wording of reports.
 """
 
-import sys
-from pathlib import Path
-
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parents[1]))
-from traces import fault, trace  # noqa: E402
+from traces import fault, trace
 
 CREATE_TOPICS = [{"create_topics": {"every": "1s", "replication": 3}}]
 MIN_ISR = "min.insync.replicas"
@@ -98,7 +93,9 @@ def test_a_producer_retries_at_once_at_the_new_leader_since_3_7(run, kafka, back
     settings = {"leader.imbalance.check.interval.seconds": 10}
     restart = fault(1, "stop", "broker:1", restart_after="2s")
     trace = run(25, restart, controllers=settings, workload=load, kafka=kafka)
-    rejected = trace.times("message 10.->100 Produce .*NOT_LEADER_OR_FOLLOWER")[-1]  # after the preferred leader election
+    rejected = trace.times("message 10.->100 Produce .*NOT_LEADER_OR_FOLLOWER")[
+        -1
+    ]  # after the preferred leader election
     retried = min(time for time in trace.times("message 100->101 Produce") if time > rejected)
     assert (retried - rejected >= 0.1) == backs_off
 

@@ -23,7 +23,7 @@ THREE_ZONES = {
 
 
 def kraftsim(*arguments: str) -> str:
-    done = subprocess.run([BIN, *arguments], capture_output=True, text=True, timeout=600)
+    done = subprocess.run([BIN, *arguments], capture_output=True, check=False, text=True, timeout=600)
     assert done.returncode in ENDED_WITH_A_VERDICT, done.stderr + done.stdout[-2000:]
     return done.stdout
 

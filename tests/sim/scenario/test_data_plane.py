@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 import json
-import sys
-from pathlib import Path
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
-from scenario_cli import on_scenario, run  # noqa: E402
+from scenario_cli import on_scenario, run
 
 KILL = {"at": "5s", "crash": {"node": "broker:1"}}
 POWER_LOSS = {"at": "5s", "crash": {"node": "broker:1", "machine": True}}

@@ -9,13 +9,9 @@ from __future__ import annotations
 import copy
 import functools
 import json
-import sys
-from pathlib import Path
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
-from scenario_cli import kraftsim, run, warnings  # noqa: E402
+from scenario_cli import kraftsim, run, warnings
 
 MODES = ("kraft", "zookeeper", "migration")
 KEYS = json.loads(kraftsim("list", "config", "--format", "json"))
@@ -205,7 +201,9 @@ def build(mode: str, situation: str, with_kraft: bool) -> dict:
 
 @functools.cache
 def results(scenario: str) -> dict:
-    return {key: value for key, value in run(json.loads(scenario)).items() if key not in ("digest", "events", "wall_ns")}
+    return {
+        key: value for key, value in run(json.loads(scenario)).items() if key not in ("digest", "events", "wall_ns")
+    }
 
 
 def attempt(mode: str, role: str, key: str, value: int, situation: str) -> tuple[bool, bool]:

@@ -3,14 +3,10 @@
 from __future__ import annotations
 
 import json
-import sys
 import tarfile
-from pathlib import Path
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
-from scenario_cli import ROOT, kraftsim, run, warnings  # noqa: E402
+from scenario_cli import ROOT, kraftsim, run, warnings
 
 TOPICS = [{"partitions": 3, "replication": 3}]
 CRASH = {"at": "5s", "crash": {"node": "active_controller"}}

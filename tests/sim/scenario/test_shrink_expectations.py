@@ -23,7 +23,9 @@ def shrunk(folder, faults, metric, below, **members):
     scenario |= {"faults": [NOISE, *faults], "expect": [{"metric": metric, "max": {"below": below}}]} | members
     path, out = folder / "failing.json", folder / "small.json"
     path.write_text(json.dumps(scenario))
-    done = subprocess.run([BIN, "shrink", path, "--out", out, "--for", "1h"], capture_output=True, text=True)
+    done = subprocess.run(
+        [BIN, "shrink", path, "--out", out, "--for", "1h"], capture_output=True, check=False, text=True
+    )
     assert done.returncode == 1, done.stdout + done.stderr
     small = json.loads(out.read_text())
     assert (small["cluster"], small["disk"]) == (CLUSTER, scenario["disk"])
@@ -53,6 +55,7 @@ def test_an_outage_that_ended_still_ends(tmp_path, faults):
     done = subprocess.run(
         [BIN, "run", tmp_path / "small.json", "--seed", small["replay"]["seed"], "--format", "json"],
         capture_output=True,
+        check=False,
     )
     assert "controller" in [entry["kind"] for entry in json.loads(done.stdout)["runs"][0]["story"]]
 

@@ -42,7 +42,7 @@ def applied_in(path: Path) -> set[str]:
 
 
 def test_every_remedy_has_a_precondition_a_recovery_test_and_documentation():
-    declared = re.search(r"enum class Remedy .*?};", (ROOT / "sim/cluster/remedy.hpp").read_text(), re.S)[0]
+    declared = re.search(r"enum class Remedy .*?};", (ROOT / "sim/cluster/remedy.hpp").read_text(), re.DOTALL)[0]
     catalogue = dict(
         re.findall(
             r'case Remedy::(\w+):\s+return {\s*"([a-z-]+)",\s+"[^"]', (ROOT / "sim/cluster/remedy.cpp").read_text()

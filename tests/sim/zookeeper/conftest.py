@@ -1,11 +1,6 @@
 """The `run` fixture simulates a ZooKeeper-mode cluster and returns its trace."""
 
-import sys
-from pathlib import Path
-
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parents[1]))
 from traces import trace
 
 

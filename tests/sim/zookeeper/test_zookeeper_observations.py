@@ -1,11 +1,6 @@
 """ZooKeeper mode and migrations record reasons, topic counts and ISR changes, as KRaft mode does."""
 
-import sys
-from pathlib import Path
-
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parents[1]))
 from traces import fault
 
 SESSION = "zookeeper.session.timeout.ms"
