@@ -15,7 +15,8 @@ std::string line(Reason::Kind kind) {
 
 bool is_session_expiry(const Reason& reason) {
   return reason.kind == Reason::Kind::kTimeout &&
-         (reason.key == "broker.session.timeout.ms" || reason.key == "zookeeper.session.timeout.ms");
+         (reason.key == "broker.session.timeout.ms" || reason.key == "zookeeper.session.timeout.ms" ||
+          reason.key == "minSessionTimeout" || reason.key == "maxSessionTimeout");
 }
 
 std::string line(const Reason& reason) {

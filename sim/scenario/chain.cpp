@@ -3,6 +3,7 @@
 #include "sim/scenario/chain.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <map>
 #include <set>
@@ -57,6 +58,13 @@ std::optional<Move> parse_move(const TraceEntry& entry, std::string_view clause)
   if (const std::int64_t id = number(rest.substr(leader + 8)); id >= 0) move.leader = NodeId(static_cast<int>(id));
   move.reason = clause.substr(reason + 2, clause.size() - reason - 3);
   return move;
+}
+
+/// The trace also lists messages that the network dropped or holds back, with a remark in brackets.
+bool was_delivered(const TraceEntry& message) {
+  constexpr std::array kRemarks{" [lost]", " [stalls]", " [never sent]", " [no such connection]",
+                                " [a duplicate, dropped]"};
+  return std::ranges::none_of(kRemarks, [&](const char* remark) { return message.text.ends_with(remark); });
 }
 
 class Chain {
@@ -125,6 +133,7 @@ class Chain {
     for (auto entry = first_at(until); entry != run_.trace.entries().begin();) {
       --entry;
       if (entry->kind != TraceEntry::Kind::kMessage || entry->node != node || !entry->text.starts_with(link)) continue;
+      if (!was_delivered(*entry)) continue;
       // One that says that the sender does not lead is no sign of a leader.
       if (entry->text.find(what) != std::string::npos && entry->text.find("NOT_LEADER") == std::string::npos) {
         return since_zero(entry->at);

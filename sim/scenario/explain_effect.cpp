@@ -83,6 +83,14 @@ Entry as_entry(Time at, std::optional<Duration> duration, std::string text) {
           .duration = duration};
 }
 
+std::int64_t records_lost(const std::vector<Entry>& story) {
+  std::int64_t total = 0;
+  for (const Entry& entry : story) {
+    if (entry.kind == measure::Kind::kRecordsLost) total += entry.count.value_or(0);
+  }
+  return total;
+}
+
 const Entry* worst(const std::vector<Entry>& story) {
   const Entry* found = nullptr;
   const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
@@ -185,7 +193,12 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
   }
   for (const measure::Kind loss : {measure::Kind::kMetadataLost, measure::Kind::kRecordsLost}) {
     const auto lost = std::ranges::find(story, loss, &Entry::kind);
-    if (lost != story.end()) return effect_of(*lost, story);
+    if (lost == story.end()) continue;
+    Effect effect = effect_of(*lost, story);
+    if (loss == measure::Kind::kRecordsLost && !effect.others.empty()) {
+      effect.text += fmt::format(" ({} in the whole run)", measure::grouped(records_lost(story)));
+    }
+    return effect;
   }
   if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
     return Effect{.what = Effect::What::kPromise, .text = "the run is inconclusive: " + run.detail, .size = 1};

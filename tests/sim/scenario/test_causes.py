@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 from scenario_cli import THREE_ZONES, entries, kraftsim, on_scenario, run, small_cluster, warnings
@@ -186,3 +187,29 @@ def test_a_broker_key_that_kraft_reads_on_the_controllers_is_warned_of():
     assert "no effect with KRaft" in warnings(scenario)["/cluster/brokers/config/unclean.leader.election.enable"]
     scenario["cluster"]["controllers"] = config
     assert not warnings(scenario)
+
+
+ISOLATED_LEADER = small_cluster([{"at": "10s", "partition": {"isolate": "broker:1"}}]) | {
+    "workload": [{"clients": {"producers": 1, "consumers": 1, "acks": 1}}]
+}
+
+
+def test_a_heartbeat_that_the_network_dropped_does_not_count_as_received():
+    silence = re.search(
+        r"no heartbeat of broker 1 has reached controller \d for ([\d.]+) s", steps(explain(ISOLATED_LEADER))
+    )
+    assert 9 <= float(silence[1]) <= 9 * 1.125 + 0.1  # Kafka checks sessions every eighth of the timeout
+
+
+def test_explain_gives_the_total_of_lost_records_with_the_first_loss():
+    losses = [entry["count"] for entry in entries(run(ISOLATED_LEADER), "records_lost")]
+    assert len(losses) > 1
+    assert explain(ISOLATED_LEADER)["effect"]["text"].endswith(f"({sum(losses):,} in the whole run)")
+
+
+def test_a_session_timeout_that_zookeeper_lowered_names_the_limit():
+    scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}]) | {"coordination": "zookeeper"}
+    scenario["cluster"]["zookeeper"] = {"config": {"tickTime": 500}}
+    (expiry,) = entries(run(scenario), "sessions_expired")
+    assert keys(expiry) == ["maxSessionTimeout"]
+    assert expiry["reasons"][0]["timeout_ns"] == 10 * SECOND
