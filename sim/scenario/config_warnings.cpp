@@ -60,9 +60,11 @@ std::string client_conflict(const Configured& clients, std::string_view key) {
   return {};
 }
 
+/// Brokers read the key in KRaft mode or as part of a migration.
 bool kraft_brokers_read(std::string_view key) {
   return std::ranges::any_of(known_keys(), [&](const KnownKey& known) {
-    return known.coordination == Coordination::kKraft && known.key.role == KeyRole::kBroker && known.key.name == key;
+    return known.coordination != Coordination::kZookeeper && known.key.role == KeyRole::kBroker &&
+           known.key.name == key;
   });
 }
 
@@ -139,8 +141,9 @@ class ConfigWarner {
       if (kraft_brokers_read(key) || controller.find(key) == nullptr ||
           each.spec->coordinators.front().config.contains(key))
         continue;
-      return fmt::format(
-          "{} has no effect with KRaft, whose controllers read it; state it in /cluster/controllers/config too", key);
+      const bool migrates = each.spec->coordination == Coordination::kMigration;
+      return fmt::format("{} {} KRaft, whose controllers read it; state it in /cluster/controllers/config too", key,
+                         migrates ? "stops applying after the migration to" : "has no effect with");
     }
     return {};
   }

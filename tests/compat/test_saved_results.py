@@ -68,7 +68,10 @@ def test_what_format_1_lacks_is_not_recorded_and_never_zero() -> None:
 def test_format_2_gives_the_samples_that_its_writer_printed() -> None:
     merged = kraftsim("merge", HERE / "format2.runs", "--format", "csv", "--samples").stdout
     frozen = (HERE / "format2.csv").read_text().splitlines()
-    assert any("_at_least" in line for line in frozen) and set(frozen) <= set(merged.splitlines())
+    assert any("_at_least" in line for line in frozen)
+    # The writer printed a write_gap of 0 for these runs, which have no metadata writes and thus no such sample.
+    wrong = {"kraft,kraft,1,write_gap,ns,0", "zookeeper,zookeeper,1,write_gap,ns,0"}
+    assert set(frozen) - set(merged.splitlines()) == wrong
 
 
 def test_a_metric_that_was_added_later_is_not_recorded(kept: Path) -> None:

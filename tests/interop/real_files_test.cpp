@@ -239,8 +239,15 @@ TEST_CASE("a real cluster becomes a scenario of the same shape, whichever node's
   CHECK(cluster.topics.size() == 13);
   CHECK(imported.scenario.find("\"racks\": [\"rack-a\", \"rack-b\"]") != std::string::npos);
   CHECK(imported.scenario.find("\"broker.session.timeout.ms\": 3000") != std::string::npos);
-  for (const char* other : {"controller-2", "controller-3"}) {
-    CHECK(kraftsim::tools::import_cluster({files / other, settings}).scenario == imported.scenario);
+  // Each directory also holds its node's server.properties, which differ in one value. No broker's file is given, so
+  // brokers take the last controller's value.
+  for (const auto& [node, value] : {std::pair("2", 40000), std::pair("3", 80000)}) {
+    const std::string key = "metadata.log.max.record.bytes.between.snapshots";
+    auto expected = nlohmann::json::parse(imported.scenario);
+    expected["cluster"]["nodes"][std::string("controller:") + node]["config"][key] = value;
+    expected["cluster"]["brokers"]["config"][key] = value;
+    const auto other = kraftsim::tools::import_cluster({files / (std::string("controller-") + node), settings});
+    CHECK(nlohmann::json::parse(other.scenario) == expected);
   }
   // Secrets and names of topics stay out of both.
   std::string all = imported.scenario;

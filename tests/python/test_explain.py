@@ -10,7 +10,8 @@ def test_the_cause_is_named():
     told = kraftsim.explain("demo", 7, coordination="kraft", lucks=4)
     assert told.answer == ("controller 2, the active controller, is killed; "
                            "controller.quorum.fetch.timeout.ms = 2000, the default (1 s less with 1000)")
-    assert str(told).startswith("no controller can act for 1.9 s\nBecause: controller 2")
+    assert str(told).startswith("no controller can act for 1.9 s (controller.quorum.fetch.timeout.ms: 2 s)\n"
+                                "Because: controller 2")
     effect = told.to_dict()["effect"]
     assert (effect["kind"], effect["at_ns"]) == ("controller_lost", 10_000_000_000)
     assert told.to_dict()["tried"][0]["still"] == 0
