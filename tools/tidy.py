@@ -134,9 +134,9 @@ FILE_ACCESS: tuple[FileAccess, ...] = (
                           r"|\b(?:fs|filesystem)::(?:rename|remove|remove_all|resize_file|copy|copy_file)\s*\("),
                re.compile(r"\.(?:write_text|write_bytes|unlink|rename|touch|savefig|to_csv)\(|\bshutil\b"
                           r"|\bos\.(?:open|remove|replace|truncate)\(|\bopen\(.*[\"'][rbt]*[wax+][bt+]*[\"']"),
-               "sim/scenario/machine/output_file.cpp", "OutputFile, or _core.write_files in Python"),
+               "sim/output/output_file.cpp", "OutputFile, or _core.write_files in Python"),
     FileAccess("file-read", re.compile(r"\b(?:basic_|w)?ifstream\b"), re.compile(r"\.read_bytes\("),
-               "sim/scenario/machine/text_file.cpp", "sim/scenario/text_file.hpp, or _core.text_of in Python"),
+               "sim/support/machine/text_file.cpp", "sim/support/text_file.hpp, or _core.text_of in Python"),
 )
 
 OTHER_RULES: dict[str, str] = {

@@ -8,7 +8,7 @@
 #include "python/bindings/bindings.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -2,7 +2,7 @@
 #include <pybind11/stl.h>
 
 #include "python/bindings/bindings.hpp"
-#include "sim/scenario/output_file.hpp"
+#include "sim/output/output_file.hpp"
 
 namespace kraftsim::python {
 

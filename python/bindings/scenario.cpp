@@ -6,9 +6,9 @@
 #include "core/base/digest.hpp"
 #include "python/bindings/bindings.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/schema.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::python {
 namespace {

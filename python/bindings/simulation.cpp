@@ -11,7 +11,7 @@
 #include "python/bindings/bindings.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/json.hpp"
-#include "sim/scenario/duration_text.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -10,8 +10,8 @@
 #include "core/base/digest.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
-#include "sim/measure/paired.hpp"
 #include "sim/report/comparison.hpp"
+#include "sim/stats/paired.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/suggest.hpp"
+#include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -12,7 +12,7 @@
 
 #include <boost/program_options.hpp>
 
-#include "sim/scenario/output_file.hpp"
+#include "sim/output/output_file.hpp"
 
 namespace kraftsim::cli {
 

@@ -18,10 +18,10 @@
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/duration_text.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/duration_text.hpp"
+#include "sim/support/shell_word.hpp"
+#include "sim/support/suggest.hpp"
 #include "sim/tools/deployment.hpp"
-#include "sim/scenario/suggest.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -2,7 +2,7 @@
 // the coordinations of a scenario, scenarios, or one scenario with other settings.
 //
 // Unless --seeds says which, more and more seeds are run until enough is known; what may be looked at when is
-// sim/measure/looks.hpp's.
+// sim/stats/looks.hpp's.
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
@@ -18,8 +18,8 @@
 #include "sim/report/frame.hpp"
 #include "sim/report/page.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/duration_text.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/duration_text.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

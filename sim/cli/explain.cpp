@@ -12,8 +12,8 @@
 #include "sim/cli/seed.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/duration_text.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/duration_text.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 #include "sim/tools/cluster_state.hpp"
 
 namespace kraftsim::cli {

@@ -8,7 +8,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/report/build.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -18,13 +18,13 @@
 #include "sim/cluster/target.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/measure/tables.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/profiles.hpp"
-#include "sim/scenario/suggest.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -15,12 +15,12 @@
 #include "sim/report/csv.hpp"
 #include "sim/report/events.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/mermaid.hpp"
 #include "sim/report/openmetrics.hpp"
-#include "sim/report/perfetto.hpp"
 #include "sim/report/page.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/report/perfetto.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "sim/report/build.hpp"
 #include "sim/report/kept_format1.hpp"
 #include "sim/report/kept_runs.hpp"
-#include "sim/scenario/shell_word.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/shell_word.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/report/json.hpp"
-#include "sim/scenario/suggest.hpp"
+#include "sim/support/suggest.hpp"
 
 namespace kraftsim::cli {
 namespace {

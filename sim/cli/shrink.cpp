@@ -8,11 +8,11 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/output/side_files.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/shell_word.hpp"
 #include "sim/scenario/shrink.hpp"
-#include "sim/scenario/side_files.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include "sim/cli/plan.hpp"
 #include "sim/cli/runs_file.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

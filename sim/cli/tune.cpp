@@ -9,8 +9,8 @@
 #include "sim/cli/many.hpp"
 #include "sim/report/tuning.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/shell_word.hpp"
 #include "sim/scenario/tune.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
 namespace {

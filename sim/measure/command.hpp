@@ -15,8 +15,8 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/narrative/story.hpp"
 #include "sim/measure/presence.hpp"
-#include "sim/measure/story.hpp"
 
 namespace kraftsim::measure {
 

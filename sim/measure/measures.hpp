@@ -14,7 +14,7 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/story.hpp"
+#include "sim/measure/narrative/story.hpp"
 
 namespace kraftsim::measure {
 

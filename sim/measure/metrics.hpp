@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/censored.hpp"
 #include "sim/measure/measures.hpp"
-#include "sim/measure/statistics.hpp"
+#include "sim/stats/censored.hpp"
+#include "sim/stats/statistics.hpp"
 
 namespace kraftsim::measure {
 

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "sim/measure/chronicle.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
 
 namespace kraftsim::measure {
 

@@ -6,7 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/measure/model_gaps.hpp"
-#include "sim/measure/statistics.hpp"
+#include "sim/stats/statistics.hpp"
 
 namespace kraftsim::measure {
 

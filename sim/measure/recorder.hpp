@@ -17,12 +17,12 @@
 #include "sim/cluster/fault_plan.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/chronicle.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/failovers.hpp"
 #include "sim/measure/lanes.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
 #include "sim/measure/presence.hpp"
 #include "sim/measure/unserved.hpp"
 

@@ -15,7 +15,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
-#include "sim/measure/waves.hpp"
+#include "sim/measure/narrative/waves.hpp"
 
 namespace kraftsim::measure {
 

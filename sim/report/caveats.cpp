@@ -7,7 +7,7 @@
 #include <array>
 
 #include "sim/measure/metrics.hpp"
-#include "sim/report/layout.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -1,4 +1,4 @@
-// Runs are paired by seed. What is worked out of them, sim/measure/paired.hpp decides.
+// Runs are paired by seed. What is worked out of them, sim/stats/paired.hpp decides.
 #include "sim/report/comparison.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/kraft/config_keys.hpp"
-#include "sim/report/layout.hpp"
+#include "sim/support/layout.hpp"
 #include "sim/zookeeper/config.hpp"
 
 namespace kraftsim::report {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/paired.hpp"
 #include "sim/report/summary.hpp"
 #include "sim/scenario/contrast.hpp"
+#include "sim/stats/paired.hpp"
 
 namespace kraftsim::report {
 

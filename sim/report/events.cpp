@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -12,9 +12,9 @@
 #include "core/base/digest.hpp"
 #include "sim/cluster/fault_words.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

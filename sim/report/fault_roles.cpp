@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/report/layout.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

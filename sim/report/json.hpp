@@ -12,7 +12,7 @@
 #include "sim/report/build.hpp"
 #include "sim/report/comparison.hpp"
 #include "sim/report/summary.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 

@@ -11,10 +11,10 @@
 
 #include <fmt/format.h>
 
-#include "sim/measure/statistics.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/stats/statistics.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "sim/report/layout.hpp"
 #include "sim/report/migration_lengths.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

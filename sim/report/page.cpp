@@ -12,7 +12,7 @@
 #include "sim/report/json.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
 namespace {

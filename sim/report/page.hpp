@@ -9,8 +9,8 @@
 
 #include "sim/report/comparison.hpp"
 #include "sim/report/summary.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 

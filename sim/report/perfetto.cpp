@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/measure/jmx.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -8,7 +8,7 @@
 #include <functional>
 #include <numeric>
 
-#include "sim/report/layout.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -11,10 +11,10 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/scenario/expect.hpp"
-#include "sim/scenario/shell_word.hpp"
 #include "sim/scenario/sweep_expect.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
 namespace {

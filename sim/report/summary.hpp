@@ -13,13 +13,13 @@
 #include <vector>
 
 #include "sim/measure/metrics.hpp"
-#include "sim/measure/paired.hpp"
-#include "sim/measure/statistics.hpp"
 #include "sim/report/caveats.hpp"
 #include "sim/report/fault_roles.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/sweep.hpp"
+#include "sim/stats/paired.hpp"
+#include "sim/stats/statistics.hpp"
 
 namespace kraftsim::report {
 

@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/digest.hpp"
-#include "sim/report/layout.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
 namespace {

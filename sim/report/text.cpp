@@ -8,8 +8,8 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/story_text.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -10,8 +10,8 @@
 #include "sim/report/build.hpp"
 #include "sim/report/comparison.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/summary.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 

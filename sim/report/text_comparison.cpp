@@ -8,9 +8,9 @@
 
 #include "core/base/check.hpp"
 #include "sim/report/comparison.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

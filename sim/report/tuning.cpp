@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/report/layout.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -10,10 +10,10 @@
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/cluster_builder.hpp"
-#include "sim/scenario/duration_text.hpp"
 #include "sim/scenario/fault_builder.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "sim/scenario/json_text.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

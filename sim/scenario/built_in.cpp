@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/suggest.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/suggest.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::scenario {
 namespace {

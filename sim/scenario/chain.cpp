@@ -12,8 +12,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/measure/chronicle.hpp"
-#include "sim/measure/reason_text.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
+#include "sim/measure/narrative/reason_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

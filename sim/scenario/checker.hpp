@@ -3,8 +3,8 @@
 #pragma once
 
 #include "sim/scenario/fields.hpp"
-#include "sim/scenario/json_text.hpp"
 #include "sim/scenario/problems.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

@@ -13,7 +13,7 @@
 #include "core/metadata/settings.hpp"
 #include "core/records/bytes.hpp"
 #include "sim/scenario/newer_format.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::scenario {
 namespace {

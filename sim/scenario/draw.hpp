@@ -9,8 +9,8 @@
 
 #include <cstdint>
 
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

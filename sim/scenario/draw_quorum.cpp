@@ -10,7 +10,7 @@
 
 #include "sim/scenario/dice.hpp"
 #include "sim/scenario/drawn_faults.hpp"
-#include "sim/scenario/duration_text.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -11,7 +11,7 @@
 #include <cstdint>
 
 #include "core/base/time.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "sim/scenario/duration_text.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 

@@ -6,7 +6,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/scenario/dice.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/measure/chronicle.hpp"
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
 
 namespace kraftsim::scenario {
 namespace {

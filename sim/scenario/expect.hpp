@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "core/base/time.hpp"
-#include "sim/measure/censored.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/stats/censored.hpp"
 
 namespace kraftsim::scenario {
 

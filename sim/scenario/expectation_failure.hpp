@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

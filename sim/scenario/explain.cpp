@@ -16,9 +16,9 @@
 #include "sim/scenario/explain_candidates.hpp"
 #include "sim/scenario/explain_effect.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/suggest.hpp"
-#include "sim/scenario/threads.hpp"
-#include "sim/scenario/workers.hpp"
+#include "sim/support/suggest.hpp"
+#include "sim/support/threads.hpp"
+#include "sim/support/workers.hpp"
 
 namespace kraftsim::scenario {
 namespace {

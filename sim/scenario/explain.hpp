@@ -14,7 +14,7 @@
 
 #include "sim/scenario/again.hpp"
 #include "sim/scenario/chain.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

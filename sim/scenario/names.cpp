@@ -6,7 +6,7 @@
 
 #include "sim/data/config.hpp"
 #include "sim/kraft/config_keys.hpp"
-#include "sim/scenario/suggest.hpp"
+#include "sim/support/suggest.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 

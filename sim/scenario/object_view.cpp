@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/scenario/duration_text.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

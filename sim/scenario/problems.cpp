@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/suggest.hpp"
+#include "sim/support/suggest.hpp"
 
 namespace kraftsim::scenario {
 namespace {

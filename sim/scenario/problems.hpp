@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/json_text.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/json_text.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

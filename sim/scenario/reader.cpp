@@ -12,14 +12,14 @@
 #include "sim/scenario/checker.hpp"
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/config_warnings.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/overrides.hpp"
 #include "sim/scenario/profiles.hpp"
 #include "sim/scenario/release_warnings.hpp"
-#include "sim/scenario/shell_word.hpp"
 #include "sim/scenario/usage_warnings.hpp"
 #include "sim/scenario/warnings.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/shell_word.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -12,11 +12,11 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/target.hpp"
-#include "sim/scenario/duration_text.hpp"
 #include "sim/scenario/expectation_failure.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/swarm.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -15,8 +15,8 @@
 #include <functional>
 #include <string>
 
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -12,7 +12,7 @@
 #include "core/base/digest.hpp"
 #include "sim/scenario/draw.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/workers.hpp"
+#include "sim/support/workers.hpp"
 
 namespace kraftsim::scenario {
 namespace {

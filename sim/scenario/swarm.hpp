@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "sim/check/marker.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/sweep.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 

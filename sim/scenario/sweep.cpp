@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "core/base/check.hpp"
-#include "sim/scenario/workers.hpp"
+#include "sim/support/workers.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "sim/measure/censored.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/stats/censored.hpp"
 
 namespace kraftsim::scenario {
 

@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 
 #include "sim/kraft/config_keys.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 #include "sim/zookeeper/config.hpp"
 
 namespace kraftsim::scenario {

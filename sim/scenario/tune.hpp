@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "sim/measure/metrics.hpp"
-#include "sim/measure/paired.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/sweep.hpp"
+#include "sim/stats/paired.hpp"
 
 namespace kraftsim::scenario {
 

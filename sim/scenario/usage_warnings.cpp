@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "sim/measure/metrics.hpp"
-#include "sim/scenario/duration_text.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/support/duration_text.hpp"
 
 namespace kraftsim::scenario {
 namespace {

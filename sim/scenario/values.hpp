@@ -13,8 +13,8 @@
 #include "sim/cluster/target.hpp"
 #include "sim/engine/quantiles.hpp"
 #include "sim/scenario/fields.hpp"
-#include "sim/scenario/json_text.hpp"
 #include "sim/scenario/problems.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

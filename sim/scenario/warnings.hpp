@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/json_text.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 

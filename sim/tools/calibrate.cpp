@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/profiles.hpp"
+#include "sim/support/document.hpp"
 #include "sim/tools/bad_request.hpp"
 #include "sim/tools/fit.hpp"
 #include "sim/tools/log_file.hpp"

@@ -10,7 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/protocol/record_batch.hpp"
 #include "sim/scenario/newer_format.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::tools {
 namespace {

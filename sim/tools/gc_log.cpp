@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 #include "sim/tools/samples.hpp"
 

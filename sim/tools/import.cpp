@@ -11,10 +11,10 @@
 
 #include "core/metadata/feature_control.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/document.hpp"
 #include "sim/tools/anonymise.hpp"
 #include "sim/tools/config_problems.hpp"
 #include "sim/tools/config_values.hpp"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::tools {
 namespace {

@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "core/records/record.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 #include "sim/tools/config_values.hpp"
 #include "sim/tools/controller_security.hpp"
 #include "sim/tools/disputed_settings.hpp"

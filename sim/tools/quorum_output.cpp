@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/document.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {

@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "core/node/config.hpp"
-#include "sim/scenario/shell_word.hpp"
+#include "sim/support/shell_word.hpp"
 #include "sim/tools/config_problems.hpp"
 #include "sim/tools/config_values.hpp"
 #include "sim/tools/node_settings.hpp"

@@ -12,9 +12,9 @@
 #include <sstream>
 #include <string_view>
 
-#include "sim/scenario/document.hpp"
-#include "sim/scenario/json_text.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/json_text.hpp"
+#include "sim/support/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {

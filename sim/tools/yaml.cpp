@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
 
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {

@@ -14,7 +14,7 @@
 #include "core/metadata/acl_control.hpp"
 #include "core/metadata/znode.hpp"
 #include "core/protocol/base64.hpp"
-#include "sim/scenario/document.hpp"
+#include "sim/support/document.hpp"
 #include "sim/tools/properties.hpp"
 #include "sim/tools/zookeeper_data.hpp"
 

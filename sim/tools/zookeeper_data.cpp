@@ -12,7 +12,7 @@
 
 #include "core/protocol/codec.hpp"
 #include "sim/scenario/newer_format.hpp"
-#include "sim/scenario/text_file.hpp"
+#include "sim/support/text_file.hpp"
 #include "sim/tools/log_file.hpp"
 
 namespace kraftsim::tools {

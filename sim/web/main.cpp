@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "sim/scenario/text_file.hpp"
-#include "sim/scenario/threads.hpp"
+#include "sim/support/text_file.hpp"
+#include "sim/support/threads.hpp"
 #include "sim/web/playground.hpp"
 
 // ---- the machine: no file is found, and one thread does everything ----

@@ -14,8 +14,8 @@
 #include "sim/report/page.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::web {
 namespace {

@@ -104,7 +104,7 @@ def verdict(row: Row) -> str:
 
 
 def quantile(ordered: np.ndarray, share: float) -> float:
-    """Nearest rank, as sim/measure/statistics.hpp takes it."""
+    """Nearest rank, as sim/stats/statistics.hpp takes it."""
     return float(ordered[max(int(np.ceil(len(ordered) * share)) - 1, 0)])
 
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "core/base/rng.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::properties {
 

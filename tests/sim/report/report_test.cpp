@@ -12,8 +12,8 @@
 
 #include "sim/report/csv.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/layout.hpp"
 #include "sim/report/text.hpp"
+#include "sim/support/layout.hpp"
 #include "tests/sim/report/fixture.hpp"
 
 namespace {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/base/rng.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/draw.hpp"
 #include "sim/scenario/fault_text.hpp"
+#include "sim/support/document.hpp"
 
 using namespace kraftsim::scenario;
 

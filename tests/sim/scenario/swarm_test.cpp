@@ -11,11 +11,11 @@
 
 #include "sim/kraft/config_keys.hpp"
 #include "sim/scenario/draw.hpp"
-#include "sim/scenario/duration_text.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/materialise.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/duration_text.hpp"
 
 using namespace kraftsim::scenario;
 using std::chrono::nanoseconds;

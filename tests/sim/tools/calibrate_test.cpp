@@ -12,8 +12,8 @@
 #include <fmt/format.h>
 
 #include "core/base/rng.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/document.hpp"
 #include "sim/tools/fit.hpp"
 #include "sim/tools/log_file.hpp"
 #include "sim/tools/samples.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "core/base/digest.hpp"
-#include "sim/scenario/document.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/support/document.hpp"
 
 using kraftsim::scenario::Document;
 using kraftsim::web::Playground;

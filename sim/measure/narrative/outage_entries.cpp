@@ -1,0 +1,175 @@
+// Each wave of an outage is an entry, with the reasons that account for its longest wait.
+#include "sim/measure/narrative/outage_entries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "sim/data/config.hpp"
+#include "sim/measure/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+// A client notices a change within this time: its retry backoff (at most 1 s) and a metadata request.
+constexpr Duration kClientDelay = std::chrono::milliseconds(1500);
+
+std::string onset_text(const Wave& wave) {
+  return wave.is_trickle() ? fmt::format("over the next {}, ", about(wave.last_start() - wave.from())) : "";
+}
+
+/// A leader election that coincides with the start of an outage is a closer cause than an earlier fault.
+Narrative::Cause outage_cause(const Narrative& narrative, Time at) {
+  const Narrative::Cause fault = narrative.cause(at, narrative.partitions_at(at), {Kind::kFault});
+  if (fault && at - narrative.entry(*fault).at <= kClientDelay) return fault;
+  const Narrative::Cause election =
+      narrative.last_of(Kind::kPreferredElection, at - 4 * kClientDelay, at + 2 * kNoticed);
+  if (!election) return fault;
+  const Entry& entry = narrative.entry(*election);
+  return at - entry.at - entry.duration.value_or(Duration{}) <= kClientDelay ? election : fault;
+}
+
+/// The ISR change that a wait ended with.
+const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& wait) {
+  if (!wait.over || wait.length() <= kClientDelay) return nullptr;
+  const Narrative::Cause shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
+  return shrink ? &narrative.entry(*shrink) : nullptr;
+}
+
+/// Of a wait that is still open, the reason that persists comes first.
+std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, const PartitionWait& wait) {
+  const auto concerns_it = [&](NodeId, const Reason& reason) {
+    return reason.client == client && reason.partition.value_or(wait.partition) == wait.partition &&
+           reason.key != data::kDeliveryTimeoutKey;  // it ends the retries and delays nothing
+  };
+  std::vector<Reason> found = log.behind(wait.from, wait.to, concerns_it);
+  if (!wait.over) {
+    std::vector<ReasonLog::Occurrence> all = log.between(wait.from, wait.to, concerns_it);
+    std::erase_if(all, [](const ReasonLog::Occurrence& each) { return !each.reason->partition; });
+    if (!all.empty()) found.insert(found.begin(), *all.back().reason);
+  }
+  std::vector<Reason> reasons;  // Produce, Fetch and Metadata share their timeout
+  for (const Reason& reason : found) {
+    const auto same = std::ranges::find_if(
+        reasons, [&](const Reason& known) { return known.key == reason.key && known.error == reason.error; });
+    if (same == reasons.end()) {
+      reasons.push_back(reason);
+    } else if (!same->partition) {
+      *same = reason;
+    }
+  }
+  return reasons;
+}
+
+bool is_uneven(const Wave& wave, Duration longest) { return 4 * wave.median() < 3 * longest; }
+
+void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave) {
+  const Chronicle& seen = narrative.seen();
+  const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
+  std::set<std::int32_t> partitions;
+  for (const PartitionWait& wait : wave.waits) partitions.insert(wait.partition);
+  const PartitionWait& longest = wave.longest();
+  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, longest);
+  std::string why = because(reasons, seen.coordination);
+  if (const Entry* const shrink = releasing_shrink(narrative, longest)) {
+    why += fmt::format("; this ends when {} {} the ISR{}", narrative.names(shrink->nodes),
+                       shrink->nodes.size() == 1 ? "leaves" : "leave", setting_of(shrink->reasons));
+    std::ranges::copy(shrink->reasons, std::back_inserter(reasons));
+  }
+  std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
+  if (!longest.over) {
+    length = " " + until_the_end(seen, longest.length());
+  } else if (partitions.size() > 1 && is_uneven(wave, longest.length())) {
+    length = ", " + durations_text(seen, wave);
+  }
+  Time at = narrative.after_its_cause(wave.from());
+  const Narrative::Cause cause = outage_cause(narrative, at);
+  if (cause) at = std::max(at, narrative.entry(*cause).at);
+  narrative.add({.at = at,
+                 .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
+                 .nodes = {},
+                 .text = fmt::format("{}{} cannot {} {} of {}{}{}", onset_text(wave), who(seen.clients, client),
+                                     clients.reads ? "read" : "write to", grouped(std::ssize(partitions)),
+                                     plural(clients.partitions, "partition", "partitions"), length, why),
+                 .cause = cause,
+                 .duration = longest.length(),
+                 .reasons = std::move(reasons),
+                 .open = !longest.over,
+                 .client = client,
+                 .count = std::ssize(partitions),
+                 .total = clients.partitions});
+}
+
+}  // namespace
+
+std::string durations_text(const Chronicle& seen, const Wave& wave) {
+  std::int64_t open = 0;
+  Duration longest_open{};
+  Duration longest_over{};
+  for (const PartitionWait& wait : wave.waits) {
+    if (!wait.over) open += wait.partitions;
+    Duration& longest = wait.over ? longest_over : longest_open;
+    longest = std::max(longest, wait.length());
+  }
+  const bool one = wave.peak().partitions == 1;
+  if (open == 0) {
+    if (one) return "for " + about(longest_over);
+    if (!is_uneven(wave, longest_over)) return "most of them for up to " + about(longest_over);
+    return fmt::format("half of them for up to {}, some for {}", about(wave.median()), about(longest_over));
+  }
+  if (longest_over == Duration{}) return (one ? "" : "all of them ") + until_the_end(seen, longest_open);
+  return fmt::format("{} of them {}, the others for up to {}", grouped(open), until_the_end(seen, longest_open),
+                     about(longest_over));
+}
+
+void add_partition_outages(Narrative& narrative) {
+  for (const UnservedStretch& stretch : narrative.facts().unserved) {
+    std::int64_t earlier = 0;  // the size of the previous wave of this outage
+    Time recovered{};
+    for (const Wave& wave : waves_of(stretch.waits)) {
+      const auto [peak_at, count] = wave.peak();
+      const std::int64_t total = stretch.total_at(peak_at);
+      const PartitionWait& longest = wave.longest();
+      const bool is_additional = wave.from() < recovered && earlier + count <= total;
+      narrative.add(
+          {.at = wave.from(),
+           .kind = Kind::kPartitionsUnserved,
+           .nodes = {},
+           .text = fmt::format("{}{}{} of {} {} no working leader, {}", onset_text(wave), grouped(count),
+                               is_additional ? " more" : "", plural(total, "partition", "partitions"),
+                               count == 1 ? "has" : "have", durations_text(narrative.seen(), wave)),
+           .cause = narrative.cause(wave.from(), narrative.partitions_at(wave.from()),
+                                    {Kind::kFault, Kind::kSessionsExpired, Kind::kBrokersFenced}),
+           .duration = longest.length(),
+           .reasons = narrative.facts().reasons.behind(
+               longest.from, longest.to, [](NodeId, const Reason& reason) { return is_session_expiry(reason); }),
+           .open = !wave.is_over(),
+           .count = count,
+           .total = total});
+      recovered = longest.to;
+      earlier = count;
+    }
+  }
+}
+
+void add_client_outages(Narrative& narrative) {
+  // Waits that never end are reported apart: they are usually a few of those that stall at first.
+  std::vector<std::pair<std::int32_t, Wave>> waves;
+  for (std::int32_t client = 0; client < std::ssize(narrative.seen().clients); ++client) {
+    for (const bool over : {true, false}) {
+      std::vector<PartitionWait> waits;
+      for (const DataStandstill& outage : narrative.facts().data) {
+        if (outage.client != client) continue;
+        std::ranges::copy_if(outage.waits, std::back_inserter(waits),
+                             [over](const PartitionWait& wait) { return wait.over == over; });
+      }
+      for (Wave& wave : waves_of(std::move(waits))) waves.emplace_back(client, std::move(wave));
+    }
+  }
+  std::ranges::stable_sort(waves, {}, [](const auto& each) { return each.second.from(); });
+  for (const auto& [client, wave] : waves) add_client_wave(narrative, client, wave);
+}
+
+}  // namespace kraftsim::measure
