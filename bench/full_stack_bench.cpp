@@ -14,8 +14,8 @@
 #include <string>
 
 #include "core/base/rng.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/run.hpp"
 
 namespace {
 

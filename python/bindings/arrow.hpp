@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "sim/report/frame.hpp"
+#include "sim/experiment/frame.hpp"
 
 namespace kraftsim::python {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "python/bindings/arrow.hpp"
-#include "sim/report/frame.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/experiment/frame.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::python {

@@ -7,10 +7,10 @@
 #include <tuple>
 
 #include "python/bindings/bindings.hpp"
-#include "sim/report/caveats.hpp"
-#include "sim/report/fault_roles.hpp"
-#include "sim/scenario/expect.hpp"
-#include "sim/scenario/sweep_expect.hpp"
+#include "sim/experiment/caveats.hpp"
+#include "sim/experiment/fault_roles.hpp"
+#include "sim/run/expect.hpp"
+#include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::python {
 namespace {

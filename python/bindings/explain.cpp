@@ -1,5 +1,5 @@
 // Why something happened in a run, for Python: the text that the command prints, and its JSON.
-#include "sim/scenario/explain.hpp"
+#include "sim/explain/explain.hpp"
 
 #include <fmt/format.h>
 #include <pybind11/stl.h>

@@ -3,12 +3,12 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/events.hpp"
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
 #include "sim/report/story_text.hpp"
-#include "sim/report/summary.hpp"
 
 namespace kraftsim::python {
 namespace {

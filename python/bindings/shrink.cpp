@@ -1,5 +1,5 @@
 // Scenarios made of runs, in Python: a smaller one that fails in the same way, and one with all chances written out.
-#include "sim/scenario/shrink.hpp"
+#include "sim/swarm/shrink.hpp"
 
 #include <pybind11/stl.h>
 
@@ -7,8 +7,8 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
-#include "sim/scenario/materialise.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -1,5 +1,5 @@
 // A simulation that Python drives. While it runs by itself, Python's other threads go on, and may not touch it.
-#include "sim/scenario/simulation.hpp"
+#include "sim/run/simulation.hpp"
 
 #include <pybind11/functional.h>
 #include <pybind11/stl.h>

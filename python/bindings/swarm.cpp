@@ -1,5 +1,5 @@
 // The swarm in Python: many seeds, a scenario drawn for each.
-#include "sim/scenario/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
 
 #include <pybind11/stl.h>
 
@@ -9,7 +9,7 @@
 #include "python/bindings/bindings.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/swarm.hpp"
-#include "sim/scenario/draw.hpp"
+#include "sim/swarm/draw.hpp"
 
 namespace kraftsim::python {
 namespace {

@@ -1,5 +1,5 @@
 // Many runs in Python.
-#include "sim/scenario/sweep.hpp"
+#include "sim/run/sweep.hpp"
 
 #include <fmt/format.h>
 #include <pybind11/stl.h>
@@ -10,7 +10,7 @@
 #include "core/base/digest.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
-#include "sim/report/comparison.hpp"
+#include "sim/experiment/comparison.hpp"
 #include "sim/stats/paired.hpp"
 
 namespace kraftsim::python {

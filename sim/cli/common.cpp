@@ -13,8 +13,8 @@
 #include <fmt/format.h>
 
 #include "sim/cli/exit_code.hpp"
+#include "sim/experiment/frame.hpp"
 #include "sim/report/events.hpp"
-#include "sim/report/frame.hpp"
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
 #include "sim/scenario/built_in.hpp"

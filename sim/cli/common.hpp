@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "sim/cli/command.hpp"
-#include "sim/report/summary.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/text.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/run.hpp"
 
 namespace kraftsim::cli {
 

@@ -1,4 +1,4 @@
-// `explain`: why something happened in a run. Most of the time goes into other runs, which sim/scenario/explain.hpp
+// `explain`: why something happened in a run. Most of the time goes into other runs, which sim/explain/explain.hpp
 // spreads over threads.
 #include <stdexcept>
 

@@ -1,5 +1,5 @@
 // The program. A failed ENSURE outside of a run is our own mistake and ends it with exit code 70 and one line; within a
-// run it is a verdict (sim/scenario/run.hpp). All else is in command.cpp, which tests can link.
+// run it is a verdict (sim/run/run.hpp). All else is in command.cpp, which tests can link.
 #include <cstdio>
 #include <cstdlib>
 #include <string>

@@ -1,5 +1,5 @@
 // Many runs from the command line: seeds, jobs, progress and Ctrl-C, for `sweep`, `compare` and `swarm`. How seeds are
-// spread over threads is sim/scenario/sweep.hpp's.
+// spread over threads is sim/run/sweep.hpp's.
 #pragma once
 
 #include <atomic>
@@ -10,7 +10,7 @@
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/report/json.hpp"
-#include "sim/scenario/sweep.hpp"
+#include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {
 

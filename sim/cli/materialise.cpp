@@ -6,7 +6,7 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/materialise.hpp"
+#include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::cli {
 namespace {

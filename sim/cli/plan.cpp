@@ -9,9 +9,9 @@
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/experiment/frame.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/csv.hpp"
-#include "sim/report/frame.hpp"
 #include "sim/report/page.hpp"
 #include "sim/scenario/built_in.hpp"
 

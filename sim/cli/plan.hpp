@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "sim/cli/common.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/summary.hpp"
-#include "sim/scenario/sweep.hpp"
+#include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {
 

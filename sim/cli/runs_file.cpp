@@ -8,9 +8,9 @@
 #include <stdexcept>
 
 #include "core/base/digest.hpp"
+#include "sim/experiment/kept_format1.hpp"
+#include "sim/experiment/kept_runs.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/kept_format1.hpp"
-#include "sim/report/kept_runs.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/support/text_file.hpp"
 

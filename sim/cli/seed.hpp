@@ -10,7 +10,7 @@
 
 #include <boost/any.hpp>
 
-#include "sim/scenario/sweep.hpp"
+#include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {
 

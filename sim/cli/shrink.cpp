@@ -11,8 +11,8 @@
 #include "sim/output/side_files.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/shrink.hpp"
 #include "sim/support/shell_word.hpp"
+#include "sim/swarm/shrink.hpp"
 
 namespace kraftsim::cli {
 namespace {

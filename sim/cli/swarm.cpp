@@ -15,7 +15,7 @@
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/report/swarm.hpp"
-#include "sim/scenario/draw.hpp"
+#include "sim/swarm/draw.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -7,9 +7,9 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
+#include "sim/experiment/tune.hpp"
 #include "sim/report/tuning.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/tune.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
-#include "sim/report/frame.hpp"
+#include "sim/experiment/frame.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/experiment/summary.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/summary.hpp"
 
 namespace kraftsim::report {
 

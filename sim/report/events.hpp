@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/run.hpp"
+#include "sim/run/run.hpp"
 
 namespace kraftsim::report {
 

@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "sim/explain/explain.hpp"
+#include "sim/explain/in_common.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/text.hpp"
-#include "sim/scenario/explain.hpp"
-#include "sim/scenario/in_common.hpp"
 
 namespace kraftsim::report {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/comparison.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/comparison.hpp"
-#include "sim/report/summary.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::report {

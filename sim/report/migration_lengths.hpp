@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/tools/migration_plan.hpp"
 
 namespace kraftsim::report {

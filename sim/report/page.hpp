@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/report/comparison.hpp"
-#include "sim/report/summary.hpp"
+#include "sim/experiment/comparison.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/support/document.hpp"
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "sim/scenario/run.hpp"
+#include "sim/run/run.hpp"
 
 namespace kraftsim::report {
 

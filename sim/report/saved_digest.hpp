@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/digest.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/run/run.hpp"
 
 namespace kraftsim::report {
 

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/summary.hpp"
 #include "sim/report/text.hpp"
-#include "sim/scenario/shrink.hpp"
-#include "sim/scenario/swarm.hpp"
+#include "sim/swarm/shrink.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace kraftsim::report {
 

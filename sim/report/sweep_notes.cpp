@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/sweep_expect.hpp"
+#include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::report {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/report/summary.hpp"
+#include "sim/experiment/summary.hpp"
 
 namespace kraftsim::report {
 

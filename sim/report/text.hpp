@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/comparison.hpp"
+#include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/comparison.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/summary.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {

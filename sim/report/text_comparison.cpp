@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
-#include "sim/report/comparison.hpp"
+#include "sim/experiment/comparison.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text.hpp"
 #include "sim/support/layout.hpp"

@@ -1,11 +1,11 @@
 // Tuning: what `kraftsim tune` found, for people and for programs. It must not know how that was found: this is
-// sim/scenario/tune.hpp's.
+// sim/experiment/tune.hpp's.
 #pragma once
 
 #include <string>
 
+#include "sim/experiment/tune.hpp"
 #include "sim/report/text.hpp"
-#include "sim/scenario/tune.hpp"
 
 namespace kraftsim::report {
 

@@ -13,8 +13,8 @@
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
 #include "sim/report/saved_digest.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/built_in.hpp"
-#include "sim/scenario/run.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::web {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/simulation.hpp"
+#include "sim/run/simulation.hpp"
 
 namespace kraftsim::web {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "core/base/digest.hpp"
+#include "sim/run/runner.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/runner.hpp"
 
 namespace kraftsim::scenario {
 namespace {

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/run/runner.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/runner.hpp"
 
 namespace kraftsim::scenario {
 

@@ -98,7 +98,7 @@ FIRES: dict[str, list[tuple[str, str]]] = {
         ("sim/zookeeper", '#include "core/node/controller.hpp"'),
         ("sim/zookeeper", '#include <sim/kraft/host.hpp>'),
         ("sim/kraft", '#include "sim/zookeeper/session.hpp"'),
-        ("sim/measure", '#include "sim/scenario/run.hpp"'),
+        ("sim/measure", '#include "sim/run/run.hpp"'),
         ("core/raft", '#include "../metadata/image.hpp"'),
         ("core/raft", '#include "log.hpp"'),
         ("sim/cli", '#include "kraftsim_version.hpp"'),

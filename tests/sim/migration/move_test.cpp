@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/scenario/run.hpp"
 
 using namespace kraftsim::scenario;
 

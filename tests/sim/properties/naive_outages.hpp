@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/runner.hpp"
+#include "sim/run/runner.hpp"
 
 namespace kraftsim::properties {
 

@@ -10,7 +10,7 @@
 
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/tables.hpp"
-#include "sim/scenario/draw.hpp"
+#include "sim/swarm/draw.hpp"
 #include "tests/sim/properties/generator.hpp"
 #include "tests/sim/properties/naive_outages.hpp"
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/experiment/summary.hpp"
 #include "sim/report/json.hpp"
-#include "sim/report/summary.hpp"
 
 namespace kraftsim::report::fixture {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/digest.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/support/document.hpp"
 
 using kraftsim::scenario::Document;

@@ -1,0 +1,100 @@
+// Comparison: designs against the first of them, over the same seeds: what is shown to be better or worse, how sure
+// that is, and what else is different between them. Text, JSON and pages show this.
+//
+// A run without a failover is an outcome of its own, not a failover of 0 s. An interval that is open at the end of a
+// run counts with its lower bound, and a finding is made only if it holds for every value above that bound.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/experiment/contrast.hpp"
+#include "sim/experiment/summary.hpp"
+#include "sim/stats/paired.hpp"
+
+namespace kraftsim::report {
+
+/// By how much a design may be worse than the baseline: a share of the baseline's mean, or so much.
+struct Limit {
+  const measure::Metric* metric = nullptr;
+  std::optional<double> share;
+  double amount = 0;
+  std::string text;  // as it was written: "unavailable_controller=10%"
+};
+
+struct Question {
+  double matters = 0.1;                           // the least difference that is to be found, as a share of the mean
+  std::vector<const measure::Metric*> metrics{};  // none: what clients feel
+  std::vector<Limit> limits{};
+  std::vector<std::vector<std::string>> named{};  // by side: pointers to what is meant to differ
+};
+
+/// What clients feel, in the order of importance.
+[[nodiscard]] std::vector<const measure::Metric*> felt();
+/// "time without a controller"; of most metrics their name.
+[[nodiscard]] std::string words(const measure::Metric& metric);
+
+/// A run of a side that is worth a look, with the metric by which it is the worst.
+struct WorstRun {
+  std::size_t side = 0;
+  const measure::Metric* metric = nullptr;
+  const scenario::RunResult* run = nullptr;
+};
+
+/// How the runs of a side ended for the controller.
+struct Outcomes {
+  std::uint64_t failovers = 0;   // runs with one, and it was over
+  std::uint64_t none = 0;        // nobody had to take over
+  std::uint64_t unfinished = 0;  // no controller could act when the run ended
+};
+
+/// A design in one metric.
+struct Versus {
+  std::size_t side = 0;
+  const measure::Metric* metric = nullptr;
+  measure::Judged judged;
+};
+
+struct LimitKept {
+  std::size_t side = 0;
+  std::string limit;
+  std::optional<bool> held;  // none: the interval holds the limit, and more seeds would tell
+  bool has_values = true;    // false: no run of both designs has any, and no number of seeds would tell
+  bool has_lower_bounds = false;
+};
+
+/// Whether the design is within the limit. The whole interval, which misses with `error`, decides; none: it is on both
+/// sides, there are too few pairs to say that a limit is kept, or lower bounds leave it undecided.
+[[nodiscard]] std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error);
+
+struct Comparison {
+  Question question;
+  std::vector<Outcomes> outcomes;  // by side
+  std::vector<Versus> versus;      // by metric, then by side; the baseline has none
+  std::vector<LimitKept> limits;
+  std::vector<std::vector<scenario::Contrast>> also_different;  // by side
+  std::vector<measure::Look> looks;
+  bool enough = false;
+};
+
+/// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
+[[nodiscard]] Comparison compare(const std::vector<Summary>& sides, const Question& question,
+                                 std::vector<measure::Look> before = {}, bool last = true);
+/// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
+[[nodiscard]] double error_of(const Comparison& comparison);
+
+/// What speaks for or against designs and is no matter of what clients felt in these runs: how many voters they can do
+/// without, how patient they are, and whom they replaced although it lived. Sentences; `names` has each side's.
+[[nodiscard]] std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides,
+                                                     const std::vector<std::string>& names);
+/// One for each side that has runs, by what is judged first. Its command has the random start that `compare` adds.
+[[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
+/// The first of them, as sentences call it.
+[[nodiscard]] std::string baseline_of(const std::vector<std::string>& names);
+
+/// The samples of all runs of a side that it is compared by. An operation that timed out is a lower bound, too.
+[[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric);
+
+}  // namespace kraftsim::report

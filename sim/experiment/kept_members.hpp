@@ -1,0 +1,64 @@
+// The members of a run's result that `sweep --keep` saves. Each is stored under its C++ name, so a new member only has
+// to be added here. A list that omits a member does not compile. Renaming a member changes the file format.
+#pragma once
+
+#include <boost/preprocessor/seq/for_each.hpp>
+#include <boost/preprocessor/stringize.hpp>
+#include <boost/preprocessor/variadic/to_seq.hpp>
+
+#include "sim/run/run.hpp"
+
+namespace kraftsim::report {
+
+/// `visit(object, each)` calls `each(name, member)` for every member.
+template <class Struct> struct KeptMembers;
+
+#define KRAFTSIM_VISIT_MEMBER(unused, object, member) each(BOOST_PP_STRINGIZE(member), object.member);
+#define KRAFTSIM_KEPT(Struct, ...)                                                                               \
+  template <> struct KeptMembers<Struct> {                                                                       \
+    static void expect_all_listed(const Struct& object) { [[maybe_unused]] const auto& [__VA_ARGS__] = object; } \
+    template <class Object, class Each> static void visit(Object& object, Each each) {                           \
+      BOOST_PP_SEQ_FOR_EACH(KRAFTSIM_VISIT_MEMBER, object, BOOST_PP_VARIADIC_TO_SEQ(__VA_ARGS__))                \
+    }                                                                                                            \
+  }
+
+KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
+KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
+KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
+KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
+KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);
+KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total);
+KRAFTSIM_KEPT(measure::Failover, fault, fault_at, cause, epochs, elections, leader, phases, brokers);
+KRAFTSIM_KEPT(measure::Fenced, broker, from, to, asked, after, back);
+KRAFTSIM_KEPT(measure::JmxSample, at, node, metric, value);
+KRAFTSIM_KEPT(measure::Missed, what, from, to, partitions, why, longest);
+KRAFTSIM_KEPT(measure::Moving, controller, state, from, to, records, znodes);
+KRAFTSIM_KEPT(measure::NotModelled, mechanism, text, hides_client_outages);
+KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
+KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
+KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);
+KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to, planned, controller);
+KRAFTSIM_KEPT(measure::Term, controller, from, to);
+KRAFTSIM_KEPT(measure::Turned, broker, heartbeats, forwarding);
+KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, changes_longest, write_gap, partitions,
+              partitions_longest, partitions_most);
+KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
+              pending_fault, records_at_risk, silent_broker, zookeeper_lags);
+KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
+              ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
+              processes, faults, fencings, missed, jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
+              summary, story);
+KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
+KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
+KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults, digest,
+              events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs);
+
+#undef KRAFTSIM_KEPT
+#undef KRAFTSIM_VISIT_MEMBER
+
+/// Members of these types are not saved: no report of many runs uses them.
+template <class T>
+concept NotKept = std::same_as<T, engine::Trace> || std::same_as<T, std::vector<scenario::LogDir>> ||
+                  std::same_as<T, std::vector<cluster::Fault>>;
+
+}  // namespace kraftsim::report

@@ -1,0 +1,290 @@
+// Pooling and pairing. Everything stays an exact integer up to the means that a confidence interval is made of; the
+// order of runs is the order of seeds, so that nothing here depends on which thread was first.
+#include "sim/experiment/summary.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <iterator>
+
+#include "core/base/check.hpp"
+#include "core/base/digest.hpp"
+#include "sim/run/expect.hpp"
+#include "sim/run/sweep_expect.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using cluster::Coordination;
+using cluster::Phase;
+
+constexpr std::array kEnsemblePhases{Phase::kDetected, Phase::kElected, Phase::kEstablished};
+
+std::optional<double> mean_of(std::span<const std::int64_t> samples) {
+  if (samples.empty()) return std::nullopt;
+  double sum = 0;
+  for (const std::int64_t sample : samples) sum += static_cast<double>(sample);
+  return sum / static_cast<double>(samples.size());
+}
+
+}  // namespace
+
+bool exists(const measure::Metric& metric, const Side& side) {
+  return metric.only.value_or(side.coordination) == side.coordination;
+}
+
+std::vector<Side> sides_of(const scenario::Scenario& scenario, const scenario::SweepResult& result) {
+  std::vector<Side> sides;
+  for (const Coordination coordination : scenario.coordination) {
+    Side side{.label = line(coordination), .scenario = &scenario, .coordination = coordination, .runs = {}};
+    for (const scenario::RunResult& run : result.runs) {
+      if (run.coordination == coordination) side.runs.push_back(&run);
+    }
+    sides.push_back(std::move(side));
+  }
+  return sides;
+}
+
+std::string title_of(const Side& side) {
+  return side.label == line(side.coordination) ? title(side.coordination) : side.label;
+}
+
+std::string label_of(const Side& side) {
+  std::string label = title_of(side);
+  for (const PointValue& value : side.point) label += ", " + value.name + " " + value.value;
+  return label;
+}
+
+std::string mean_data(double mean) {
+  constexpr double kWhole = 1000;
+  constexpr double kMillion = 1e6;
+  if (std::abs(mean) >= kWhole) return fmt::format("{:.0f}", mean);
+  const double rounded = std::round(mean * kMillion) / kMillion;
+  return fmt::format("{}", rounded == 0 ? 0.0 : rounded);  // no "-0"
+}
+
+std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit) {
+  if (!value) return "-";
+  switch (unit) {
+    case measure::Unit::kNanoseconds:
+    case measure::Unit::kPartitionNanoseconds: return duration_text(*value);
+    case measure::Unit::kNone:
+    case measure::Unit::kCount: return fmt::format("{}", *value);
+  }
+  return {};
+}
+
+std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit) {
+  if (!sample) return value_text(std::nullopt, unit);
+  // A count that is still open need not grow.
+  return (!sample->open ? "" : unit == measure::Unit::kCount ? ">= " : "> ") + value_text(sample->value, unit);
+}
+
+std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed) {
+  const auto quantile = [&](std::uint32_t millionths) {
+    const auto sample = observed.quantile(millionths);
+    return sample && sample->open ? std::optional(static_cast<double>(sample->value)) : std::nullopt;
+  };
+  return {{"mean", observed.open() > 0 ? observed.lower_bounds().mean() : std::nullopt},
+          {"p50", quantile(500'000)},
+          {"p90", quantile(900'000)},
+          {"p99", quantile(990'000)},
+          {"max", quantile(1'000'000)}};
+}
+
+std::string markers_text(const check::MarkerCounts& counts, std::size_t indent, const std::string& label) {
+  std::string text;
+  for (std::size_t i = 0; i < check::kMarkers; ++i) {
+    if (counts[i] == 0) continue;
+    text += fmt::format("{}{} {}", text.empty() ? "markers met: " : ", ", check::marker_names()[i].name,
+                        count_text(counts[i]));
+  }
+  return text.empty() ? text : paragraph(label.empty() ? text : label + ", " + text, indent);
+}
+
+std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run) {
+  return fmt::format("kraftsim run {} --coordination {} --seed {}{}", scenario::shell_word(scenario.path),
+                     line(run.coordination), run.seed, scenario.arguments);
+}
+
+const Samples& Summary::of(std::string_view metric) const {
+  const auto found = std::ranges::find_if(metrics, [&](const Samples& s) { return s.metric->name == metric; });
+  ENSURE(found != metrics.end(), "every metric is summarised");
+  return *found;
+}
+
+scenario::Verdict Summary::verdict() const {
+  const auto any = [&](std::optional<bool> held) {
+    return std::ranges::count(expect, held, &scenario::ExpectationResult::held) > 0;
+  };
+  if (verdicts.violated > 0 || any(false)) return scenario::Verdict::kViolated;
+  return verdicts.inconclusive > 0 || any(std::nullopt) ? scenario::Verdict::kInconclusive : scenario::Verdict::kHeld;
+}
+
+namespace {
+
+std::vector<Happened> happened_on(const Side& side) {
+  std::array<Happened, measure::kKinds> all{};
+  std::array<std::uint64_t, measure::kKinds> most{};
+  for (const scenario::RunResult* run : side.runs) {
+    std::array<std::uint64_t, measure::kKinds> times{};
+    for (const measure::Entry& entry : run->measures.story) {
+      const auto kind = static_cast<std::size_t>(entry.kind);
+      Happened& happened = all[kind];
+      ++times[kind];
+      if (entry.open) ++happened.open;
+      if (entry.duration && (!happened.longest || *entry.duration > *happened.longest)) {
+        happened.longest = entry.duration;
+        happened.worst_seed = run->seed;
+      }
+    }
+    for (std::size_t kind = 0; kind < times.size(); ++kind) {
+      if (times[kind] == 0) continue;
+      ++all[kind].runs;
+      all[kind].times += times[kind];
+      if (!all[kind].longest && times[kind] > most[kind]) all[kind].worst_seed = run->seed;
+      most[kind] = std::max(most[kind], times[kind]);
+    }
+  }
+  std::vector<Happened> happened;
+  for (std::size_t kind = 0; kind < all.size(); ++kind) {
+    all[kind].kind = static_cast<measure::Kind>(kind);
+    if (all[kind].runs > 0) happened.push_back(all[kind]);
+  }
+  return happened;
+}
+
+Samples samples_on(const Side& side, const measure::Metric& metric) {
+  Samples samples{.metric = &metric, .means = {}, .all = {}, .observed = {}};
+  std::vector<std::int64_t> all;
+  std::vector<measure::Sample> observed;
+  for (const scenario::RunResult* run : side.runs) {
+    samples.recorded = samples.recorded && metric.recorded(run->measures);
+    std::ranges::copy(metric.samples(run->measures), std::back_inserter(all));
+    const std::vector<measure::Sample> of_run = metric.observed(run->measures);
+    samples.means.push_back(measure::run_value(of_run));
+    observed.insert(observed.end(), of_run.begin(), of_run.end());
+  }
+  samples.all = measure::Sorted(std::move(all));
+  samples.observed = measure::Censored(observed);
+  return samples;
+}
+
+std::vector<scenario::ExpectationResult> expectations_on(const Side& side) {
+  std::vector<scenario::ExpectationResult> results;
+  for (const scenario::Expectation* expected : scenario::sweep_expectations(*side.scenario, side.coordination)) {
+    std::vector<measure::Sample> samples;
+    for (const scenario::RunResult* run : side.runs) {
+      std::ranges::copy(scenario::samples_for(*expected, run->measures), std::back_inserter(samples));
+    }
+    results.push_back(scenario::judge_over_sweep(*expected, samples, side.complete));
+  }
+  return results;
+}
+
+}  // namespace
+
+Summary summarise(const Side& side) {
+  Summary summary;
+  summary.side = &side;
+  summary.happened = happened_on(side);
+  summary.expect = expectations_on(side);
+  std::vector<std::uint64_t> digests;
+  std::vector<Caveat> caveats;
+  for (const scenario::RunResult* run : side.runs) {
+    std::ranges::move(caveats_of(run->measures, run->seed), std::back_inserter(caveats));
+    std::ranges::copy(roles_hit(*side.scenario, *run), std::back_inserter(summary.roles));
+    digests.push_back(run->digest);
+    summary.events += run->events;
+    for (std::size_t i = 0; i < check::kMarkers; ++i) summary.markers[i] += run->markers[i];
+    switch (run->verdict) {
+      case scenario::Verdict::kHeld: ++summary.verdicts.held; break;
+      case scenario::Verdict::kViolated: ++summary.verdicts.violated; break;
+      case scenario::Verdict::kInconclusive: ++summary.verdicts.inconclusive; break;
+    }
+  }
+  summary.digest = digest_of(digests);
+  summary.caveats = summarise_caveats(caveats);
+  if (side.coordination == cluster::Coordination::kKraft) {
+    for (const check::Marker marker : side.scenario->sometimes) {
+      if (summary.markers[static_cast<std::size_t>(marker)] == 0) summary.unmet.push_back(marker);
+    }
+  }
+  for (const measure::Metric& metric : measure::metrics()) summary.metrics.push_back(samples_on(side, metric));
+  return summary;
+}
+
+std::uint64_t digest_of(std::span<const std::uint64_t> digests) {
+  kraft::Digest digest;
+  for (const std::uint64_t one : digests) digest.add(one);
+  return digest.value();
+}
+
+std::uint64_t digest_of(const std::vector<Summary>& sides) {
+  std::vector<std::uint64_t> digests;
+  for (const Summary& side : sides) digests.push_back(side.digest);
+  return digest_of(digests);
+}
+
+std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric) {
+  if (metric.per != "failover") return metric.observed(measures);
+  std::vector<measure::Sample> samples;
+  for (std::size_t which = 0; which < measures.failovers.size(); ++which) {
+    if (!is_compared(measures, measures.failovers[which])) continue;
+    if (const auto sample = metric.sample(measures, which)) samples.push_back(*sample);
+  }
+  return samples;
+}
+
+Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric, double error) {
+  const Samples& of_a = a.of(metric.name);
+  const Samples& of_b = b.of(metric.name);
+  std::vector<double> differences;
+  const auto is_open = [&](const scenario::RunResult* run) {
+    return std::ranges::any_of(compared_samples(run->measures, metric), &measure::Sample::open);
+  };
+  std::uint64_t open = 0;
+  std::size_t j = 0;
+  for (std::size_t i = 0; i < a.side->runs.size(); ++i) {
+    const std::uint64_t seed = a.side->runs[i]->seed;
+    while (j < b.side->runs.size() && b.side->runs[j]->seed < seed) ++j;
+    if (j == b.side->runs.size() || b.side->runs[j]->seed != seed) continue;
+    const auto from = mean_of(metric.compared(a.side->runs[i]->measures));
+    const auto to = mean_of(metric.compared(b.side->runs[j]->measures));
+    if (from && to) differences.push_back(*to - *from);
+    if (is_open(a.side->runs[i]) || is_open(b.side->runs[j])) ++open;
+  }
+  return {.pairs = differences.size(),
+          .mean = measure::estimate(differences, error),
+          .ks = measure::ks_distance(of_a.all, of_b.all),
+          .open = open};
+}
+
+std::string title(Coordination coordination) {
+  switch (coordination) {
+    case Coordination::kKraft: return "KRaft";
+    case Coordination::kZookeeper: return "ZooKeeper";
+    case Coordination::kMigration: return "from ZooKeeper to KRaft";
+  }
+  return {};
+}
+
+std::span<const Phase> ensemble_phases() { return kEnsemblePhases; }
+
+std::vector<Phase> phases_of(Coordination coordination) {
+  std::vector<Phase> phases;
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.only.value_or(coordination) != coordination) continue;
+    for (int i = 0; i < cluster::kPhases; ++i) {
+      const auto phase = static_cast<Phase>(i);
+      if (&measure::phase_metric(phase) == &metric) phases.push_back(phase);
+    }
+  }
+  return phases;
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,141 @@
+// Summary: what text, JSON and CSV say of many runs, computed once. A side is the runs of one coordination under one
+// scenario; comparing means two sides whose runs are paired by seed.
+//
+// Samples of all runs of a side are pooled for quantiles. A paired difference takes one number per seed and side, the
+// mean of that run's samples, so that a run with many batches weighs as much as one with few; seeds with a sample on
+// one side only make no pair.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/experiment/caveats.hpp"
+#include "sim/experiment/fault_roles.hpp"
+#include "sim/measure/metrics.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/sweep.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/stats/paired.hpp"
+#include "sim/stats/statistics.hpp"
+
+namespace kraftsim::report {
+
+/// A value that a grid varies, at one of its points.
+struct PointValue {
+  std::string name;     // of its column
+  std::string pointer;  // where it stands in the scenario
+  std::string value;    // as it was written
+};
+
+struct Side {
+  std::string label;
+  const scenario::Scenario* scenario = nullptr;
+  cluster::Coordination coordination{};
+  std::vector<const scenario::RunResult*> runs;  // ascending by seed
+  std::vector<PointValue> point{};               // of a grid
+  bool complete = true;                          // it has a run for every seed of the sweep
+};
+/// Whether the side's coordination has the metric at all: no session expires under KRaft.
+[[nodiscard]] bool exists(const measure::Metric& metric, const Side& side);
+/// One side per coordination of the scenario. Scenario and result must outlive the sides.
+[[nodiscard]] std::vector<Side> sides_of(const scenario::Scenario& scenario, const scenario::SweepResult& result);
+
+/// "KRaft", or what the side is called where the coordination does not tell it from others.
+[[nodiscard]] std::string title_of(const Side& side);
+/// The title with the values of the grid: "KRaft, count 5".
+[[nodiscard]] std::string label_of(const Side& side);
+/// As people read it; "-" for none.
+[[nodiscard]] std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit);
+/// The same, or "> 49.930 s" for a lower bound.
+[[nodiscard]] std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit);
+
+/// A mean as files have it: whole from 1,000 on, else with up to six decimals.
+[[nodiscard]] std::string mean_data(double mean);
+
+/// "markers met: split_vote 2, truncation 1", as a paragraph; empty if none was met. `label`: of the side.
+[[nodiscard]] std::string markers_text(const check::MarkerCounts& counts, std::size_t indent,
+                                       const std::string& label = {});
+
+/// The one command that does this run again.
+[[nodiscard]] std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run);
+
+struct Verdicts {
+  std::uint64_t held = 0;
+  std::uint64_t violated = 0;
+  std::uint64_t inconclusive = 0;
+};
+
+/// The samples of one metric on one side.
+struct Samples {
+  const measure::Metric* metric = nullptr;
+  std::vector<std::optional<measure::RunValue>> means;  // one per run of the side; none where a run has no sample
+  measure::Sorted all;         // Metric::samples, which the released JSON keys and CSV columns describe
+  measure::Censored observed;  // Metric::observed: with the waits that had not ended, as lower bounds
+  bool recorded = true;        // false: saved results lack this metric
+};
+
+/// A statistic of the observed samples that is only a lower bound.
+struct AtLeast {
+  std::string_view statistic;   // "mean", "p50", "p90", "p99", "max"
+  std::optional<double> bound;  // none: the statistic is exact
+};
+[[nodiscard]] std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed);
+
+/// How often a kind of thing happened on one side.
+struct Happened {
+  measure::Kind kind{};
+  std::uint64_t runs = 0;                 // in which it did
+  std::uint64_t times = 0;                // over all runs
+  std::optional<kraft::Duration> longest;  // of what lasts
+  std::uint64_t worst_seed = 0;           // where it lasted longest, or happened most often
+  std::uint64_t open = 0;                 // times that it had not ended: `longest` is then a lower bound
+};
+
+struct Summary {
+  const Side* side = nullptr;
+  Verdicts verdicts;
+  check::MarkerCounts markers{};      // over all runs
+  std::vector<check::Marker> unmet;   // of those that the scenario says its runs meet
+  std::uint64_t events = 0;
+  std::uint64_t digest = 0;      // over the digests of all runs, in order
+  std::vector<Happened> happened;  // what did, in the order of the kinds
+  std::vector<Samples> metrics;  // one per row of measure::metrics()
+  std::vector<Caveat> caveats;
+  std::vector<RolesHit> roles;                     // of all runs
+  std::vector<scenario::ExpectationResult> expect;  // those over the whole sweep
+  [[nodiscard]] const Samples& of(std::string_view metric) const;
+  [[nodiscard]] const measure::Sorted& operator[](std::string_view metric) const { return of(metric).all; }
+  /// Of the runs and of the expectations over the sweep.
+  [[nodiscard]] scenario::Verdict verdict() const;
+};
+[[nodiscard]] Summary summarise(const Side& side);
+/// Of runs, a side's; of sides, a sweep's: in order.
+[[nodiscard]] std::uint64_t digest_of(std::span<const std::uint64_t> digests);
+/// The one digest of a sweep, however its runs were divided.
+[[nodiscard]] std::uint64_t digest_of(const std::vector<Summary>& sides);
+
+/// The samples of a run that variants are compared by: Metric::compared, with lower bounds.
+[[nodiscard]] std::vector<measure::Sample> compared_samples(const measure::Measures& measures,
+                                                            const measure::Metric& metric);
+
+struct Difference {
+  std::uint64_t pairs = 0;
+  std::optional<measure::Estimate> mean;  // of b - a
+  std::optional<double> ks;               // between the pooled samples
+  std::uint64_t open = 0;                 // seeds in which a side has a lower bound: `mean` is then not exact
+};
+/// `error`: how often the interval may miss.
+[[nodiscard]] Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric,
+                                    double error = 0.05);
+
+/// "KRaft", "ZooKeeper".
+[[nodiscard]] std::string title(cluster::Coordination coordination);
+/// The phases of the ZooKeeper ensemble's own failover.
+[[nodiscard]] std::span<const cluster::Phase> ensemble_phases();
+/// The phases of a coordination, in the order in which they are reported.
+[[nodiscard]] std::vector<cluster::Phase> phases_of(cluster::Coordination coordination);
+
+}  // namespace kraftsim::report

@@ -1,0 +1,298 @@
+// Time-outs that belong together are scaled together. How many hours it takes follows from the wanted rate: with them,
+// up to three false failovers still leave the bound below it.
+#include "sim/experiment/tune.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <functional>
+#include <iterator>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "sim/kraft/config_keys.hpp"
+#include "sim/support/document.hpp"
+#include "sim/zookeeper/config.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::array<std::int64_t, 13> kTimeoutsMs{600,  800,  1000,   1500,   2000,   3000,  4000,
+                                                   6000, 8000, 10'000, 15'000, 20'000, 30'000};
+constexpr Duration kWatched = 1h;       // of each run, before the controller is killed
+constexpr Duration kForRecovery = 90s;  // after that
+constexpr std::uint64_t kBatch = 20;    // runs; of few, since a run of an hour remembers much
+constexpr std::uint64_t kLeastRuns = 20;
+constexpr std::uint64_t kMostChecks = 8;
+constexpr std::uint64_t kInfluenceRuns = 50;
+constexpr Duration kBeforeKill = 30s;  // in these
+constexpr double kMostOfThree = 7.754;  // upper 95 % bound of a Poisson mean of which 3 were seen
+
+/// The time-outs whose expiry replaces a controller, in their usual proportions.
+std::vector<Override> settings_for(Coordination coordination, std::int64_t timeout_ms) {
+  const auto set = [](const char* pointer, std::int64_t value) { return Override{pointer, fmt::format("{}", value)}; };
+  if (coordination == Coordination::kKraft) {
+    return {set("/cluster/controllers/config/controller.quorum.fetch.timeout.ms", timeout_ms),
+            set("/cluster/controllers/config/controller.quorum.election.timeout.ms", timeout_ms / 2)};
+  }
+  // A server grants no session of less than two ticks.
+  return {set("/cluster/brokers/config/zookeeper.session.timeout.ms", timeout_ms),
+          set("/cluster/zookeeper/config/tickTime", std::min<std::int64_t>(3000, timeout_ms / 2))};
+}
+
+class Tuner {
+ public:
+  Tuner(const std::string& text, const std::string& path, const ReadOptions& options, const TuneOptions& how)
+      : text_(text), path_(path), options_(options), how_(how) {
+    const Scenario scenario = read_text(text, path, options);
+    coordination_ = scenario.coordination.front();
+    faults_ = scenario.faults.size();
+    if (const auto start = random_start(scenario)) options_.overrides.push_back(*start);
+    options_.overrides.push_back({"/expect", "[]"});
+    hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
+  }
+
+  Tuned run() {
+    Tuned tuned;
+    std::uint64_t seed = 1;
+    std::size_t chosen = kTimeoutsMs.size();
+    for (std::size_t i = 0; i < kTimeoutsMs.size() && going(); ++i) {
+      tuned.curve.push_back(trade(i, 1, /*all=*/false));
+      seed = std::max(seed, 1 + tuned.curve.back().runs);
+      if (chosen < i) break;  // one more, to see what more patience costs
+      if (chosen == kTimeoutsMs.size() && tuned.curve.back().keeps(how_.wanted_per_hour)) chosen = i;
+    }
+    check(tuned, chosen, seed);
+    if (tuned.chosen && going()) influences(tuned);
+    tuned.interrupted = !going();
+    return tuned;
+  }
+
+ private:
+  [[nodiscard]] bool going() const { return !how_.keep_going || how_.keep_going(); }
+
+  /// The scenario with the active controller killed so long after time 0.
+  [[nodiscard]] Scenario scenario_with(std::vector<Override> settings, Duration watched) const {
+    ReadOptions options = options_;
+    std::ranges::move(settings, std::back_inserter(options.overrides));
+    const std::string kill =
+        fmt::format(R"({{"at":"{}","crash":{{"node":"active_controller"}}}})", duration_value(watched));
+    const std::string end = duration_value(watched + kForRecovery);
+    options.overrides.push_back({"/duration", end});
+    for (std::size_t i = 0; i < faults_; ++i) options.overrides.push_back({fmt::format("/faults/{}/until", i), end});
+    options.overrides.push_back(faults_ == 0 ? Override{"/faults", "[" + kill + "]"}
+                                             : Override{fmt::format("/faults/{}", faults_), kill});
+    return read_text(text_, path_, options);
+  }
+
+  /// Calls `look` with each run, in the order of seeds.
+  template <class Look> void sweep_some(const Scenario& scenario, SeedRange seeds, Look look) const {
+    SweepOptions options;
+    options.keep_going = how_.keep_going;
+    for (const RunResult& run : sweep(scenario, seeds, how_.jobs, options).runs) look(run);
+  }
+
+  /// `all`: for as many hours as it takes to keep the rate; else it ends once it clearly does not.
+  [[nodiscard]] Trade trade(std::size_t which, std::uint64_t first, bool all) const {
+    Trade trade{.timeout = std::chrono::milliseconds(kTimeoutsMs[which]),
+                .settings = settings_for(coordination_, kTimeoutsMs[which])};
+    const Scenario scenario = scenario_with(trade.settings, kWatched);
+    std::vector<measure::Sample> noticed;
+    std::vector<measure::Sample> back;
+    const std::uint64_t most = std::max(hours_, kLeastRuns);
+    while (trade.runs < most && going()) {
+      if (how_.tell) how_.tell(fmt::format("{}, {} of up to {} hours", kraft::line(trade.timeout), trade.runs, most));
+      const std::uint64_t count = std::min(kBatch, most - trade.runs);
+      sweep_some(scenario, {first + trade.runs, first + trade.runs + count - 1}, [&](const RunResult& run) {
+        if (!run.began) {
+          ++trade.not_ready;
+          return;
+        }
+        trade.hours += std::chrono::duration<double, std::ratio<3600>>(kWatched).count();
+        for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
+          const auto after_kill = [&](cluster::Phase phase) {
+            auto sample = measure::phase_metric(phase).sample(run.measures, i);
+            if (sample) sample->value += (run.measures.failovers[i].fault_at - Time(kWatched)).count();
+            return sample;
+          };
+          // A controller that is killed during a pause was lost when the pause began. So only the time of the next
+          // controller tells whether a failover came before the kill.
+          const auto active = after_kill(cluster::Phase::kActive);
+          if (active && active->value < 0) {
+            ++trade.failovers;
+            continue;
+          }
+          const auto seen = after_kill(coordination_ == Coordination::kKraft ? cluster::Phase::kDetected
+                                                                             : cluster::Phase::kSessionExpired);
+          if (seen) noticed.push_back(*seen);
+          if (active) back.push_back(*active);
+          break;
+        }
+      });
+      trade.runs += count;
+      if (trade.not_ready == trade.runs) break;
+      const bool clearly_not = measure::least_events(trade.failovers, 0.975) / trade.hours > how_.wanted_per_hour;
+      if (!all && clearly_not && trade.runs >= kLeastRuns) break;
+    }
+    trade.most_per_hour = trade.hours > 0 ? measure::most_events(trade.failovers, 0.95) / trade.hours : INFINITY;
+    trade.noticed = measure::Censored(noticed);
+    trade.back = measure::Censored(back);
+    return trade;
+  }
+
+  /// With seeds that had no part in the choice. Where they say otherwise the choice moves, and is checked again.
+  void check(Tuned& tuned, std::size_t chosen, std::uint64_t seed) const {
+    for (std::uint64_t i = 0; i < kMostChecks && chosen < kTimeoutsMs.size() && going(); ++i) {
+      Trade fresh = trade(chosen, seed, /*all=*/true);
+      std::optional<Trade> smaller;
+      if (chosen > 0) smaller = trade(chosen - 1, seed, /*all=*/true);
+      seed += fresh.runs;
+      const bool smaller_does = smaller && smaller->keeps(how_.wanted_per_hour);
+      const bool does = fresh.keeps(how_.wanted_per_hour);
+      tuned.chosen = fresh.timeout;
+      tuned.fresh = std::move(fresh);
+      tuned.fresh_smaller = std::move(smaller);
+      if (does && !smaller_does) return;
+      chosen = does ? chosen - 1 : chosen + 1;
+    }
+    tuned.chosen.reset();
+  }
+
+  // ---- settings one by one ----
+
+  struct Setting {
+    std::string pointer;
+    std::string name;
+    std::int64_t usual;
+    std::int64_t least;
+  };
+
+  /// Those that are times, as they are in the chosen cluster.
+  [[nodiscard]] std::vector<Setting> times(const Scenario& scenario) const {
+    const cluster::ClusterSpec& spec = scenario.spec(coordination_);
+    const bool kraft = coordination_ == Coordination::kKraft;
+    std::vector<Setting> settings;
+    for (const cluster::ConfigKey& key : kraft ? kraft_host::config_keys() : zookeeper::config_keys()) {
+      const bool broker = key.role == cluster::KeyRole::kBroker;
+      const std::vector<cluster::NodeSpec>& nodes = broker ? spec.brokers : spec.coordinators;
+      const bool is_time = key.name.ends_with(".ms") || key.name == "tickTime";
+      if (!is_time || nodes.empty()) continue;
+      const auto set = nodes.front().config.find(key.name);
+      const std::int64_t usual = set == nodes.front().config.end() ? key.default_value : set->second;
+      if (usual <= 1 || usual > 60'000) continue;  // nothing that matters within a minute
+      const char* place = broker ? "brokers" : kraft ? "controllers" : "zookeeper";
+      settings.push_back({fmt::format("/cluster/{}/config/{}", place, key.name),
+                          fmt::format("{} ({})", key.name,
+                                      broker  ? "brokers"
+                                      : kraft ? "controllers"
+                                              : "servers"),
+                          usual, key.min});
+    }
+    return settings;
+  }
+
+  struct Values {
+    std::map<std::uint64_t, measure::RunValue> of_metric;  // by seed
+    std::uint64_t false_failovers = 0;
+  };
+  [[nodiscard]] Values values(const std::vector<Override>& settings) const {
+    Values values;
+    sweep_some(scenario_with(settings, kBeforeKill), {1, kInfluenceRuns}, [&](const RunResult& run) {
+      const auto& failovers = run.measures.failovers;
+      const auto of_kill = std::ranges::find_if(failovers, [](const measure::Failover& failover) {
+        const auto& active = failover.at(cluster::Phase::kActive);
+        return !active || failover.fault_at + *active >= Time(kBeforeKill);
+      });
+      values.false_failovers += failovers.size() - (of_kill == failovers.end() ? 0 : 1);
+      std::vector<measure::Sample> samples;
+      if (how_.metric->per != "failover") {
+        samples = how_.metric->observed(run.measures);
+      } else if (of_kill != failovers.end()) {
+        const auto value = how_.metric->sample(run.measures, static_cast<std::size_t>(of_kill - failovers.begin()));
+        if (value) samples.push_back(*value);
+      }
+      if (const auto value = measure::run_value(samples)) values.of_metric[run.seed] = *value;
+    });
+    return values;
+  }
+
+  void influences(Tuned& tuned) const {
+    const std::vector<Override> chosen = tuned.fresh->settings;
+    const Values usual = values(chosen);
+    tuned.influence_runs = kInfluenceRuns;
+    tuned.influence_length = kBeforeKill + kForRecovery;
+    std::vector<measure::Pairs> family;
+    for (const Setting& setting : times(scenario_with(chosen, kBeforeKill))) {
+      for (const std::int64_t tried : {std::max(setting.least, setting.usual / 2), 2 * setting.usual}) {
+        if (!going()) return;
+        if (how_.tell) how_.tell(fmt::format("{} {}", setting.name, tried));
+        std::vector<Override> settings = chosen;
+        settings.push_back({setting.pointer, fmt::format("{}", tried)});
+        measure::Pairs pairs{.baseline = {}, .design = {}, .more_is_better = how_.metric->more_is_better};
+        const Values now = values(settings);
+        for (const auto& [seed, value] : now.of_metric) {
+          const auto before = usual.of_metric.find(seed);
+          if (before == usual.of_metric.end()) continue;
+          pairs.add(before->second, value);
+        }
+        family.push_back(std::move(pairs));
+        tuned.influences.push_back({.setting = setting.name,
+                                    .usual = setting.usual,
+                                    .tried = tried,
+                                    .false_usual = usual.false_failovers,
+                                    .false_tried = now.false_failovers,
+                                    .judged = {}});
+      }
+    }
+    const measure::Judgement judgement = measure::judge(family, {}, kInfluenceRuns, 0.1, /*last=*/true);
+    for (std::size_t i = 0; i < family.size(); ++i) tuned.influences[i].judged = judgement.each[i];
+    std::ranges::stable_sort(tuned.influences, std::greater(), [](const Influence& influence) {
+      const auto& difference = influence.judged.difference;
+      const bool shown =
+          influence.judged.finding == measure::Finding::kBetter || influence.judged.finding == measure::Finding::kWorse;
+      return shown && difference ? std::abs(difference->mean) : 0;
+    });
+  }
+
+  const std::string& text_;
+  const std::string& path_;
+  ReadOptions options_;
+  const TuneOptions& how_;
+  Coordination coordination_{};
+  std::size_t faults_ = 0;
+  std::uint64_t hours_ = 0;  // that are simulated
+};
+
+}  // namespace
+
+std::string why_not_tunable(const Scenario& scenario) {
+  if (scenario.coordination.front() == Coordination::kMigration) {
+    return "a cluster on its way from ZooKeeper to KRaft has the time-outs of both; choose those of the new quorum "
+           "with --coordination kraft";
+  }
+  for (const cluster::Fault& fault : scenario.faults) {
+    const bool kills = holds_alternative<cluster::CrashFault>(fault.action) ||
+                       holds_alternative<cluster::StopFault>(fault.action) ||
+                       holds_alternative<cluster::RestartFault>(fault.action);
+    if (kills) {
+      return fmt::format("'{}' ends a process, and a failover after it is no false one; leave such faults out",
+                         line(fault.action));
+    }
+    if (fault.every == engine::Quantiles() || fault.times != 0 || fault.until < Time(scenario.duration)) {
+      return fmt::format(
+          "'{}' does not go on to the end, so that there is no rate; give it an \"every\", and as \"until\" the "
+          "scenario's duration",
+          line(fault.action));
+    }
+  }
+  return {};
+}
+
+Tuned tune(const std::string& text, const std::string& path, const ReadOptions& options, const TuneOptions& how) {
+  return Tuner(text, path, options, how).run();
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,216 @@
+// Faults are put in one by one, each a moment before it strikes, since only then is it known who holds which role.
+#include "sim/explain/again.hpp"
+
+#include <utility>
+
+#include "sim/run/runner.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using cluster::NodeId;
+using cluster::Target;
+
+constexpr Duration kMoment{1};
+
+Roles roles_in(const cluster::ControlPlane& plane) {
+  kraft::Rng unused(0);  // a role is held or not: nothing is drawn
+  const auto holder = [&](Target::Kind role) -> std::optional<NodeId> {
+    const std::vector<NodeId> nodes = plane.resolve({.kind = role}, unused);
+    return nodes.empty() ? std::nullopt : std::optional(nodes.front());
+  };
+  return {.controller = holder(Target::Kind::kActiveController), .leader = holder(Target::Kind::kLeader)};
+}
+
+/// Gives the targets of a fault other nodes' names.
+class Rename final : public cluster::Keys {
+ public:
+  explicit Rename(const Parts& parts) : parts_(parts) {}
+
+  void targets(const cluster::Key&, std::vector<Target>& targets) override {
+    for (Target& target : targets) rename(target);
+  }
+  void groups(const cluster::Key&, std::vector<std::vector<Target>>& groups) override {
+    for (std::vector<Target>& group : groups) {
+      for (Target& target : group) rename(target);
+    }
+  }
+
+ private:
+  void rename(Target& target) const {
+    switch (target.kind) {
+      case Target::Kind::kController:
+      case Target::Kind::kZookeeper:
+      case Target::Kind::kCoordinator:
+        target.number = parts_.of(cluster::coordinator_id(target.number)).value() - cluster::kFirstCoordinator + 1;
+        return;
+      case Target::Kind::kBroker:
+        target.number = parts_.of(cluster::broker_id(target.number)).value() - cluster::kFirstBroker + 1;
+        return;
+      case Target::Kind::kLeader:
+      case Target::Kind::kActiveController:
+      case Target::Kind::kEnsembleLeader:
+      case Target::Kind::kAnyFollower:
+      case Target::Kind::kAnyBroker:
+      case Target::Kind::kAnyController:
+      case Target::Kind::kAnyCoordinator:
+      case Target::Kind::kMajority:
+      case Target::Kind::kMinority:
+      case Target::Kind::kRack:
+      case Target::Kind::kAllBrokers:
+      case Target::Kind::kAllCoordinators:
+      case Target::Kind::kEverything: return;
+    }
+  }
+
+  const Parts& parts_;
+};
+
+/// A run that is under way, and what it needs to go on by itself.
+class Line {
+ public:
+  Line(const Scenario& calm, Coordination coordination, std::uint64_t seed, const std::vector<Settled>& faults,
+       const AgainOptions& options)
+      : run_(calm, coordination, seed, {.shuffle_ties = options.shuffle_ties, .keep_going = {}}),
+        faults_(&faults),
+        options_(&options) {}
+
+  /// To the moment before that time of the scenario; false if it is to end.
+  bool go_to(Time at) {
+    while (!run_.began()) {
+      if (!go_on() || !run_.step()) return !stopped_;
+    }
+    const Time until = *run_.began() + at.time_since_epoch() - kMoment;
+    while (run_.step_until(until)) {
+      if (!go_on()) return false;
+    }
+    return true;
+  }
+  void strike(std::size_t fault) {
+    if (run_.is_over() || !run_.began()) return;
+    const Settled& settled = (*faults_)[fault];
+    const Roles now = roles_in(run_.plane());
+    parts_.follow(settled.roles, now);
+    cluster::Fault again = settled.fault;
+    Rename rename(parts_);
+    cluster::go_over(again.action, rename);
+    run_.add(std::move(again));
+  }
+  [[nodiscard]] Roles roles() const { return roles_in(run_.plane()); }
+  void trace() { run_.trace(); }
+  [[nodiscard]] RunResult result() const { return run_.result(); }
+  /// Lets the faults from this one on strike, without some. None: it was to end.
+  std::optional<RunResult> finish(std::size_t from, const std::set<std::size_t>& without) {
+    for (std::size_t i = from; i < faults_->size(); ++i) {
+      if (without.contains(i)) continue;
+      if (!go_to((*faults_)[i].fault.at)) return {};
+      strike(i);
+    }
+    RunOptions options;
+    options.keep_going = [this](std::uint64_t, Time) {
+      stopped_ = stopped_ || (options_->keep_going && !options_->keep_going());
+      return !stopped_;
+    };
+    RunResult result = run_.finish(options);
+    if (stopped_) return {};
+    return result;
+  }
+  [[nodiscard]] const Parts& parts() const { return parts_; }
+
+ private:
+  bool go_on() {
+    constexpr std::uint32_t kAskEvery = 1U << 14U;
+    if (++steps_ % kAskEvery == 0 && options_->keep_going && !options_->keep_going()) stopped_ = true;
+    return !stopped_;
+  }
+
+  Run run_;
+  const std::vector<Settled>* faults_;
+  const AgainOptions* options_;
+  Parts parts_;
+  std::uint32_t steps_ = 0;
+  bool stopped_ = false;
+};
+
+}  // namespace
+
+NodeId Parts::of(NodeId node) const {
+  const auto part = parts_.find(node);
+  return part == parts_.end() ? node : part->second;
+}
+
+void Parts::follow(std::optional<NodeId> then, std::optional<NodeId> now) {
+  if (!then || !now || cluster::is_broker(*then) != cluster::is_broker(*now)) return;
+  const NodeId played = of(*then);
+  if (played == *now) return;
+  parts_.emplace(*then, *then);
+  parts_.emplace(*now, *now);
+  for (auto& [node, part] : parts_) {
+    if (part == played) {
+      part = *now;
+    } else if (part == *now) {
+      part = played;
+    }
+  }
+}
+
+void Parts::follow(const Roles& then, const Roles& now) {
+  follow(then.controller, now.controller);
+  follow(then.leader, now.leader);
+}
+
+Scenario without_faults(const Scenario& scenario) {
+  Scenario calm = scenario;
+  calm.faults.clear();
+  calm.stop_at_first_failover = false;
+  if (calm.liveness) calm.liveness->after_last_fault = false;
+  return calm;
+}
+
+std::optional<RunResult> look_again(const Scenario& scenario, Coordination coordination, std::uint64_t seed,
+                                    std::vector<Settled>& faults, Time trace_from, Time until,
+                                    const AgainOptions& options) {
+  Line line(scenario, coordination, seed, faults, options);
+  std::size_t next = 0;
+  const auto go_to = [&](Time at) {
+    for (; next < faults.size() && faults[next].fault.at <= at; ++next) {
+      if (!line.go_to(faults[next].fault.at)) return false;
+      faults[next].roles = line.roles();
+    }
+    return line.go_to(at);
+  };
+  if (!go_to(trace_from)) return {};
+  line.trace();
+  if (!go_to(until)) return {};
+  return line.result();
+}
+
+std::optional<NodeId> first_controller(const Scenario& calm, Coordination coordination, std::uint64_t seed,
+                                       const AgainOptions& options) {
+  const std::vector<Settled> none;
+  Line line(calm, coordination, seed, none, options);
+  return line.go_to(Time{}) ? line.roles().controller : std::nullopt;
+}
+
+bool run_again(const Scenario& calm, Coordination coordination, std::uint64_t seed, const std::vector<Settled>& faults,
+               const std::vector<std::set<std::size_t>>& without, const AgainOptions& options,
+               const std::function<void(std::size_t, const RunResult&, const Parts&)>& on_result) {
+  Line all(calm, coordination, seed, faults, options);
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (!all.go_to(faults[i].fault.at)) return false;
+    for (std::size_t which = 0; which < without.size(); ++which) {
+      if (without[which].empty() || *without[which].begin() != i) continue;
+      Line fork = all;
+      const auto result = fork.finish(i, without[which]);
+      if (!result) return false;
+      on_result(which, *result, fork.parts());
+    }
+    all.strike(i);
+  }
+  const auto result = all.finish(faults.size(), {});
+  if (!result) return false;
+  on_result(without.size(), *result, all.parts());
+  return true;
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,261 @@
+// Entries are compared by the interval that they cover, whether the narrative reports them at its start or its end.
+#include "sim/explain/explain_effect.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+#include <utility>
+
+#include "sim/measure/metrics.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using measure::about;
+using measure::Entry;
+
+/// What was not to be had, the root of the others first where two lasted equally long.
+constexpr std::array kOutages{measure::Kind::kMoveEnded,          measure::Kind::kMoveStuck,
+                              measure::Kind::kMoveStood,          measure::Kind::kControllerLost,
+                              measure::Kind::kPartitionsUnserved, measure::Kind::kWritingStood,
+                              measure::Kind::kReadingStood,       measure::Kind::kChangesStood};
+constexpr int kOfMove = 3;  // of these the first, which keep a move to KRaft from going on
+constexpr std::array kOthers{
+    measure::Kind::kMetadataLost,    measure::Kind::kRecordsLost,        measure::Kind::kVoterBehind,
+    measure::Kind::kSessionsExpired, measure::Kind::kBrokersFenced,      measure::Kind::kProcessEnded,
+    measure::Kind::kChangesHung,     measure::Kind::kRegistrationFailed, measure::Kind::kUncleanElection,
+    measure::Kind::kController,      measure::Kind::kEnsembleLeader,     measure::Kind::kIsrShrunk};
+
+int rank(measure::Kind kind) {
+  const auto outage = std::ranges::find(kOutages, kind);
+  if (outage != kOutages.end()) return static_cast<int>(outage - kOutages.begin());
+  const auto other = std::ranges::find(kOthers, kind);
+  if (other == kOthers.end()) return -1;  // the faults themselves, and what merely ends something
+  return static_cast<int>(kOutages.size() + static_cast<std::size_t>(other - kOthers.begin()));
+}
+
+/// With each entry at the time when it began.
+std::vector<Entry> by_start(std::vector<Entry> story) {
+  for (Entry& entry : story) entry.at = start_of(entry);
+  return story;
+}
+
+bool follows_rebalance(const Entry& entry, const std::vector<Entry>& story) {
+  return entry.kind == measure::Kind::kPreferredElection ||
+         (entry.cause && story[*entry.cause].kind == measure::Kind::kPreferredElection);
+}
+
+Effect effect_of(const Entry& entry, const std::vector<Entry>& story) {
+  const bool is_time = entry.duration > Duration{};
+  Effect effect{.what = Effect::What::kEntry,
+                .text = entry.text,
+                .entry = entry,
+                .size = is_time ? entry.duration->count() : 1,
+                .is_time = is_time,
+                .open = entry.open,
+                .follows_rebalance = follows_rebalance(entry, story)};
+  for (const Entry& other : story) {
+    if (other.kind != entry.kind || other.client != entry.client) continue;
+    if (entry.client && other.open != entry.open && std::chrono::abs(other.at - entry.at) < kShift) {
+      effect.has_sibling = true;
+    } else if (other.at != entry.at) {
+      effect.others.push_back(other.at);
+    }
+  }
+  return effect;
+}
+
+/// What began at that time in another run stands for another of the run that is explained.
+bool is_another(const Effect& effect, Time at) {
+  const Duration away = std::chrono::abs(at - effect.entry->at);
+  return std::ranges::any_of(effect.others, [&](Time other) { return std::chrono::abs(at - other) < away; });
+}
+
+/// Of what no story has: it stands for itself.
+Entry as_entry(Time at, std::optional<Duration> duration, std::string text) {
+  return {.at = at,
+          .kind = measure::Kind::kFaultOver,
+          .nodes = {},
+          .text = std::move(text),
+          .cause = {},
+          .duration = duration};
+}
+
+std::int64_t records_lost(const std::vector<Entry>& story) {
+  std::int64_t total = 0;
+  for (const Entry& entry : story) {
+    if (entry.kind == measure::Kind::kRecordsLost) total += entry.count.value_or(0);
+  }
+  return total;
+}
+
+const Entry* worst(const std::vector<Entry>& story) {
+  const Entry* found = nullptr;
+  const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
+  for (const Entry& entry : story) {
+    if (std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
+    // What follows from something else lasts a little longer than that.
+    const Duration margin = found != nullptr ? length(*found) / 5 : Duration{};
+    const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
+    if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
+  }
+  if (found != nullptr) return found;
+  for (const Entry& entry : story) {
+    if (rank(entry.kind) >= 0 && (found == nullptr || rank(entry.kind) < rank(found->kind))) found = &entry;
+  }
+  return found;
+}
+
+/// Who asks about a move means why it did not go on, if it did not.
+bool is_asked_for(const Entry& entry, measure::Kind kind) {
+  return entry.kind == kind || (kind == measure::Kind::kMove && rank(entry.kind) >= 0 && rank(entry.kind) < kOfMove);
+}
+
+/// What was going on at that time; failing that, what began next to it.
+const Entry* closest(const std::vector<Entry>& story, const Question& question) {
+  const Entry* found = nullptr;
+  Duration found_away{};
+  for (const Entry& entry : story) {
+    if (question.kind ? !is_asked_for(entry, *question.kind) : rank(entry.kind) < 0) continue;
+    const Time at = question.at.value_or(entry.at);
+    const Time over = entry.at + entry.duration.value_or(Duration{});
+    const Duration away = at < entry.at ? entry.at - at : at > over ? at - over : Duration{};
+    const bool longer = found != nullptr && away == found_away &&
+                        entry.duration.value_or(Duration{}) > found->duration.value_or(Duration{});
+    if (found != nullptr && away >= found_away && !longer) continue;
+    found = &entry;
+    found_away = away;
+  }
+  return found;
+}
+
+}  // namespace
+
+std::optional<Effect> choose_effect(const RunResult& run, const Question& question) {
+  if (question.metric) {
+    const measure::Metric* metric = measure::find_metric(*question.metric);
+    if (metric == nullptr) throw std::invalid_argument(fmt::format("there is no metric '{}'", *question.metric));
+    const measure::Censored samples(metric->observed(run.measures));
+    if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", *question.metric));
+    const bool is_time = metric->unit == measure::Unit::kNanoseconds;
+    const measure::Sample largest = *samples.max();
+    const std::string size = (largest.open ? "at least " : "") +
+                             (is_time ? about(Duration(largest.value)) : measure::grouped(largest.value));
+    Effect effect{.what = Effect::What::kMetric,
+                  .text = fmt::format("{} is {} ({})", metric->name, size, metric->what),
+                  .name = *question.metric,
+                  .size = largest.value,
+                  .is_time = is_time,
+                  .open = largest.open};
+    if (metric->per == "failover") {
+      for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
+        const measure::Failover& failover = run.measures.failovers[i];
+        if (const auto sample = metric->sample(run.measures, i); !sample || sample->value != effect.size) continue;
+        const Duration length = failover.at(cluster::Phase::kActive).value_or(run.measures.end - failover.fault_at);
+        effect.entry = as_entry(failover.fault_at, length, effect.text);
+      }
+      for (const measure::Failover& other : run.measures.failovers) {
+        if (other.fault_at != effect.entry->at) effect.others.push_back(other.fault_at);
+      }
+    }
+    return effect;
+  }
+  const std::vector<Entry> story = by_start(run.measures.story);
+  if (question.kind || question.at) {
+    const Entry* entry = closest(story, question);
+    if (entry == nullptr) {
+      throw std::invalid_argument(question.kind ? fmt::format("this run has no '{}'", line(*question.kind))
+                                                : std::string("nothing happened in this run"));
+    }
+    const Time over = entry->at + entry->duration.value_or(Duration{});
+    if (question.at && (*question.at + kShift < entry->at || *question.at > over + kShift)) {
+      throw std::invalid_argument(
+          fmt::format("nothing that needs explaining was going on at {}; the nearest is at {}: {}",
+                      about(question.at->time_since_epoch()), about(entry->at.time_since_epoch()), entry->text));
+    }
+    return effect_of(*entry, story);
+  }
+  if (run.invariant) {
+    Effect effect{.what = Effect::What::kPromise,
+                  .text = *run.invariant + ": " + run.detail,
+                  .entry = as_entry(run.violated_at, {}, *run.invariant + " is broken"),
+                  .name = *run.invariant,
+                  .size = 1};
+    const auto missed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
+    if (*run.invariant == "Expectation" && missed != run.expect.end()) {
+      effect.text = "an expectation is missed: " + run.detail;
+      effect.entry->text = "an expectation is missed";
+      effect.expectation = static_cast<std::size_t>(missed - run.expect.begin());
+    }
+    return effect;
+  }
+  for (const measure::Kind loss : {measure::Kind::kMetadataLost, measure::Kind::kRecordsLost}) {
+    const auto lost = std::ranges::find(story, loss, &Entry::kind);
+    if (lost == story.end()) continue;
+    Effect effect = effect_of(*lost, story);
+    if (loss == measure::Kind::kRecordsLost && !effect.others.empty()) {
+      effect.text += fmt::format(" ({} in the whole run)", measure::grouped(records_lost(story)));
+    }
+    return effect;
+  }
+  if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
+    return Effect{.what = Effect::What::kPromise, .text = "the run is inconclusive: " + run.detail, .size = 1};
+  }
+  if (const Entry* entry = worst(story)) return effect_of(*entry, story);
+  return {};
+}
+
+std::int64_t size_in(const RunResult& run, const Effect& effect, const Parts& parts, bool whenever) {
+  if (effect.what == Effect::What::kPromise) {
+    if (effect.name.empty()) return run.verdict == Verdict::kInconclusive ? 1 : 0;
+    if (!effect.expectation) return run.invariant == effect.name ? 1 : 0;
+    return *effect.expectation < run.expect.size() && run.expect[*effect.expectation].held == false ? 1 : 0;
+  }
+  if (effect.what == Effect::What::kMetric) {
+    const measure::Metric& metric = *measure::find_metric(effect.name);
+    if (!effect.entry) return measure::Censored(metric.observed(run.measures)).lower_bounds().max().value_or(0);
+    std::int64_t size = 0;  // of the same failover
+    for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
+      const Time at = run.measures.failovers[i].fault_at;
+      if (std::chrono::abs(at - effect.entry->at) > kShift || is_another(effect, at)) continue;
+      size = std::max(size, metric.sample(run.measures, i).value_or(measure::Sample{}).value);
+    }
+    return size;
+  }
+  const Entry& wanted = *effect.entry;
+  const Time until = wanted.at + wanted.duration.value_or(Duration{}) + kShift;
+  std::int64_t size = 0;
+  for (const Entry& entry : run.measures.story) {
+    const Duration length = entry.duration.value_or(Duration{});
+    const Time at = start_of(entry);
+    if (entry.kind != wanted.kind || entry.client != wanted.client) continue;
+    if (effect.has_sibling && entry.open != wanted.open) continue;
+    const bool in_time = whenever || (at <= until && at + length >= wanted.at - kShift);
+    if (effect.follows_rebalance ? !follows_rebalance(entry, run.measures.story) : !in_time) continue;
+    // The steps of a migration come at different times with each seed, but in the same order.
+    if ((!whenever || run.coordination == Coordination::kMigration) && is_another(effect, at)) continue;
+    if (effect.is_time) {
+      size = std::max<std::int64_t>(size, length.count());
+      continue;
+    }
+    const auto is_about = [&](cluster::NodeId node) { return std::ranges::count(entry.nodes, parts.of(node)) > 0; };
+    const bool anybody =
+        whenever || wanted.kind == measure::Kind::kController || wanted.kind == measure::Kind::kEnsembleLeader;
+    if (anybody || wanted.nodes.empty() || std::ranges::any_of(wanted.nodes, is_about)) size = 1;
+  }
+  return size;
+}
+
+std::int64_t size_with_setting(const RunResult& run, const Effect& effect, const Parts& parts, bool whenever) {
+  const std::int64_t in_place = size_in(run, effect, parts, whenever);
+  if (in_place > 0 || effect.what != Effect::What::kEntry) return in_place;
+  const auto count = std::ranges::count_if(run.measures.story, [&](const Entry& entry) {
+    return entry.kind == effect.entry->kind && entry.client == effect.entry->client;
+  });
+  // Events of this kind that the explained run had at other times are not the effect.
+  return count > std::ssize(effect.others) + (effect.has_sibling ? 1 : 0) ? size_in(run, effect, parts, true) : 0;
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,160 @@
+// Judging: one result per expectation, in the scenario's order.
+#include "sim/run/expect.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/measure/lower_bounds.hpp"
+#include "sim/measure/metrics.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+std::string words(const Expectation& expected) {
+  if (expected.no_alert) return "no alert " + line(*expected.no_alert);
+  if (expected.metric.empty())
+    return expected.verdict + " within " + kraft::line(expected.within) + " after the last fault";
+  if (expected.most) return expected.metric + " at most " + std::to_string(*expected.most);
+  std::string text = expected.metric + " p" + std::to_string(expected.quantile_millionths / 10'000);
+  if (const auto tenths = expected.quantile_millionths % 10'000 / 1'000) text += "." + std::to_string(tenths);
+  if (expected.above) text += " above " + kraft::line(*expected.above);
+  if (expected.below) text += " below " + kraft::line(*expected.below);
+  return text;
+}
+
+/// "it fires at 21.0 s and stands for 4.0 s; the value is 0".
+std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule, cluster::Coordination coordination) {
+  const std::vector<measure::Alert>& fired = alerts.fired;
+  if (fired.empty() && alerts.undecided) {
+    return "none yet, and the condition had held for " + measure::about(*alerts.undecided) + " when the run ended";
+  }
+  if (fired.empty() && alerts.blind >= std::max(rule.lasts, measure::kNoticed)) {
+    return "none, since for " + measure::about(alerts.blind) +
+           " no node reported this metric; only a rule with absent() sees that";
+  }
+  if (fired.empty()) return "none";
+  const measure::Alert& first = fired.front();
+  std::string text = "it fires at " + measure::about(first.at.time_since_epoch()) + " and stands for " +
+                     measure::about(first.stood) + "; the value is " + std::to_string(first.value);
+  if (first.node) text += " on " + cluster::name(*first.node, coordination);
+  if (fired.size() > 1) text += "; in all it fires " + std::to_string(fired.size()) + " times";
+  return text;
+}
+
+void judge_alert(const measure::AlertRule& rule, Duration every, const RunResult& run, ExpectationResult& result) {
+  if (std::ranges::count(run.measures.jmx, rule.metric, &measure::JmxSample::metric) == 0) return;
+  const Time end(run.simulated - run.began->time_since_epoch());
+  const measure::Alerts alerts = measure::alerts(rule, run.measures.jmx, every, end);
+  if (!alerts.fired.empty() || !alerts.undecided) result.held = alerts.fired.empty();
+  result.observed = words(alerts, rule, run.coordination);
+}
+
+ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,
+                        kraft::Duration every, const RunResult& run) {
+  ExpectationResult result;
+  result.text = words(expected);
+  if (expected.no_alert) {
+    judge_alert(*expected.no_alert, every, run, result);
+    return result;
+  }
+  if (expected.metric.empty()) {
+    if (recovery) result.observed_ns = recovery->count();
+    if (recovery) result.held = *recovery <= expected.within;
+    // That it never lived again is an observation too, if the run lasted long enough to see it.
+    if (!recovery && watched > expected.within) result.held = false;
+    return result;
+  }
+  return judge_bounds(expected, samples_for(expected, run.measures));
+}
+
+/// Whether every value in the range is within the limits, or none is.
+std::optional<bool> is_within(const measure::Range& range, const Expectation& expected) {
+  const auto holds_for = [&](std::int64_t value) {
+    return std::pair(!expected.above || Duration(value) > *expected.above,
+                     !expected.below || Duration(value) < *expected.below);
+  };
+  const auto [low_is_above, low_is_below] = holds_for(range.low);
+  const auto [high_is_above, high_is_below] = holds_for(range.high.value_or(Duration::max().count()));
+  if (!low_is_below || !high_is_above) return false;
+  if (!low_is_above || !high_is_below) return std::nullopt;
+  return true;
+}
+
+/// An expectation that holds for part of a run says nothing about the rest.
+void discount_if_incomplete(const measure::Measures& measures, ExpectationResult& result) {
+  if (!measures.is_incomplete() || result.held == false) return;
+  result.held.reset();
+  result.observed = measures.cut_short ? "no violation until the run ended early"
+                                       : "no violation, but the run ended before a fault was injected";
+}
+
+/// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
+void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
+  const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
+  if (gap == measures.not_modelled.end() || result.held || !result.lower_bound) return;
+  const auto bound = measure::find_metric(expected.metric)->so_far;
+  if (bound == measure::so_far::writing || bound == measure::so_far::reading) {
+    result.observed = "not modelled: " + gap->text;
+  }
+}
+
+}  // namespace
+
+std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures) {
+  const measure::Metric* metric = measure::find_metric(expected.metric);
+  ENSURE(metric != nullptr, "the reader lets no other metric pass");
+  std::vector<measure::Sample> samples = metric->observed(measures);
+  // A batch has a row only once it is committed. Without a controller at the end, one may be waiting.
+  if (metric->per == "batch" && !samples.empty() && measures.is_open(measure::Missed::What::kController)) {
+    samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
+  }
+  return samples;
+}
+
+ExpectationResult judge_bounds(const Expectation& expected, std::span<const measure::Sample> samples) {
+  ExpectationResult result;
+  result.text = words(expected);
+  const measure::Censored all(samples);
+  if (all.count() == 0) return result;
+  if (expected.most) {
+    const measure::Sample sum = *all.sum();
+    if (sum.value > *expected.most || !sum.open) result.held = sum.value <= *expected.most;
+    result.lower_bound = sum.open;
+    result.observed = "there were " + std::to_string(sum.value) + (sum.open ? " so far" : "");
+  } else {
+    const measure::Range range = *all.quantile_range(expected.quantile_millionths);
+    result.held = is_within(range, expected);
+    result.observed_ns = range.low;
+    result.lower_bound = range.sample().open;
+    if (result.lower_bound) result.observed = "> " + measure::about(Duration(range.low));
+  }
+  if (result.lower_bound) result.observed += ", still open when the run ended";
+  return result;
+}
+
+void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration> recovery, kraft::Duration watched,
+                        RunResult& result) {
+  for (const Expectation& expected : scenario.expect) {
+    if (expected.over_sweep || expected.coordination.value_or(result.coordination) != result.coordination) continue;
+    ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
+    name_model_gap(expected, result.measures, judged);
+    discount_if_incomplete(result.measures, judged);
+    if (result.verdict == Verdict::kViolated) continue;
+    if (!judged.held) {
+      if (result.verdict == Verdict::kInconclusive) continue;  // the first reason stays
+      result.verdict = Verdict::kInconclusive;
+      result.detail = judged.observed.empty() ? "no sample for the expectation: " + judged.text
+                                              : judged.text + ": " + judged.observed;
+    } else if (!*judged.held) {
+      result.verdict = Verdict::kViolated;
+      result.invariant = "Expectation";
+      result.detail = judged.text + "; ";
+      result.detail += !judged.observed.empty() ? judged.observed
+                       : judged.observed_ns     ? "observed " + kraft::line(kraft::Duration(*judged.observed_ns))
+                                                : "observed never";
+    }
+  }
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,28 @@
+// Expectations of a scenario, judged on one run. They can add demands; the invariants are demanded of every run anyway.
+// An expectation without a sample is no success: the run is then inconclusive.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "core/base/time.hpp"
+#include "sim/run/run.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/stats/censored.hpp"
+
+namespace kraftsim::scenario {
+
+/// The samples of one run for an expectation on a metric.
+[[nodiscard]] std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures);
+/// Evaluates an expectation on a metric, with the samples of one run or of a whole sweep. A lower bound violates an
+/// upper limit that it has already reached, and otherwise leaves it undecided.
+[[nodiscard]] ExpectationResult judge_bounds(const Expectation& expected, std::span<const measure::Sample> samples);
+
+/// Fills `result.expect` and lets the verdict follow: a bound that does not hold is a violation, one without a sample
+/// makes the run inconclusive. `recovery`: from the end of the last fault until the cluster lived again; none: it has
+/// not, for as long as it was `watched`.
+void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration> recovery, kraft::Duration watched,
+                        RunResult& result);
+
+}  // namespace kraftsim::scenario

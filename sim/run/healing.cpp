@@ -1,0 +1,103 @@
+// Looks at regular times, until all that is demanded holds or the bound is over. KRaft alone has a core to judge.
+#include "sim/run/healing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/check/core_choice.hpp"
+#include "sim/check/liveness.hpp"
+#include "sim/cluster/heal.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/run/due.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+constexpr Duration kLookEvery = std::chrono::milliseconds(100);
+
+const kraft_host::KraftCluster& kraft(const cluster::ControlPlane& plane) {
+  return static_cast<const kraft_host::KraftCluster&>(plane);
+}
+
+}  // namespace
+
+std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed, cluster::ControlPlane& plane,
+                                   Judge& judge) {
+  const cluster::ClusterSpec& spec = scenario.spec(Coordination::kKraft);
+  world::World& world = plane.world();
+  result_.began = world.now();
+  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()));
+  std::vector<cluster::NodeId> all;
+  std::vector<cluster::NodeId> brokers;
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      all.push_back(node.id);
+      if (cluster::is_broker(node.id)) brokers.push_back(node.id);
+    }
+  }
+  // Whoever may not start on its disk can be asked for nothing. (Of controllers the oracle knows.)
+  for (const kraft_host::Host& host : kraft(plane).hosts()) {
+    if (!kraft(plane).disk_is_sound(host)) std::erase(brokers, host.id);
+  }
+  auto rng = kraft::Rng::stream(seed, 0, "liveness");
+  const check::CommittedHistory& committed = judge.committed();
+  auto candidates = check::candidates(kraft(plane), committed);
+  check::Core core = check::choose_core(scenario.liveness->core, candidates, brokers, rng);
+  if (!core.unrecoverable.empty()) {
+    judge.end(Verdict::kInconclusive, "unrecoverable: " + core.unrecoverable);
+    return std::nullopt;
+  }
+  // A broker in a controller's process is healed, or stays away, with it.
+  for (const cluster::NodeId broker : brokers) {
+    const auto partner = cluster::partner_of(spec, broker);
+    if (!partner) continue;
+    std::erase(core.nodes, broker);
+    if (std::ranges::count(core.nodes, *partner) > 0) core.nodes.push_back(broker);
+  }
+  std::ranges::sort(core.nodes);
+  // A broker that is asked for nothing, in the process of a controller that is healed, is not kept away: both would be.
+  std::erase_if(all, [&](cluster::NodeId node) {
+    const auto partner = cluster::partner_of(spec, node);
+    return partner && std::ranges::binary_search(core.nodes, *partner) &&
+           !std::ranges::binary_search(core.nodes, node);
+  });
+  cluster::heal_only(plane, core.nodes, all);
+  result_.core = core.nodes;
+  liveness_ = kraft::Boxed<check::Liveness>(std::in_place, std::move(core.nodes), committed.end(),
+                                            std::move(candidates));
+  schedule(world, world.now() + std::min(kLookEvery, result_.bound), Due::kLook, 0);
+  return result_.began + result_.bound;
+}
+
+void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
+  world::World& world = plane.world();
+  for (const cluster::NodeId node : liveness_->core()) {
+    // Whoever was asked to stop before it was healed has ended since: a service manager would start it.
+    if (world.process(node) == world::ProcessState::kDown) world.start(node);
+  }
+  if (liveness_->look(kraft(plane))) {
+    result_.took = world.now() - result_.began;
+    return;
+  }
+  if (world.now() + kLookEvery <= result_.began + result_.bound) {
+    schedule(world, world.now() + kLookEvery, Due::kLook, 0);
+    return;
+  }
+  const auto why = liveness_->excuse(check::candidates(kraft(plane), judge.committed()));
+  if (!why.empty()) {
+    judge.end(Verdict::kInconclusive, "unrecoverable: the voters have changed since, and " + why);
+  } else {
+    judge.violated(liveness_->missing().invariant,
+                   liveness_->missing().detail + "; the core was whole for " + kraft::line(result_.bound), plane);
+  }
+}
+
+void Healing::ended(cluster::NodeId node, world::World& world) const {
+  if (liveness_ && std::ranges::binary_search(liveness_->core(), node)) world.start(node);
+}
+
+std::optional<LivenessResult> Healing::result() const {
+  return result_.bound > Duration{} ? std::optional(result_) : std::nullopt;
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,40 @@
+// Healing: the second part of a run that asks for liveness. The faults have done what they could; a core of nodes that
+// could serve is healed for good, and must come back. Who they are and what is demanded is sim/check's.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/base/boxed.hpp"
+#include "sim/cluster/control_plane.hpp"
+#include "sim/run/judge.hpp"
+#include "sim/run/run.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace kraftsim::check {
+class Liveness;
+}
+
+namespace kraftsim::scenario {
+
+class Healing {
+ public:
+  [[nodiscard]] bool has_begun() const { return static_cast<bool>(liveness_); }
+  /// Heals a core; returns when it must live. None: there is no core, and the run ends inconclusive.
+  std::optional<Time> begin(const Scenario& scenario, std::uint64_t seed, cluster::ControlPlane& plane, Judge& judge);
+  /// Whether it lives; ends the run if it does, or has had its time.
+  void look(cluster::ControlPlane& plane, Judge& judge);
+  /// It lives: nothing more is to be seen.
+  [[nodiscard]] bool lives() const { return result_.took.has_value(); }
+  /// Of the core, a process that ends is started again, as a service manager would.
+  void ended(cluster::NodeId node, world::World& world) const;
+
+  /// How it went, if it was tried.
+  [[nodiscard]] std::optional<LivenessResult> result() const;
+
+ private:
+  kraft::Boxed<check::Liveness> liveness_;  // once the core is healed
+  LivenessResult result_;
+};
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,65 @@
+// Judge: whether a run kept its promises. It asks the invariants after every event, keeps what clients were told until
+// it can be said whether that fits together, and knows when a fault is to blame and not the code.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/base/boxed.hpp"
+#include "sim/cluster/control_plane.hpp"
+#include "sim/run/run.hpp"
+
+namespace kraftsim::check {
+class CommittedHistory;
+}
+
+namespace kraftsim::scenario {
+
+/// Why no broken promise can be held against the code any more; none as long as one can. All of Raft's promises rest on
+/// disks that keep what they called durable. Any quorum that committed and any that elects share at least 2 * majority
+/// - voters voters, and of voter sets that may change at least one; once so many disks have forgotten something,
+/// promises may be gone by design. They rest on voters that agree about who votes, too.
+[[nodiscard]] std::optional<std::string> durability_lost(const cluster::ControlPlane& plane,
+                                                         const cluster::ClusterSpec& spec);
+
+class Judge {
+ public:
+  /// `spec` must outlive it.
+  explicit Judge(const cluster::ClusterSpec& spec);
+
+  void after_event(const cluster::ControlPlane& plane, const world::Happening& happening);
+  /// The next two are for KRaft only, whose committed history says what answers were right.
+  void asked(const cluster::Operation& operation, Time now);
+  void answered(const cluster::OperationDone& done, Time at, const cluster::ControlPlane& plane);
+  /// What was observed, under either coordination.
+  void observed(const cluster::Fact& fact, const cluster::ControlPlane& plane);
+  /// The run is over: if nothing has been broken, whether what clients saw fits together.
+  void at_the_end(const cluster::ControlPlane& plane);
+
+  /// The run is over because of this. The last word counts.
+  void end(Verdict verdict, std::string detail);
+  void violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane);
+
+  [[nodiscard]] bool over() const { return over_; }
+  /// The promise that was broken and how, "ElectionSafety: ..."; empty: none was.
+  [[nodiscard]] std::string broken() const { return invariant_ ? *invariant_ + ": " + detail_ : std::string(); }
+  /// Under KRaft, what was committed so far.
+  [[nodiscard]] const check::CommittedHistory& committed() const;
+  /// Fills in the verdict and what belongs to it; times as the world has them.
+  void report(RunResult& result) const;
+
+ private:
+  [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
+
+  struct Promises;  // what sim/check remembers of the run, to judge it by
+
+  const cluster::ClusterSpec* spec_;
+  kraft::Boxed<Promises> promises_;
+  bool over_ = false;
+  Verdict verdict_ = Verdict::kHeld;
+  std::optional<std::string> invariant_;
+  std::string detail_;
+  Time violated_at_{};
+};
+
+}  // namespace kraftsim::scenario

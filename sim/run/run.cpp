@@ -1,0 +1,354 @@
+// The runner: starts a cluster, lets the scenario happen to it, and judges every event.
+//
+// A run's time 0 is when the cluster is ready (every broker serves, the initial topics exist) plus the warm-up; studies
+// of the Raft papers begin at the very start, with fresh timers. Faults and workload are events like any other.
+#include "sim/run/runner.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "core/base/check.hpp"
+#include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/measure/jmx.hpp"
+#include "sim/migration/cluster.hpp"
+#include "sim/run/expect.hpp"
+#include "sim/zookeeper/cluster.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+constexpr Duration kStartLimit = std::chrono::minutes(10);  // a cluster that is not ready by then never will be
+constexpr Duration kMistakenStartLimit = std::chrono::seconds(30);  // and if its files are wrong, that is worth seeing
+constexpr std::uint64_t kAskEvery = 1U << 16U;
+constexpr std::uint64_t kAtOnce = 1'000'000;  // so many events at one moment, and time will never go on
+
+/// What a failed ENSURE becomes while a run is under way.
+class BrokenAssumption : public std::exception {
+ public:
+  explicit BrokenAssumption(std::string text) : text_(std::move(text)) {}
+  [[nodiscard]] const char* what() const noexcept override { return text_.c_str(); }
+
+ private:
+  std::string text_;
+};
+[[noreturn]] void throw_broken_assumption(const kraft::CheckFailure& failure) { throw BrokenAssumption(line(failure)); }
+
+std::unique_ptr<cluster::ControlPlane> build(const cluster::ClusterSpec& spec, std::uint64_t seed,
+                                             const RunOptions& options) {
+  kraft::set_check_handler(&throw_broken_assumption);
+  world::WorldOptions world;
+  world.seed = seed;
+  world.shuffle_ties = options.shuffle_ties;
+  world.trace = options.trace;
+  if (spec.coordination == Coordination::kKraft) return std::make_unique<kraft_host::KraftCluster>(spec, world);
+  if (spec.coordination == Coordination::kMigration) return std::make_unique<migration::MigrationCluster>(spec, world);
+  return std::make_unique<zookeeper::ZookeeperCluster>(spec, world);
+}
+
+/// An expectation that was judged before the end, or without its disks, names nothing that was broken.
+void end_inconclusive(RunResult& result, std::string detail) {
+  result.verdict = Verdict::kInconclusive;
+  result.invariant.reset();
+  result.detail = std::move(detail);
+}
+
+void blame_assumption(RunResult& result, std::string detail) {
+  result.verdict = Verdict::kViolated;
+  result.invariant = "Assertion";
+  result.detail = std::move(detail);
+}
+
+}  // namespace
+
+std::string line(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::kHeld: return "held";
+    case Verdict::kViolated: return "violated";
+    case Verdict::kInconclusive: return "inconclusive";
+  }
+  return {};
+}
+
+Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed, const RunOptions& options)
+    : scenario_(&scenario),
+      spec_(&scenario.spec(coordination)),
+      seed_(seed),
+      plane_(build(*spec_, seed, options)),
+      recorder_(*spec_),
+      judge_(*spec_),
+      strokes_(scenario.faults, seed),
+      pauses_(*spec_, seed),
+      load_(*spec_, seed),
+      has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
+      ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
+  plane_->boot();
+  if (spec_->raft_paper) begin();
+}
+
+void Run::begin() {
+  world::World& world = plane_->world();
+  kraft::Rng rng = kraft::Rng::stream(seed_, 0, "warm-up");
+  const Time start = world.now() + scenario_->warm_up.sample(rng);
+  began_ = start;
+  ends_at_ = start + scenario_->duration;
+  recorder_.begin(start);
+  recorder_.planned(scenario_->faults);
+  // An election from a cold start has no fault to count from: the start is what it counts from.
+  if (spec_->raft_paper && start == world.now()) {
+    cluster::Injected cold;
+    cold.text = "cold start";
+    recorder_.fault_started(cold, start);
+  }
+  strokes_.begin(world, start);
+  pauses_.begin(world);
+  load_.begin(world, start);
+}
+
+bool Run::step_until(Time until) {
+  observations_.clear();
+  if (is_over()) return false;
+  try {
+    for (Time due = next_sample(); due < until; due = next_sample()) {
+      if (go_on(due)) return true;
+      measure::sample(*plane_, due, jmx_);
+      ++samples_;
+    }
+    return go_on(until);
+  } catch (const BrokenAssumption& broken) {
+    broken_assumption_ = broken.what();
+    over_ = true;
+    return true;
+  }
+}
+
+/// Of Kafka's own metrics.
+Time Run::next_sample() const {
+  return began_ && scenario_->jmx > Duration::zero() ? *began_ + samples_ * scenario_->jmx : kraft::kNever;
+}
+
+bool Run::go_on(Time until) {
+  world::World& world = plane_->world();
+  const Time before = world.now();
+  const world::Happening* happening = world.advance(std::min(until, ends_at_));
+  at_once_ = world.now() == before ? at_once_ + 1 : 0;
+  ENSURE_LE(at_once_, kAtOnce, "time stands still: each event brings about another at the same moment");
+  if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
+  if (happening == nullptr && until < ends_at_) return false;
+  if (happening == nullptr && !began_ && has_mistakes_) {
+    begin();
+    return true;
+  }
+  if (happening == nullptr) {
+    // A cluster that never starts says nothing, unless life is what is demanded: then it is asked what it lacks.
+    if (!began_ && !demands_liveness()) {
+      judge_.end(Verdict::kInconclusive, "the cluster was not ready within " + kraft::line(kStartLimit));
+    }
+    finish_safety();
+    if (is_over()) judge_.at_the_end(*plane_);
+    return true;
+  }
+  if (const auto* due_now = get_if<world::Due>(&happening->what);
+      due_now != nullptr && due_now->kind < cluster::kFirstCoordinationDue) {
+    due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
+  } else {
+    plane_->handle(*happening);
+    judge_.after_event(*plane_, *happening);
+  }
+  if (world.has_process_changes()) note_processes();
+  observe();
+  if (!began_ && !healing_.has_begun() && plane_->ready()) begin();
+  if (scenario_->stop_at_first_failover && began_ && strokes_.over() && recorder_.settled() &&
+      !recorder_.failovers().empty()) {
+    finish_safety();
+  }
+  if (demands_liveness() && scenario_->liveness->after_last_fault && began_ && strokes_.over()) finish_safety();
+  if (is_over()) judge_.at_the_end(*plane_);
+  return true;
+}
+
+/// The faults have done what they could: the run is over, or turns to liveness.
+void Run::finish_safety() {
+  if (healing_.has_begun() && plane_->world().now() < ends_at_) return;
+  over_ = is_over() || healing_.has_begun() || !demands_liveness();
+  if (over_) return;
+  if (const auto until = healing_.begin(*scenario_, seed_, *plane_, judge_)) {
+    ends_at_ = *until;
+    recorder_.healed(healing_.result()->core, plane_->world().now());
+  }
+  note_processes();
+  std::vector<cluster::NodeId> nodes;
+  for (const auto* among : {&spec_->coordinators, &spec_->brokers}) {
+    for (const cluster::NodeSpec& node : *among) nodes.push_back(node.id);
+  }
+  std::vector<cluster::DirectedLink> links;
+  for (const cluster::NodeId from : nodes) {
+    for (const cluster::NodeId to : nodes) {
+      if (from != to) links.emplace_back(from, to);
+    }
+  }
+  note_links(links);
+}
+
+void Run::due(Due what, std::size_t value) {
+  if (what == Due::kLook) {
+    healing_.look(*plane_, judge_);
+    over_ = over_ || healing_.lives();
+    return;
+  }
+  if (what == Due::kCreateTopic) {
+    for (const cluster::Operation& operation : load_.create_topic(value, *plane_)) submit(operation);
+    return;
+  }
+  if (healing_.has_begun()) return;  // after that, whatever stands stands for good
+  switch (what) {
+    case Due::kFault: note_links(strokes_.strike(value, *plane_, recorder_).cuts); break;
+    case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
+    case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_).cuts); return;
+    case Due::kPause: pauses_.strike(value, plane_->world()); return;
+    case Due::kQuorumChange: submit(load_.change_quorum(value)); return;
+    case Due::kAdminister:
+      if (const auto operation = load_.administer(value, *plane_); operation && plane_->administers()) {
+        submit(*operation);
+      }
+      return;
+    case Due::kLook:
+    case Due::kCreateTopic: return;  // dealt with above
+  }
+  recovery_.begin_again();
+}
+
+void Run::submit(const cluster::Operation& operation) {
+  const Time now = plane_->world().now();
+  if (operation.kind == cluster::Operation::Kind::kChangeQuorum) {
+    recorder_.voters_change_asked(operation.id, operation.change, now);
+  } else {
+    if (operation.kind != cluster::Operation::Kind::kAdminister) judge_.asked(operation, now);
+    recorder_.operation_asked(now);
+  }
+  plane_->submit(operation);
+}
+
+// ---- what the recorder cannot see by itself: which processes run, which links carry ----
+
+void Run::note_processes() {
+  for (const world::ProcessChange& change : plane_->world().take_process_changes()) {
+    recorder_.process(change.node, change.state, change.at);
+    if (change.state == world::ProcessState::kDown) healing_.ended(change.node, plane_->world());
+  }
+}
+
+void Run::note_links(const std::vector<cluster::DirectedLink>& links) {
+  const world::World& world = plane_->world();
+  recorder_.links(links, [&](cluster::NodeId a, cluster::NodeId b) { return world.is_cut(a, b); }, world.now());
+}
+
+void Run::observe() {
+  plane_->take_observations(observations_);
+  for (const cluster::Observation& observation : observations_) {
+    recorder_.observe(observation);
+    judge_.observed(observation.fact, *plane_);
+    if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
+      strokes_.reached(plane_->world(), entered->state);
+    }
+    if (const auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
+      load_.answered(done->operation);
+      judge_.answered(*done, observation.at, *plane_);
+    }
+    if (holds_alternative<cluster::CommitAdvanced>(observation.fact)) {
+      recovery_.committed(*plane_, began_ && strokes_.over());
+    }
+  }
+}
+
+RunResult Run::result() const {
+  const world::World& world = plane_->world();
+  const Duration zero = began_.value_or(Time{}).time_since_epoch();
+  RunResult result;
+  result.coordination = spec_->coordination;
+  result.seed = seed_;
+  judge_.report(result);
+  result.began = began_;
+  result.faults = strokes_.executed();
+  result.digest = world.digest();
+  result.events = world.events();
+  result.simulated = world.now().time_since_epoch();
+  const bool cut_short =
+      interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
+  result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short);
+  result.measures.jmx = jmx_;
+  for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
+  result.liveness = healing_.result();
+  result.trace = world.trace();
+  std::optional<Duration> recovery;
+  if (const auto live_at = recovery_.live_at(*plane_); live_at && strokes_.last_end()) {
+    recovery = *live_at - *strokes_.last_end();
+  }
+  // A KRaft leader commits even if nobody asks for anything.
+  const bool would_commit = recovery_.commits() || spec_->coordination == Coordination::kKraft;
+  const Duration watched = would_commit && strokes_.over() ? world.now() - *strokes_.last_end() : Duration{};
+  const Verdict verdict = result.verdict;
+  judge_expectations(*scenario_, recovery, watched, result);
+  if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
+  if (!broken_assumption_.empty()) {
+    // A process may find out that its own disk forgot something, even where no two quorums could have missed it.
+    if (plane_->forgetful().empty() && plane_->misled().empty() && !cluster::disagree_about_voters(*spec_)) {
+      blame_assumption(result, broken_assumption_);
+      result.violated_at = world.now();
+    } else {
+      const std::string lost = durability_lost().value_or("a disk lost what it had called durable");
+      end_inconclusive(result, lost + "; then " + broken_assumption_);
+    }
+  }
+  result.violated_at -= zero;
+  if (result.liveness) result.liveness->began -= zero;
+  return result;
+}
+
+RunResult Run::finish(const RunOptions& options) {
+  std::uint64_t steps = 0;
+  interrupted_ = false;
+  while (step()) {
+    if (++steps % kAskEvery != 0 || !options.keep_going) continue;
+    const world::World& world = plane_->world();
+    if (options.keep_going(world.events(), world.now())) continue;
+    interrupted_ = true;
+    RunResult result = this->result();
+    end_inconclusive(result, "interrupted after " + kraft::line(result.simulated));
+    return result;
+  }
+  return result();
+}
+
+namespace {
+
+std::vector<LogDir> log_dirs(const cluster::ControlPlane& plane) {
+  std::vector<LogDir> dirs;
+  for (const auto& state : plane.states()) {
+    std::string name = cluster::name(state.node, Coordination::kKraft);
+    std::ranges::replace(name, ' ', '-');
+    dirs.push_back({.name = std::move(name), .files = plane.log_dir(state.node)});
+  }
+  std::erase_if(dirs, [](const LogDir& dir) { return dir.files.empty(); });
+  return dirs;
+}
+
+}  // namespace
+
+RunResult run(const Scenario& scenario, Coordination coordination, std::uint64_t seed, const RunOptions& options) {
+  const auto began = std::chrono::steady_clock::now();
+  RunResult result;
+  result.coordination = coordination;
+  result.seed = seed;
+  try {
+    Run run(scenario, coordination, seed, options);
+    result = run.finish(options);
+    if (options.log_dirs) result.log_dirs = log_dirs(run.plane());
+  } catch (const BrokenAssumption& broken) {  // the cluster could not even be built
+    blame_assumption(result, broken.what());
+  }
+  result.wall = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
+  return result;
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,133 @@
+// A run in progress: a value that can be stepped, stopped, copied and taken up again. Only who wants that includes
+// this; everyone else is served by run.hpp, which knows nothing of how a cluster is simulated.
+//
+// Each of its parts can be read alone: the faults (Strokes), what clients ask (ClientLoad), what must come back after
+// the faults (Healing), whether promises were kept (Judge), what it was like (Recorder). The run takes one event at a
+// time from the cluster and tells those whom it concerns.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/control_plane.hpp"
+#include "sim/measure/recorder.hpp"
+#include "sim/run/client_load.hpp"
+#include "sim/run/due.hpp"
+#include "sim/run/healing.hpp"
+#include "sim/run/judge.hpp"
+#include "sim/run/pauses.hpp"
+#include "sim/run/recovery.hpp"
+#include "sim/run/run.hpp"
+#include "sim/run/strokes.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace kraftsim::scenario {
+
+/// A cluster of either coordination, as a value.
+class Plane {
+ public:
+  explicit Plane(std::unique_ptr<cluster::ControlPlane> plane) : plane_(std::move(plane)) {}
+  Plane(const Plane& other) : plane_(other.plane_->clone()) {}
+  Plane(Plane&&) noexcept = default;
+  Plane& operator=(const Plane&) = delete;
+  Plane& operator=(Plane&&) noexcept = default;
+  ~Plane() = default;
+
+  cluster::ControlPlane& operator*() { return *plane_; }
+  const cluster::ControlPlane& operator*() const { return *plane_; }
+  cluster::ControlPlane* operator->() { return plane_.get(); }
+  const cluster::ControlPlane* operator->() const { return plane_.get(); }
+
+ private:
+  std::unique_ptr<cluster::ControlPlane> plane_;
+};
+
+/// A run in progress. A value: a copy goes on by itself and, if nothing else is done to it, ends in the same digest.
+class Run {
+ public:
+  /// `scenario` must outlive the run.
+  Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed, const RunOptions& options);
+
+  /// Deals with one event; false when the run is over (its time, a broken invariant, or nothing left to do).
+  bool step() {
+    step_until(kraft::kNever);
+    return !is_over();
+  }
+  /// Deals with one event if one comes by `until`. False: none did, and the clock reads `until`; or the run is over.
+  bool step_until(Time until);
+  /// One more fault, after time 0 and with a time that is still to come. The run goes on as if the scenario had had it
+  /// from the start.
+  void add(cluster::Fault fault) { strokes_.add(plane_->world(), std::move(fault)); }
+  /// Goes on to the end; what came of it. Of `options` only `keep_going` counts.
+  RunResult finish(const RunOptions& options);
+  /// Keeps a trace from now on, and gives away what was kept.
+  void trace() { plane_->world().trace().enable(); }
+  [[nodiscard]] std::vector<engine::TraceEntry> take_trace() { return plane_->world().trace().take(); }
+  /// What came of it so far.
+  [[nodiscard]] RunResult result() const;
+
+  [[nodiscard]] const cluster::ControlPlane& plane() const { return *plane_; }
+  /// The observations of the last step.
+  [[nodiscard]] const std::vector<cluster::Observation>& observations() const { return observations_; }
+  /// The faults carried out so far, with what was settled by role and chance written out; those that struck nobody
+  /// left out. A scenario with these in place of its own does the same again.
+  [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return strokes_.executed(); }
+  /// What the last fault to strike did; nullptr: none has.
+  [[nodiscard]] const cluster::Injected* last_stroke() const { return strokes_.last(); }
+  /// See judge.hpp.
+  [[nodiscard]] std::optional<std::string> durability_lost() const {
+    return scenario::durability_lost(*plane_, *spec_);
+  }
+  /// When the scenario's time 0 was; none while the cluster is still starting.
+  [[nodiscard]] std::optional<Time> began() const { return began_; }
+  [[nodiscard]] bool is_over() const { return over_ || judge_.over(); }
+  /// The promise that was broken and how, "ElectionSafety: ..."; empty: none was. Expectations are judged at the end.
+  [[nodiscard]] std::string broken() const {
+    return broken_assumption_.empty() ? judge_.broken() : "Assertion: " + broken_assumption_;
+  }
+  /// The faults have had their time, and a core is healed for good (healing.hpp): no fault strikes any more.
+  [[nodiscard]] bool is_healing() const { return healing_.has_begun(); }
+
+ private:
+  void begin();
+  bool go_on(Time until);
+  [[nodiscard]] Time next_sample() const;
+  void due(Due what, std::size_t value);
+  void submit(const cluster::Operation& operation);
+  void finish_safety();
+  void observe();
+  void note_processes();
+  void note_links(const std::vector<cluster::DirectedLink>& links);
+  /// Only KRaft has a liveness phase.
+  [[nodiscard]] bool demands_liveness() const {
+    return scenario_->liveness && spec_->coordination == Coordination::kKraft;
+  }
+
+  const Scenario* scenario_;
+  const cluster::ClusterSpec* spec_;
+  std::uint64_t seed_;
+  Plane plane_;
+  measure::Recorder recorder_;
+  Judge judge_;
+  Strokes strokes_;
+  Pauses pauses_;
+  ClientLoad load_;
+  Healing healing_;
+  Recovery recovery_;
+
+  bool has_mistakes_;  // in its nodes' files, so that it may never be ready
+  std::optional<Time> began_;
+  Time ends_at_;
+  std::uint64_t at_once_ = 0;  // events since the clock last went on
+  bool over_ = false;
+  bool interrupted_ = false;
+  std::string broken_assumption_;  // of the code that was run, which ended it
+  std::vector<cluster::Observation> observations_;
+  std::vector<measure::JmxSample> jmx_;
+  std::int64_t samples_ = 0;  // moments at which they were taken
+};
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,34 @@
+// Intervals are short enough for several elections and shutdown attempts within one run.
+#include "sim/swarm/draw_zookeeper.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "sim/swarm/dice.hpp"
+
+namespace kraftsim::scenario {
+
+void draw_zookeeper_brokers(std::uint64_t seed, Document& document) {
+  Dice dice(seed, "swarm.zookeeper_brokers");
+  Document config = document["cluster"]["brokers"].value("config", Document::object());
+  const auto sometimes = [&](const char* key, std::array<std::int64_t, 2> values) {
+    if (dice.chance(1, 4)) config[key] = values[dice.chance(1, 2) ? 0 : 1];
+  };
+  if (dice.chance(1, 2)) config["leader.imbalance.check.interval.seconds"] = dice.one_to(5);
+  if (dice.chance(1, 8)) config["auto.leader.rebalance.enable"] = false;
+  if (dice.chance(1, 8)) config["controlled.shutdown.enable"] = false;
+  sometimes("leader.imbalance.per.broker.percentage", {0, 50});
+  sometimes("controlled.shutdown.max.retries", {1, 5});
+  sometimes("controlled.shutdown.retry.backoff.ms", {100, 1000});
+  sometimes("controller.socket.timeout.ms", {3000, 10'000});
+  sometimes("zookeeper.connection.timeout.ms", {2000, 30'000});
+  sometimes("zookeeper.max.in.flight.requests", {1, 100});
+  // Unclean elections lose records by design, so they are generated only without producers.
+  const bool has_producers = std::ranges::any_of(document["workload"], [](const Document& load) {
+    return load.contains("clients") && load["clients"].contains("producers");
+  });
+  if (!has_producers && dice.chance(1, 3)) config["unclean.leader.election.enable"] = true;
+  document["cluster"]["brokers"]["config"] = std::move(config);
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,82 @@
+// The classification of narrative entries.
+#include "sim/swarm/symptom.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "sim/measure/metrics.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+struct MetricSymptom {
+  std::string_view prefix;  // of the metric's name
+  measure::Kind kind;
+};
+constexpr std::array kMetricSymptoms{
+    MetricSymptom{"unavailable_controller", measure::Kind::kControllerLost},
+    MetricSymptom{"unavailable_changes", measure::Kind::kChangesStood},
+    MetricSymptom{"write_gap", measure::Kind::kChangesStood},
+    MetricSymptom{"unavailable_partitions", measure::Kind::kPartitionsUnserved},
+    MetricSymptom{"unavailable_writing", measure::Kind::kWritingStood},
+    MetricSymptom{"records_failed", measure::Kind::kWritingStood},
+    MetricSymptom{"unavailable_reading", measure::Kind::kReadingStood},
+    MetricSymptom{"records_lost", measure::Kind::kRecordsLost},
+    MetricSymptom{"brokers_fenced", measure::Kind::kBrokersFenced},
+    MetricSymptom{"shutdown", measure::Kind::kStopped},
+    MetricSymptom{"voters_behind", measure::Kind::kVoterBehind},
+    MetricSymptom{"sessions_expired", measure::Kind::kSessionsExpired},
+    MetricSymptom{"ensemble_failover", measure::Kind::kEnsembleLeader},
+};
+
+std::optional<measure::Kind> kind_measured_by(const measure::Metric& metric) {
+  if (metric.per == "failover") return measure::Kind::kControllerLost;
+  for (const MetricSymptom& row : kMetricSymptoms) {
+    if (metric.name.starts_with(row.prefix)) return row.kind;
+  }
+  return {};
+}
+
+}  // namespace
+
+measure::Entry as_interval(measure::Entry entry, const measure::Measures& measures) {
+  if (!entry.duration) return entry;
+  const bool listed_at_end = entry.kind == measure::Kind::kStopped || entry.kind == measure::Kind::kBrokersBack ||
+                             entry.kind == measure::Kind::kEnsembleLeader;
+  if (listed_at_end) entry.at -= *entry.duration;
+  const kraft::Time end = std::min(end_of(entry), measures.end);
+  entry.at = std::max(entry.at, kraft::Time{});
+  entry.duration = std::max(end - entry.at, kraft::Duration{});
+  return entry;
+}
+
+kraft::Time end_of(const measure::Entry& interval) {
+  return interval.at + interval.duration.value_or(kraft::Duration{});
+}
+
+std::optional<measure::Entry> symptom_of(std::string_view metric, const measure::Measures& measures) {
+  const measure::Metric* known = measure::find_metric(metric);
+  const auto kind = known != nullptr ? kind_measured_by(*known) : std::nullopt;
+  const measure::Entry* longest = nullptr;
+  for (const measure::Entry& entry : measures.story) {
+    if (entry.kind == kind && (longest == nullptr || entry.duration > longest->duration)) longest = &entry;
+  }
+  if (longest == nullptr) return {};
+  return as_interval(*longest, measures);
+}
+
+bool concerns_partitions(measure::Kind kind) {
+  return kind == measure::Kind::kPartitionsUnserved || kind == measure::Kind::kWritingStood ||
+         kind == measure::Kind::kReadingStood || kind == measure::Kind::kRecordsLost;
+}
+
+bool concerns_admin_requests(measure::Kind kind) {
+  return kind == measure::Kind::kChangesStood || kind == measure::Kind::kChangesHung ||
+         kind == measure::Kind::kVotersChange;
+}
+
+bool blocks_migration(measure::Kind kind) {
+  return kind == measure::Kind::kMoveStood || kind == measure::Kind::kMoveStuck || kind == measure::Kind::kMoveEnded;
+}
+
+}  // namespace kraftsim::scenario

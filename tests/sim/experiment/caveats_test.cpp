@@ -1,0 +1,49 @@
+// What reports of many runs state before their figures, and lower bounds in the report of tune.
+#include <doctest/doctest.h>
+
+#include "sim/experiment/kept_runs.hpp"
+#include "sim/report/page.hpp"
+#include "sim/report/text.hpp"
+#include "sim/report/tuning.hpp"
+#include "tests/sim/report/fixture.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+TEST_CASE("lost metadata precedes what is not modelled, and both precede the figures, also after saving") {
+  const scenario::Scenario scenario = fixture::scenario();
+  scenario::SweepResult result = fixture::sweep(3);
+  result.runs[0].measures.not_modelled = {{.mechanism = "log_recovery", .text = "log recovery takes no time"}};
+  result.runs[1].measures.metadata_lost = 2;
+  result.runs[5].measures.metadata_lost = 7;
+  for (scenario::RunResult& run : result.runs) run = kept_run(kept_text(run));
+  const std::vector<Side> sides = sides_of(scenario, result);
+  const std::vector<Summary> summaries{summarise(sides[0]), summarise(sides[1])};
+  const SweepFacts facts = fixture::facts(3);
+  const std::string lost = "ZooKeeper: committed metadata records were lost in 2 of 3 runs, up to 7 (seed 3).";
+  const std::string gap = "KRaft, not modelled in 1 of 3 runs: log recovery takes no time.";
+  for (const std::string& text : {sweep_text(fixture::build(), facts, summaries, {}),
+                                  compare_text(fixture::build(), facts, summaries, compare(summaries, {}), {})}) {
+    CHECK(text.find(lost + '\n' + gap) < text.find("p50"));
+  }
+  CHECK(page(summaries, "").find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
+  const auto json = scenario::Document::parse(sweep_json(fixture::build(), facts, summaries));
+  CHECK(json["sides"][0]["not_modelled"][0]["mechanism"] == "log_recovery");
+  CHECK(json["sides"][1]["losses"][0]["most"] == 7);
+}
+
+TEST_CASE("tune shows a failover that did not end as a lower bound") {
+  const std::vector<measure::Sample> samples{{1'000'000'000, false}, {90'000'000'000, true}};
+  scenario::Tuned tuned;
+  tuned.curve.push_back({.runs = 2, .back = measure::Censored(samples)});
+  const scenario::TuneOptions how{.metric = measure::find_metric("active"), .keep_going = {}, .tell = {}};
+  CHECK(tuning_text(fixture::scenario(), tuned, how, {}).find("1.000 s  > 90.000 s") != std::string::npos);
+  const auto replaced =
+      scenario::Document::parse(tuning_json(fixture::scenario(), tuned, how))["curve"][0]["replaced_ns"];
+  CHECK(replaced["p50"] == 1'000'000'000);
+  CHECK(replaced["p99"].is_null());
+  CHECK(replaced["p99_at_least"] == 90'000'000'000);
+}
+
+}  // namespace
+}  // namespace kraftsim::report

@@ -1,0 +1,46 @@
+// What two designs have different beside what was named.
+#include "sim/experiment/contrast.hpp"
+
+#include <doctest/doctest.h>
+
+#include "sim/run/run.hpp"
+#include "sim/scenario/reader.hpp"
+
+namespace {
+
+using namespace kraftsim::scenario;
+
+Scenario cluster(const std::string& more, std::vector<Override> settings = {}) {
+  return read_text(R"({"version": 1, "description": "d", "duration": "10s", "coordination": ["kraft", "zookeeper"],
+    "cluster": {"controllers": {"count": 3}, "brokers": {"count": 3)" + more + "}}}",
+                   "x.json", {.overrides = std::move(settings), .only = {}});
+}
+
+TEST_CASE("two scenarios differ in what they state, but for what was named") {
+  const Scenario a = cluster("");
+  const Scenario b = cluster(R"(, "racks": ["a", "b"])", {{"/cluster/controllers/count", "5"}});
+  const auto found = contrast({&a, Coordination::kKraft}, {&b, Coordination::kKraft}, {"/cluster/controllers"});
+  CHECK(found == std::vector<Contrast>{{"/cluster/brokers/racks/0", "nothing", "a"},
+                                       {"/cluster/brokers/racks/1", "nothing", "b"}});
+  CHECK(contrast({&a, Coordination::kKraft}, {&a, Coordination::kKraft}, {}).empty());
+}
+
+TEST_CASE("coordinations differ in how patient they are") {
+  const Scenario a = cluster("");
+  const auto found = contrast({&a, Coordination::kKraft}, {&a, Coordination::kZookeeper}, {});
+  CHECK(found == std::vector<Contrast>{{"a silent controller is given up after", "2s", "18s"},
+                                       {"a silent broker is given up after", "9s", "18s"}});
+}
+
+TEST_CASE("a random start is drawn once for a seed, and only where none is drawn") {
+  const Scenario a = cluster("");
+  const auto start = random_start(a);
+  REQUIRE(start);
+  CHECK(start->value == R"({"uniform":["5s","23s"]})");
+  const Scenario drawn = cluster("", {*start});
+  CHECK_FALSE(random_start(drawn));
+  CHECK(run(drawn, Coordination::kKraft, 1, {}).began == run(drawn, Coordination::kKraft, 1, {}).began);
+  CHECK(run(drawn, Coordination::kKraft, 1, {}).began != run(a, Coordination::kKraft, 1, {}).began);
+}
+
+}  // namespace

@@ -1,0 +1,205 @@
+// An explanation names what was needed, and nothing else; the run that it looks at is the one that is asked about.
+#include "sim/explain/explain.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "sim/explain/in_common.hpp"
+#include "sim/run/sweep.hpp"
+#include "sim/scenario/reader.hpp"
+
+using namespace kraftsim::scenario;
+using kraftsim::cluster::NodeId;
+
+namespace {
+
+constexpr std::string_view kHead = R"({"version": 1, "description": "d", "duration": "60s", "coordination": "kraft",
+  "cluster": {"controllers": {"count": 3}, "brokers": {"count": 3},
+              "topics": [{"count": 2, "partitions": 3, "replication": 3}]},
+  "workload": [{"create_topics": {"every": "500ms"}}], "faults": )";
+
+Document document(std::string_view faults) {
+  return Document::parse(std::string(kHead) + std::string(faults) + "}");
+}
+
+Explanation explained(const Document& document, const Question& question = {}) {
+  ExplainOptions options;
+  options.seed = 3;
+  options.lucks = 6;
+  return explain(document, "explained.json", question, options);
+}
+
+bool contains(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
+bool has_step(const Explanation& explanation, std::string_view text) {
+  return std::ranges::any_of(explanation.steps, [&](const Step& step) { return contains(step.text, text); });
+}
+
+}  // namespace
+
+TEST_CASE("a part that is taken over is left to whoever had it") {
+  Parts parts;
+  parts.follow({.controller = NodeId(1), .leader = {}}, {.controller = NodeId(2), .leader = {}});
+  CHECK(parts.of(NodeId(1)) == NodeId(2));
+  CHECK(parts.of(NodeId(2)) == NodeId(1));
+  CHECK(parts.of(NodeId(3)) == NodeId(3));
+  // 2, who plays 1, is down; where 3 leads then, 1 does now. 1 must keep its part: it is to be started again.
+  parts.follow({.controller = NodeId(3), .leader = {}}, {.controller = NodeId(1), .leader = {}});
+  CHECK(parts.of(NodeId(1)) == NodeId(2));
+  CHECK(parts.of(NodeId(3)) == NodeId(1));
+  CHECK(parts.of(NodeId(2)) == NodeId(3));
+}
+
+TEST_CASE("a run with its faults put in again is the same run") {
+  const Document scenario = document(R"([{"at": "5s", "pause": {"node": "follower:any", "for": "2s"}},
+    {"at": "10s", "crash": {"node": "active_controller", "restart_after": "10s"}},
+    {"at": "10s", "cut": {"from": "broker:1", "to": "broker:2", "for": "3s"}}])");
+  const Scenario read = read_text(text_of(scenario), "again.json");
+  const RunResult first = run(read, Coordination::kKraft, 3, {});
+  std::vector<Settled> faults;
+  for (const auto& fault : first.faults) faults.push_back({.fault = fault});
+  REQUIRE(faults.size() == 3);
+  std::size_t results = 0;
+  const auto compare = [&](std::size_t lacks, const RunResult& again, const Parts&) {
+    ++results;
+    CHECK((again.digest == first.digest) == (lacks == 1));
+  };
+  CHECK(run_again(without_faults(read), Coordination::kKraft, 3, faults, {{1}}, {}, compare));
+  CHECK(results == 2);
+}
+
+TEST_CASE("of several faults the one that was needed is named, with the silence that it led to") {
+  const Explanation told = explained(document(R"([
+    {"at": "8s", "slow_disk": {"node": "broker:1", "fsync": "20ms", "for": "9s"}},
+    {"at": "12s", "pause": {"node": "broker:2", "for": "1s"}},
+    {"at": "20s", "pause": {"node": "active_controller", "for": "9s"}}])"),
+                                     {.kind = kraftsim::measure::Kind::kControllerLost});
+  REQUIRE(told.tried.size() == 3);
+  CHECK(told.tried[0].faults == std::vector<std::size_t>{2});
+  CHECK(line(told.tried[0].verdict) == "needed");
+  CHECK(told.tried[0].still == 0);
+  CHECK(told.luck.still == 6);
+  CHECK(line(told.tried[1].verdict) == "makes no difference");
+  CHECK(line(told.tried[2].verdict) == "makes no difference");
+  CHECK(has_step(told, "no answer to a Fetch has come from"));
+  CHECK(has_step(told, "because it is paused"));
+  CHECK(has_step(told, "wins the election"));
+  CHECK(told.steps.size() <= 10);
+  for (const Step& step : told.steps) CHECK(step.event > 0);
+}
+
+TEST_CASE("a time-out that makes it long is named beside the fault; one that does not is not") {
+  Document scenario = document(R"([{"at": "20s", "crash": {"node": "active_controller"}}])");
+  scenario["cluster"]["controllers"]["config"] = {{"controller.quorum.fetch.timeout.ms", 9000},
+                                                  {"controller.quorum.fetch.max.bytes", 2097152}};
+  const Explanation told = explained(scenario, {.kind = kraftsim::measure::Kind::kControllerLost});
+  REQUIRE(told.tried.size() == 3);
+  CHECK(contains(told.answer, "is killed"));
+  CHECK(contains(told.answer, "controller.quorum.fetch.timeout.ms = 9000"));
+  CHECK(!contains(told.answer, "max.bytes"));
+}
+
+TEST_CASE("an older release that makes it long is named with the ticket that it lacks") {
+  Document scenario = document(R"([{"at": "20s", "crash": {"node": "active_controller"}}])");
+  scenario["kafka"] = "3.9";
+  const Explanation told = explained(scenario, {.kind = kraftsim::measure::Kind::kControllerLost});
+  CHECK(contains(told.answer, "is killed"));
+  CHECK(contains(told.answer, "kafka = 3.9, without KIP-996 (adds "));
+}
+
+TEST_CASE("what the machines do is tried, too: packets that are lost, recorded pauses") {
+  const Question slowest{.metric = "operation_latency"};
+  Document lossy = document("[]");
+  lossy["network"] = {{"loss", 0.1}};
+  CHECK(contains(explained(lossy, slowest).answer, "the network loses 10 % of all segments"));
+  Document pausing = document("[]");
+  pausing["pauses"] = {{"after", Document::array({"3s"})}, {"for", Document::array({"1s"})}};
+  CHECK(contains(explained(pausing, slowest).answer, "every process has the pauses"));
+}
+
+TEST_CASE("a step of a migration is named where no fault explains an outage") {
+  const Document moving = Document::parse(R"({"version": 1, "description": "d", "duration": "40s",
+    "coordination": "migration", "cluster": {"brokers": {"count": 3}, "topics": [{"count": 1}]},
+    "workload": [{"create_topics": {"every": "100ms"}}], "faults": []})");
+  const Explanation explanation = explained(moving);
+  REQUIRE(explanation.effect);
+  CHECK(contains(explanation.doubt, "restarts"));
+}
+
+TEST_CASE("a move that stands still is explained by whom its controller waits for, and why") {
+  const Document moving = Document::parse(R"({"version": 1, "description": "d", "duration": "60s",
+    "coordination": "migration", "cluster": {"brokers": {"count": 3}, "topics": [{"count": 1}]},
+    "faults": [{"at": "7s", "restart": {"node": "controller:2", "restart_after": "2s",
+                                        "config": {"zookeeper.metadata.migration.enable": 0}}}]})");
+  const Question any;
+  const Question then{.at = kraft::Time(std::chrono::seconds(50))};
+  const Question move{.kind = kraftsim::measure::Kind::kMove};
+  for (const Question& question : {any, then, move}) {
+    const Explanation told = explained(moving, question);
+    REQUIRE(told.effect);
+    CHECK(contains(told.effect->text, "waits for controller 2, which has not said that it can migrate"));
+    CHECK(contains(told.answer, "controller 2 restarts with zookeeper.metadata.migration.enable=0"));
+  }
+}
+
+TEST_CASE("a broken invariant: the last event and those that led to it, each the cause of the next") {
+  using Kind = kraftsim::engine::TraceEntry::Kind;
+  using namespace std::chrono_literals;
+  const NodeId node(1);
+  RunResult run;
+  // What a node does about an event has that event as its cause.
+  run.trace.add({.at = kraft::Time(1s), .event = 1, .cause = 0, .node = node, .kind = Kind::kTimer, .text = "due"});
+  run.trace.add({.at = kraft::Time(1s), .event = 1, .cause = 1, .node = node, .kind = Kind::kNote, .text = "asks"});
+  run.trace.add({.at = kraft::Time(2s), .event = 2, .cause = 0, .node = node, .kind = Kind::kTimer, .text = "other"});
+  run.trace.add({.at = kraft::Time(3s), .event = 3, .cause = 1, .node = node, .kind = Kind::kMessage, .text = "told"});
+  run.trace.add({.at = kraft::Time(3s), .event = 3, .cause = 3, .node = node, .kind = Kind::kNote, .text = "believes"});
+  const std::vector<Step> steps = causes(run, {}, {},
+                                         {.at = kraft::Time(3s),
+                                          .kind = kraftsim::measure::Kind::kFaultOver,
+                                          .nodes = {},
+                                          .text = "it is broken",
+                                          .cause = {},
+                                          .duration = {}});
+  REQUIRE(steps.size() == 3);
+  CHECK(steps[0].text == "controller 1: due; asks");
+  CHECK(steps[1].text == "controller 1: told; believes");
+  CHECK(steps[2].text == "thus: it is broken");
+}
+
+TEST_CASE("nothing happens, and nothing is explained") {
+  const Explanation told = explained(document("[]"));
+  CHECK(!told.effect);
+  CHECK_THROWS_AS(explained(document("[]"), {.at = kraft::Time{}}), std::invalid_argument);
+}
+
+TEST_CASE("the worst runs of a sweep share the long pauses") {
+  const Document drawn = document(R"([{"at": "10s", "pause": {"node": "majority",
+                                                              "for": {"p0": "1s", "p100": "9s"}}}])");
+  const Scenario scenario = read_text(text_of(drawn), "drawn.json");
+  const SweepResult sweep = kraftsim::scenario::sweep(scenario, {1, 40}, 1);
+  std::vector<const RunResult*> runs;
+  for (const RunResult& run : sweep.runs) runs.push_back(&run);
+  const auto* metric = kraftsim::measure::find_metric("unavailable_controller_longest");
+  const InCommon found = in_common(runs, *metric, 100);
+  REQUIRE(found.worst.size() == 4);
+  REQUIRE(!found.traits.empty());
+  CHECK(std::ranges::any_of(found.traits, [](const Trait& trait) {
+    return trait.text.starts_with("the pause lasts at least") && trait.worst == 4 && trait.rest < 4;
+  }));
+}
+
+TEST_CASE("where no fault is needed because there were too many, the fewest that are enough are named together") {
+  const Explanation told = explained(document(R"([
+    {"at": "20s", "crash": {"node": "controller:1", "restart_after": "20s"}},
+    {"at": "20s", "crash": {"node": "controller:2", "restart_after": "20s"}},
+    {"at": "20s", "crash": {"node": "controller:3", "restart_after": "20s"}}])"),
+                                     {.kind = kraftsim::measure::Kind::kControllerLost});
+  REQUIRE(told.tried.size() == 3);
+  CHECK(std::ranges::count(told.tried, Tried::Verdict::kTogether, &Tried::verdict) == 2);
+  CHECK(told.tried.back().verdict == Tried::Verdict::kIrrelevant);
+  CHECK(told.tried.front().enough_still >= 5);
+  CHECK(contains(told.answer, "together"));
+}
