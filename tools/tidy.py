@@ -21,7 +21,7 @@ from typing import Callable, Iterable, Iterator, NamedTuple
 # sim/zookeeper is the control group of every comparison: it shares the world with KRaft and none of its code.
 _ALL = ("core/base", "core/protocol", "core/records", "core/raft", "core/metadata", "core/node",
         "sim/engine", "sim/world", "sim/cluster", "sim/data", "sim/kraft", "sim/zookeeper",
-        "sim/migration", "sim/check", "sim/measure", "sim/scenario", "sim/tools", "sim/report", "sim/cli", "sim/web")
+        "sim/migration", "sim/check", "sim/measure", "sim/scenario", "sim/ops", "sim/report", "sim/cli", "sim/web")
 
 
 def _above(room: str) -> tuple[str, ...]:
@@ -46,7 +46,7 @@ MAY_INCLUDE: dict[str, tuple[str, ...]] = {
     "sim/check": _above("sim/check"),
     "sim/measure": _above("sim/measure"),
     "sim/scenario": _above("sim/scenario"),
-    "sim/tools": ("core/base", "core/metadata", "core/node", "core/protocol", "core/records", "sim/engine",
+    "sim/ops": ("core/base", "core/metadata", "core/node", "core/protocol", "core/records", "sim/engine",
                   "sim/cluster", "sim/scenario"),
     "sim/report": _above("sim/report"),
     "sim/cli": _above("sim/cli"),

@@ -1,12 +1,12 @@
 // `calibrate`: from measured times to a profile of the machines that they were measured on.
-#include "sim/tools/calibrate.hpp"
+#include "sim/ops/calibrate/calibrate.hpp"
 
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/tools/bad_request.hpp"
-#include "sim/tools/log_file.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/log_file.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -14,6 +14,7 @@
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
+#include "sim/ops/config/deployment.hpp"
 #include "sim/report/events.hpp"
 #include "sim/report/json.hpp"
 #include "sim/report/page.hpp"
@@ -21,7 +22,6 @@
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/support/suggest.hpp"
-#include "sim/tools/deployment.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -1,12 +1,12 @@
 // `import`: from the files of a cluster that exists to a scenario.
-#include "sim/tools/import.hpp"
+#include "sim/ops/import/import.hpp"
 
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/ops/storage/cluster_state.hpp"
 #include "sim/support/shell_word.hpp"
-#include "sim/tools/cluster_state.hpp"
 
 namespace kraftsim::cli {
 namespace {

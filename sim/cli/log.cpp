@@ -3,7 +3,7 @@
 
 #include "sim/cli/command.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/tools/dump_log.hpp"
+#include "sim/ops/storage/dump_log.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/tools/metadata_shell.hpp"
+#include "sim/ops/storage/metadata_shell.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -8,15 +8,15 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/report/migration_lengths.hpp"
-#include "sim/report/migration_plan.hpp"
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/ops/migration/migration_lengths.hpp"
+#include "sim/ops/migration/migration_plan.hpp"
+#include "sim/ops/migration/render.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
-#include "sim/tools/import.hpp"
-#include "sim/tools/log_file.hpp"
-#include "sim/tools/migration_plan.hpp"
 
 namespace kraftsim::cli {
 namespace {

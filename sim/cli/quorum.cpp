@@ -1,5 +1,5 @@
 // `quorum`: how the controllers stand, from the files of their nodes.
-#include "sim/tools/quorum.hpp"
+#include "sim/ops/quorum/quorum.hpp"
 
 #include <algorithm>
 
@@ -7,9 +7,9 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/tools/import.hpp"
-#include "sim/tools/quorum_evidence.hpp"
-#include "sim/tools/quorum_problems.hpp"
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/quorum/quorum_evidence.hpp"
+#include "sim/ops/quorum/quorum_problems.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
-#include "sim/tools/bad_request.hpp"
-#include "sim/tools/log_file.hpp"
-#include "sim/tools/storage.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/ops/storage/storage.hpp"
 
 namespace kraftsim::cli {
 namespace {

@@ -1,7 +1,7 @@
 // The catalogue of everything that kraftsim tells an operator to change on a cluster.
 //
 // Advice cannot be built from free text: it is a catalogued remedy or a pointer to Kafka's documentation.
-// tests/sim/tools/test_remedies.py fails for a remedy that no test applies.
+// tests/sim/ops/test_remedies.py fails for a remedy that no test applies.
 #pragma once
 
 #include <array>

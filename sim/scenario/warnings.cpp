@@ -228,7 +228,7 @@ struct Setting {
   std::string_view key;
   Wrong (*wrong)(const Cluster&, const NodeSpec&);
   std::string_view other;  // the place of what it contradicts, where the file does not state the key
-  bool has_remedy = false;  // tests/sim/tools/test_remedies.py applies the recommended value
+  bool has_remedy = false;  // tests/sim/ops/test_remedies.py applies the recommended value
 };
 constexpr std::string_view kNetwork = "/network";
 constexpr std::array kKraftSettings{

@@ -14,10 +14,10 @@
 
 #include "core/node/recovery.hpp"
 #include "core/records/bytes.hpp"
-#include "sim/tools/dump_log.hpp"
-#include "sim/tools/metadata_shell.hpp"
-#include "sim/tools/quorum_problems.hpp"
-#include "sim/tools/topic_checkpoint.hpp"
+#include "sim/ops/quorum/quorum_problems.hpp"
+#include "sim/ops/storage/dump_log.hpp"
+#include "sim/ops/storage/metadata_shell.hpp"
+#include "sim/ops/storage/topic_checkpoint.hpp"
 #include "tests/fuzz/checksums.hpp"
 
 using namespace kraft::protocol;

@@ -67,8 +67,8 @@ class KafkaHost:
         wait_for(f"node {node}: {status}", lambda: re.search(f"(?m)^{status}", self.send("status", node)))
 
     def check_key_table(self) -> None:
-        """sim/tools/kafka_keys.cpp has this release's definition of every integer and boolean key."""
-        table = (ROOT / "sim/tools/kafka_keys.cpp").read_text()
+        """sim/ops/config/kafka_keys.cpp has this release's definition of every integer and boolean key."""
+        table = (ROOT / "sim/ops/config/kafka_keys.cpp").read_text()
         keys = re.findall(r"(?m)^(\S+) (INT|LONG|SHORT|BOOLEAN) (.*)$", self.send("keys"))
         assert len(keys) > 200
         for name, kind, validator in keys:

@@ -16,10 +16,10 @@
 #include "core/protocol/record.hpp"
 #include "core/protocol/record_batch.hpp"
 #include "core/protocol/rpc.hpp"
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/storage/cluster_state.hpp"
+#include "sim/ops/storage/dump_log.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/tools/cluster_state.hpp"
-#include "sim/tools/dump_log.hpp"
-#include "sim/tools/import.hpp"
 
 namespace fs = std::filesystem;
 using namespace kraft::protocol;

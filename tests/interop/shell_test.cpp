@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/metadata_shell.hpp"
+#include "sim/ops/storage/metadata_shell.hpp"
 
 namespace fs = std::filesystem;
 using namespace kraftsim::tools;

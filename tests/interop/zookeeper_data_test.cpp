@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/ops/migration/migration_plan.hpp"
+#include "sim/ops/storage/zookeeper_cluster.hpp"
+#include "sim/ops/storage/zookeeper_data.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/tools/import.hpp"
-#include "sim/tools/log_file.hpp"
-#include "sim/tools/migration_plan.hpp"
-#include "sim/tools/zookeeper_cluster.hpp"
-#include "sim/tools/zookeeper_data.hpp"
 
 namespace fs = std::filesystem;
 using namespace kraftsim;

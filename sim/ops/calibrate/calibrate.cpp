@@ -1,0 +1,227 @@
+// Each part of the profile is fitted by itself; what nobody measured stays as the base has it, with its source.
+#include "sim/ops/calibrate/calibrate.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <string_view>
+#include <utility>
+
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/calibrate/fit.hpp"
+#include "sim/ops/calibrate/samples.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/scenario/profiles.hpp"
+#include "sim/support/document.hpp"
+
+namespace kraftsim::tools {
+namespace {
+
+namespace fs = std::filesystem;
+using engine::Quantiles;
+using kraft::Duration;
+using scenario::Document;
+
+constexpr std::size_t kFewestSamples = 20;
+constexpr std::size_t kMostPauses = 2'000;
+
+/// "7.897ms": four digits, which is more than any measurement of latencies repeats.
+std::string text(Duration time) {
+  constexpr std::array<std::pair<std::int64_t, std::string_view>, 3> kUnits{
+      {{1'000'000'000, "s"}, {1'000'000, "ms"}, {1'000, "us"}}};
+  for (const auto& [size, unit] : kUnits) {
+    if (time.count() < size) continue;
+    const auto digits = std::ssize(std::to_string(time.count() / size));
+    std::string number = fmt::format("{:.{}f}", static_cast<double>(time.count()) / static_cast<double>(size),
+                                     std::max<std::ptrdiff_t>(0, 4 - digits));
+    if (number.find('.') != std::string::npos) number.erase(number.find_last_not_of('0') + 1);
+    if (number.back() == '.') number.pop_back();
+    return fmt::format("{}{}", number, unit);
+  }
+  return fmt::format("{}ns", time.count());
+}
+
+/// "p99.9" of 999,000.
+std::string quantile_name(std::uint32_t millionths) {
+  std::string name = fmt::format("p{}.{:04}", millionths / 10'000, millionths % 10'000);
+  name.erase(name.find_last_not_of('0') + 1);
+  if (name.back() == '.') name.pop_back();
+  return name;
+}
+
+Document distribution(const std::vector<Quantiles::Point>& points) {
+  Document result = Document::object();
+  for (const Quantiles::Point& point : points) result[quantile_name(point.millionths)] = text(point.value);
+  return result;
+}
+
+std::string count(std::size_t number, std::string_view what) {
+  std::string digits = std::to_string(number);
+  for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, ",");
+  return fmt::format("{} {}", digits, what);
+}
+
+class Calibration {
+ public:
+  explicit Calibration(const CalibrateOptions& options) : options_(options) {
+    const auto source = scenario::find_profile(options.base, std::nullopt);
+    if (!source) {
+      throw BadRequest(fmt::format("there is no profile '{}'; kraftsim has {}", options.base,
+                                   fmt::join(scenario::profile_names(std::nullopt), " ")));
+    }
+    profile_ = Document::parse(source->text);
+    profile_.erase("$schema");  // a path from another folder
+  }
+
+  Calibrated make() {
+    std::vector<std::string> files;
+    for (const auto& file : {options_.round_trips, options_.syncs, options_.gc_log}) {
+      if (file) files.push_back(file->filename().string());
+    }
+    profile_["description"] = fmt::format("Calibrated from {}; the rest is that of {}.", fmt::join(files, ", "),
+                                          options_.base);
+    if (options_.round_trips) network(*options_.round_trips);
+    if (options_.syncs) disk(*options_.syncs);
+    if (options_.gc_log) pauses(*options_.gc_log);
+    result_.profile = scenario::text_of(profile_);
+    return std::move(result_);
+  }
+
+ private:
+  void network(const fs::path& path) {
+    Samples samples = read_round_trips(path, options_.unit);
+    for (Duration& time : samples.times) time /= 2;
+    Document& network = profile_["network"];
+    network["latency"] = points_of(path, samples, "round trips, half of each");
+    if (samples.lost_millionths > 0) network["loss"] = samples.lost_millionths / 2e6;
+    if (!samples.note.empty()) result_.findings.back() += " " + samples.note;
+    note_source(network, "Latency");
+  }
+
+  void disk(const fs::path& path) {
+    const Samples samples = read_syncs(path, options_.unit);
+    Document& disk = profile_["disk"];
+    disk["fsync"] = points_of(path, samples, "fsyncs");
+    note_source(disk, "fsync");
+  }
+
+  /// Where the new numbers come from, before where the others do.
+  void note_source(Document& part, std::string_view what) {
+    part["source"] = fmt::format("{}: {} The rest is that of {}: {}", what, result_.findings.back(), options_.base,
+                                 part.value("source", ""));
+  }
+
+  Document points_of(const fs::path& path, const Samples& samples, std::string_view what) {
+    const std::string name = path.filename().string();
+    const auto all = static_cast<std::size_t>(samples.count);
+    if (all < kFewestSamples) {
+      throw FileError(fmt::format("{}: {} are too few for a distribution; take a thousand", path.string(),
+                                  count(all, "samples")));
+    }
+    warn_of_tail(name, all);
+    if (samples.times.empty()) {
+      result_.findings.push_back(fmt::format(
+          "{}, {}, of which only the percentiles are known: none could be held back.", name, count(all, what)));
+      return distribution(samples.summary);
+    }
+    const std::string quality = compare_halves(name, samples.times);
+    result_.findings.push_back(fmt::format("{}, {}. {}", name, count(all, what), quality));
+    return distribution(fit(samples.times));
+  }
+
+  /// How well one half of the samples foretells the other.
+  std::string compare_halves(const std::string& name, const std::vector<Duration>& times) {
+    const Halves parts = halves(times);
+    const double apart = distance(fit(parts.kept), parts.held);
+    const double chance = by_chance(parts);
+    if (apart > 2 * chance) {
+      result_.warnings.push_back(fmt::format(
+          "{}: what it says changes while it goes on, by more than chance would have it. Measure for longer, and when "
+          "the machines are as busy as they will be.", name));
+    }
+    return fmt::format("Fitted to every other of 20 blocks, it is {:.3f} from those held back (Kolmogorov-Smirnov; "
+                       "chance alone: up to {:.3f}).", apart, chance);
+  }
+
+  void warn_of_tail(const std::string& name, std::size_t all) {
+    // Ten samples beyond a quantile tell it to a third or so.
+    const double known = 100 * (1 - 10 / static_cast<double>(all));
+    result_.warnings.push_back(fmt::format(
+        "{}: {} say nothing of what is rarer than one in {}, and little beyond p{:.{}f}. The longest that was seen is "
+        "the longest that will be drawn.", name, count(all, "samples"), all, known,
+        std::max(0, static_cast<int>(std::ceil(std::log10(static_cast<double>(all)))) - 3)));
+  }
+
+  void pauses(const fs::path& path) {
+    const std::vector<LoggedPause> logged = read_pauses(path);
+    const std::string name = path.filename().string();
+    if (logged.size() < kFewestSamples) {
+      throw FileError(fmt::format("{}: {} are too few; give the log of some hours", path.string(),
+                                  count(logged.size(), "pauses")));
+    }
+    std::vector<Duration> lengths;
+    for (const LoggedPause& pause : logged) lengths.push_back(std::max(pause.length, Duration(1)));
+    std::vector<Duration> sorted = lengths;
+    std::ranges::sort(sorted);
+    const Duration least = sorted.size() > kMostPauses ? sorted[sorted.size() - kMostPauses] : Duration{};
+
+    Document after = Document::array();
+    Document length = Document::array();
+    std::vector<Duration> gaps;
+    Duration end = logged.front().begins + lengths.front();  // before the first, nobody knows how long it ran
+    for (std::size_t i = 1; i < logged.size(); ++i) {
+      if (lengths[i] < least || after.size() == kMostPauses) continue;
+      const Duration gap = std::max<Duration>(logged[i].begins - end, std::chrono::microseconds(1));
+      gaps.push_back(gap);
+      after.push_back(text(gap));
+      length.push_back(text(lengths[i]));
+      end = std::max(end, logged[i].begins) + lengths[i];
+    }
+    const Duration span = end - logged.front().begins;
+    leave_out_gap(name, gaps, after);
+    const double uneven = clustering(gaps);
+    std::string said = fmt::format("{}, {} in {}, the longest {}. {} ", name, count(logged.size(), "pauses"),
+                                   text(span), text(sorted.back()), compare_halves(name, lengths));
+    if (least > Duration{}) said += fmt::format("Those below {} are left out. ", text(least));
+    if (uneven > 1.5) {
+      said += fmt::format("They come in clusters: their number in a while varies {:.1f} times as much as if each gap "
+                          "were drawn by itself. The profile keeps their order and spacing.", uneven);
+    } else {
+      said += "One gap says little of the next; the profile keeps their order and spacing all the same.";
+    }
+    result_.findings.push_back(said);
+    result_.warnings.push_back(fmt::format(
+        "{}: what did not happen in {} is not in it, such as a full collection once a week. Try one with the fault "
+        "\"pause\".", name, text(span)));
+    profile_["pauses"] = {{"source", said}, {"after", std::move(after)}, {"for", std::move(length)}};
+  }
+
+  /// The logs of two days, with a week between them: every process that begins in between would have no pauses.
+  void leave_out_gap(const std::string& name, std::vector<Duration>& gaps, Document& after) {
+    const auto longest = std::ranges::max_element(gaps);
+    Duration rest{};
+    Duration next{1};
+    for (auto gap = gaps.begin(); gap != gaps.end(); ++gap) {
+      if (gap == longest) continue;
+      rest += *gap;
+      next = std::max(next, *gap);
+    }
+    if (gaps.size() < 2 || *longest <= rest) return;
+    result_.warnings.push_back(fmt::format(
+        "{}: for {} there is nothing in it, longer than all the rest. That gap is left out.", name, text(*longest)));
+    after[static_cast<std::size_t>(longest - gaps.begin())] = text(next);
+    *longest = next;
+  }
+
+  const CalibrateOptions& options_;
+  Document profile_;
+  Calibrated result_;
+};
+
+}  // namespace
+
+Calibrated calibrate(const CalibrateOptions& options) { return Calibration(options).make(); }
+
+}  // namespace kraftsim::tools

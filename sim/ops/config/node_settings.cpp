@@ -1,0 +1,271 @@
+// The checks stand in Kafka's order: first each setting by itself, then what they say together.
+#include "sim/ops/config/node_settings.hpp"
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/ops/log_file.hpp"
+
+namespace kraftsim::tools {
+
+using kraft::protocol::Endpoint;
+
+namespace {
+
+class SettingsReader {
+ public:
+  SettingsReader(std::string path, Properties properties)
+      : path_(std::move(path)), properties_(std::move(properties)) {}
+
+  NodeSettings read() {
+    read_roles();
+    NodeSettings node{.path = path_, .id = node_id(), .is_controller = controller_};
+    node.has_static_voters = read_voters(node.id);
+    read_log_dirs(node);
+    read_listeners();
+    node.controller_listener.name = in_capitals(controller_names_.front());
+    if (controller_) node.controller_listener = reachable(controller_names_.front());
+    for (const std::string& name : controller_names_) {
+      node.controller_protocols.push_back(protocols_.at(in_capitals(name)));
+      for (const auto* listeners : {&listeners_, &advertised_}) {
+        for (const Endpoint& listener : *listeners) {
+          if (controller_ && listener.name == name) node.controller_ports.insert(listener.port);
+        }
+      }
+    }
+    node.unstable_features = properties_.value("unstable.feature.versions.enable") == "true";
+    return node;
+  }
+
+ private:
+  template <class... Parts> [[noreturn]] void refuse(fmt::format_string<Parts...> text, Parts&&... parts) const {
+    throw FileError(fmt::format("{}: {}", path_, fmt::format(text, std::forward<Parts>(parts)...)));
+  }
+
+  void read_roles() {
+    const std::vector<std::string> roles = properties_.list("process.roles");
+    if (roles.empty()) refuse("process.roles is missing: broker, controller, or broker,controller");
+    for (const std::string& role : roles) {
+      bool& has = role == "controller" ? controller_ : broker_;
+      if (role != "controller" && role != "broker") {
+        refuse("process.roles: there is no role '{}', but broker and controller", role);
+      }
+      if (has) refuse("process.roles names the role '{}' twice", role);
+      has = true;
+    }
+  }
+
+  kraft::NodeId node_id() const {
+    const std::string old = properties_.value("broker.id");  // its name before KRaft
+    const std::string text = properties_.contains("node.id") ? properties_.value("node.id") : old;
+    if (text.empty()) refuse("node.id is missing: a number that no other node of the cluster has");
+    const auto id = to_number<std::int32_t>(text);
+    if (!id || *id < 0) refuse("node.id is '{}'; it is a number, 0 or more", text);
+    if (!old.empty() && old != text) refuse("node.id is {} and broker.id {}: leave broker.id out", text, old);
+    return kraft::NodeId(*id);
+  }
+
+  /// Whether they are configured.
+  bool read_voters(kraft::NodeId self) const {
+    const std::vector<std::string> voters = properties_.list("controller.quorum.voters");
+    const std::vector<std::string> servers = properties_.list("controller.quorum.bootstrap.servers");
+    std::set<std::int32_t> ids;
+    for (const std::string& voter : voters) {
+      const std::size_t at = std::min(voter.find('@'), voter.size());
+      const auto id = to_number<std::int32_t>(std::string_view(voter).substr(0, at));
+      if (!id || !read_endpoint("", std::string_view(voter).substr(std::min(at + 1, voter.size())))) {
+        refuse("controller.quorum.voters: '{}' is no ID@HOST:PORT", voter);
+      }
+      ids.insert(*id);
+    }
+    for (const std::string& server : servers) {
+      if (!read_endpoint("", server)) refuse("controller.quorum.bootstrap.servers: '{}' is no HOST:PORT", server);
+    }
+    if (voters.empty() && servers.empty()) {
+      refuse("nothing says where the controllers are: set controller.quorum.bootstrap.servers=HOST:PORT,...");
+    }
+    const bool votes = ids.contains(self.value());
+    if (controller_ && !ids.empty() && !votes) {
+      refuse("this controller is node {}, which controller.quorum.voters does not name: {}", self.value(),
+             fmt::join(voters, ","));
+    }
+    if (!controller_ && votes) {
+      refuse("controller.quorum.voters names node {}, and this is a broker: give it a node.id of its own",
+             self.value());
+    }
+    return !voters.empty();
+  }
+
+  void read_log_dirs(NodeSettings& node) const {
+    const char* const key = properties_.contains("log.dirs") ? "log.dirs" : "log.dir";
+    std::vector<std::string> dirs = properties_.list(key);
+    if (!properties_.contains(key)) dirs = {"/tmp/kafka-logs"};
+    if (dirs.empty()) refuse("{} is empty: name at least one directory", key);
+    node.metadata_log_dir =
+        properties_.contains("metadata.log.dir") ? properties_.value("metadata.log.dir") : dirs.front();
+    node.log_dirs = {dirs.begin(), dirs.end()};
+    node.log_dirs.insert(node.metadata_log_dir);
+  }
+
+  std::vector<Endpoint> listeners_in(std::string_view key) const {
+    std::vector<Endpoint> listeners;
+    for (const std::string& text : properties_.list(key)) {
+      const std::size_t colon = text.find("://");
+      const std::string name = in_capitals(text.substr(0, colon));
+      const auto listener = colon == std::string::npos ? std::nullopt : read_endpoint(name, text.substr(colon + 3));
+      if (!listener) refuse("{}: '{}' is no NAME://HOST:PORT", key, text);
+      listeners.push_back(*listener);
+      if (!has_protocol(name)) {
+        refuse(
+            "listener {} has no security protocol: add {}:PLAINTEXT, or what it speaks, to "
+            "listener.security.protocol.map",
+            name, name);
+      }
+    }
+    return listeners;
+  }
+
+  bool is_controllers(const std::string& listener) const {
+    return std::ranges::find(controller_names_, listener) != controller_names_.end();
+  }
+
+  bool is_there(const std::string& listener) const {
+    return std::ranges::find(listeners_, listener, &Endpoint::name) != listeners_.end();
+  }
+
+  void read_listeners() {
+    controller_names_ = properties_.list("controller.listener.names");
+    if (controller_names_.empty()) {
+      refuse("controller.listener.names is missing: the name of the controllers' listener, CONTROLLER as a rule");
+    }
+    read_protocols();
+    listeners_ = listeners_in("listeners");
+    if (!properties_.contains("listeners")) listeners_.push_back({"PLAINTEXT", "", 9092});
+    expect_different_ports();
+    advertised_ = listeners_in("advertised.listeners");
+    for (const std::string& name : controller_names_) {
+      if (controller_ && !is_there(name)) {
+        refuse("controller.listener.names: listeners has no {}://HOST:PORT (names are in capitals)", name);
+      }
+      if (!controller_ && is_there(name))
+        refuse("listener {} is the controllers', and this is a broker: leave it out", name);
+      if (!controller_ && !has_protocol(in_capitals(name))) {
+        refuse(
+            "controller.listener.names is {0}, of which listener.security.protocol.map knows nothing: name the "
+            "controllers' listener as they do, and say there what it speaks, as in CONTROLLER:PLAINTEXT",
+            name);
+      }
+    }
+    if (broker_) return check_broker_listeners();
+    for (const Endpoint& listener : listeners_) {
+      if (!is_controllers(listener.name)) refuse("listener {} is for brokers, and this is a controller", listener.name);
+    }
+  }
+
+  /// One for IPv4 and one for IPv6 may share a port.
+  void expect_different_ports() const {
+    std::map<std::uint16_t, std::string> by_port;
+    for (const Endpoint& listener : listeners_) {
+      if (listener.port == 0 || listener.host.find(':') != std::string::npos) continue;
+      const auto [other, is_new] = by_port.emplace(listener.port, listener.name);
+      if (!is_new) refuse("listeners {} and {} both have port {}", other->second, listener.name, listener.port);
+    }
+  }
+
+  /// Brokers talk to each other through one of those that they advertise.
+  void check_broker_listeners() const {
+    std::string wanted = properties_.value("inter.broker.listener.name");
+    if (wanted.empty()) wanted = properties_.value("security.inter.broker.protocol");
+    if (wanted.empty()) wanted = "PLAINTEXT";
+    std::vector<std::string> names;
+    for (const Endpoint& listener : properties_.contains("advertised.listeners") ? advertised_ : listeners_) {
+      if (is_controllers(listener.name)) continue;
+      if (listener.host == "0.0.0.0") {
+        refuse("nobody can reach {0} at 0.0.0.0: say where, in advertised.listeners={0}://HOST:{1}", listener.name,
+               listener.port);
+      }
+      if (!is_there(listener.name)) refuse("advertised.listeners names {}, which is not in listeners", listener.name);
+      names.push_back(listener.name);
+    }
+    if (std::ranges::find(names, in_capitals(wanted)) != names.end()) return;
+    refuse("brokers talk to each other through listener {}, and this one has [{}]: set inter.broker.listener.name",
+           wanted, fmt::join(names, ", "));
+  }
+
+  /// Where nothing is said, there are the four by their names, and controllers have PLAINTEXT if nobody is secured.
+  void read_protocols() {
+    for (const std::string& pair : properties_.list("listener.security.protocol.map")) {
+      const std::size_t colon = std::min(pair.find(':'), pair.size());
+      protocols_[in_capitals(pair.substr(0, colon))] = in_capitals(pair.substr(std::min(colon + 1, pair.size())));
+    }
+    if (properties_.contains("listener.security.protocol.map")) return;
+    for (const char* const name : {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}) protocols_[name] = name;
+    const auto is_secured = [&](const std::string& listener) {
+      const std::string name = in_capitals(listener.substr(0, listener.find(':')));
+      return name != "PLAINTEXT" && has_protocol(name);
+    };
+    if (std::ranges::none_of(controller_names_, is_secured) &&
+        std::ranges::none_of(properties_.list("listeners"), is_secured)) {
+      for (const std::string& name : controller_names_) protocols_.emplace(in_capitals(name), "PLAINTEXT");
+    }
+  }
+
+  bool has_protocol(const std::string& listener) const { return protocols_.contains(listener); }
+
+  /// A listener as others find it: where it listens, if nothing else is advertised.
+  Endpoint reachable(const std::string& name) const {
+    const auto advertised = std::ranges::find(advertised_, name, &Endpoint::name);
+    const bool is_advertised = advertised != advertised_.end();
+    Endpoint found = is_advertised ? *advertised : *std::ranges::find(listeners_, name, &Endpoint::name);
+    if (is_advertised && found.host == "0.0.0.0") refuse("advertised.listeners: nobody can reach {} at 0.0.0.0", name);
+    if (found.host.empty() || found.host == "0.0.0.0") found.host = "localhost";
+    return found;
+  }
+
+  std::string path_;
+  Properties properties_;
+  bool controller_ = false;
+  bool broker_ = false;
+  std::vector<std::string> controller_names_;
+  std::map<std::string, std::string> protocols_;  // by listener
+  std::vector<Endpoint> listeners_;
+  std::vector<Endpoint> advertised_;
+};
+
+}  // namespace
+
+std::string in_capitals(std::string text) {
+  std::ranges::transform(text, text.begin(),
+                         [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
+  return text;
+}
+
+std::optional<Endpoint> read_endpoint(std::string name, std::string_view text) {
+  const std::size_t colon = text.rfind(':');
+  if (colon == std::string_view::npos) return std::nullopt;
+  const auto port = to_number<std::uint16_t>(text.substr(colon + 1));
+  std::string_view host = text.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  const auto fits = [](char c) {
+    return std::string_view("-%._:").find(c) != std::string_view::npos || (c >= '0' && c <= '9') ||
+           (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  };
+  if (!port || !std::ranges::all_of(host, fits)) return std::nullopt;
+  return Endpoint{.name = std::move(name), .host = std::string(host), .port = *port};
+}
+
+NodeSettings read_node_settings(const std::filesystem::path& path) {
+  Properties settings = read_properties(path);
+  if (!settings.hidden_key.empty()) throw FileError(byte_order_mark_text(path.string(), settings.hidden_key));
+  return read_node_settings(path.string(), std::move(settings));
+}
+
+NodeSettings read_node_settings(const std::string& path, Properties settings) {
+  return SettingsReader(path, std::move(settings)).read();
+}
+
+}  // namespace kraftsim::tools

@@ -1,0 +1,41 @@
+// NodeSettings: what a node's server.properties says of its disks, and of how controllers are reached. What Kafka 4.1
+// refuses of these settings is refused (KafkaConfig); others are not looked at.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/ids.hpp"
+#include "core/protocol/common.hpp"
+#include "sim/ops/config/properties.hpp"
+
+namespace kraftsim::tools {
+
+/// As Kafka takes the names of listeners (ListenerName.normalised).
+[[nodiscard]] std::string in_capitals(std::string text);
+/// Of "host:9093", "[::1]:9093" or ":9093"; nothing if it is none of these.
+[[nodiscard]] std::optional<kraft::protocol::Endpoint> read_endpoint(std::string name, std::string_view text);
+
+struct NodeSettings {
+  std::string path;  // of the file
+  kraft::NodeId id;
+  bool is_controller = false;
+  bool has_static_voters = false;    // controller.quorum.voters is set
+  std::set<std::string> log_dirs{};  // with the metadata log's
+  std::string metadata_log_dir{};
+  kraft::protocol::Endpoint controller_listener{};  // the first; a broker knows no more than its name
+  std::set<std::uint16_t> controller_ports{};       // at which a controller is reached
+  std::vector<std::string> controller_protocols{};  // "SSL"; of controller.listener.names. The node asks in the first
+  bool unstable_features = false;                   // unstable.feature.versions.enable
+};
+
+/// Throws FileError, which names the setting and says what would be right.
+[[nodiscard]] NodeSettings read_node_settings(const std::filesystem::path& path);
+/// The same of settings at hand, which `path` names.
+[[nodiscard]] NodeSettings read_node_settings(const std::string& path, Properties settings);
+
+}  // namespace kraftsim::tools

@@ -1,0 +1,264 @@
+// Both texts have the same parts in the same order; a Page knows how each part looks.
+#include "sim/ops/migration/render.hpp"
+
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "sim/ops/migration/migration_lengths.hpp"
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using tools::PlanCheck;
+using tools::PlannedMigration;
+using tools::PlanSign;
+using tools::PlanStep;
+
+template <class Number> Json or_null(const std::optional<Number>& number) { return number ? Json(*number) : Json(); }
+
+std::string word(PlanCheck::State state) {
+  constexpr std::array kWords{"holds", "problem", "check"};
+  return kWords.at(static_cast<std::size_t>(state));
+}
+
+class Page {
+ public:
+  explicit Page(bool markdown) : markdown_(markdown) {}
+
+  void heading(const std::string& title, int level) {
+    if (!text_.empty() && !text_.ends_with("\n\n")) text_ += '\n';
+    text_ += markdown_ ? fmt::format("{} {}\n\n", std::string(static_cast<std::size_t>(level), '#'), title)
+                       : report::heading(title, Paint(false));
+  }
+  void say(const std::string& text) { text_ += markdown_ ? text + "\n\n" : paragraph(text); }
+  void items(const std::vector<std::string>& items, bool numbered = false) {
+    std::size_t number = 0;
+    for (const std::string& item : items) {
+      const std::string mark = numbered ? fmt::format("{}. ", ++number) : "- ";
+      if (markdown_) {
+        text_ += mark + item + '\n';
+      } else {
+        std::string lines = paragraph(item, mark.size() + 2);
+        text_ += lines.replace(0, mark.size() + 2, "  " + mark);
+      }
+    }
+    if (markdown_) text_ += '\n';
+  }
+  void code(const std::string& title, const std::string& text, const char* language) {
+    if (markdown_) {
+      text_ += fmt::format("{}:\n\n```{}\n{}```\n\n", title, language, text);
+      return;
+    }
+    text_ += title + ":\n";
+    for (std::size_t begin = 0; begin < text.size();) {
+      const std::size_t end = std::min(text.find('\n', begin), text.size());
+      text_ += "    " + text.substr(begin, end - begin) + '\n';
+      begin = end + 1;
+    }
+  }
+  /// The first row is the head.
+  void table(const std::vector<std::vector<std::string>>& rows) {
+    if (!markdown_) {
+      Table table(std::vector<Table::Align>(rows.front().size(), Table::Align::kLeft));
+      for (const auto& row : rows) table.row(row);
+      text_ += table.text(2) + '\n';
+      return;
+    }
+    for (const auto& row : rows) {
+      for (const std::string& cell : row) text_ += "| " + cell + " ";
+      text_ += "|\n";
+      if (&row != &rows.front()) continue;
+      for (std::size_t i = 0; i < row.size(); ++i) text_ += "|---";
+      text_ += "|\n";
+    }
+    text_ += '\n';
+  }
+
+  std::string take() { return std::move(text_); }
+
+ private:
+  bool markdown_;
+  std::string text_;
+};
+
+void add_checks(Page& page, const PlannedMigration& plan) {
+  page.heading("What must be so before", 2);
+  std::vector<std::string> items;
+  for (const PlanCheck& check : plan.checks) {
+    const bool is_unknown = check.state == PlanCheck::State::kUnknown;  // "check" in JSON, whose values are stable
+    items.push_back(fmt::format("[{}] {} {}", is_unknown ? "unknown" : word(check.state), check.what, check.how));
+  }
+  page.items(items);
+}
+
+/// "20 s", "10 s to 30 s".
+std::string restart_text(const engine::Quantiles& restart) {
+  const std::string least = duration_text(restart.quantile(0).count());
+  return restart.is_constant() ? least
+                               : fmt::format("{} to {}", least, duration_text(restart.quantile(1'000'000).count()));
+}
+
+/// What the lengths rest on, and how near that was to a real cluster.
+std::string basis(const std::vector<tools::PlanTrials>& trials) {
+  std::string text =
+      "They rest on the latencies of the scenario's profile and on machines that do nothing else. Slow ones take "
+      "longer: a real cluster, all of it on one machine with two cores, copied";
+  for (const tools::PlanTrials& size : trials) {
+    text += fmt::format(
+        "{} {} in {} ({} to {} in {}; {} in simulations of it)", &size == &trials.front() ? "" : ",",
+        count_text(static_cast<std::uint64_t>(size.partitions), "partition", "partitions"),
+        duration_text(size.real[size.real.size() / 2].count()), duration_text(size.real.front().count()),
+        duration_text(size.real.back().count()), count_text(size.real.size(), "trial", "trials"),
+        duration_text(size.simulated.count()));
+  }
+  text += ".";
+  return text;
+}
+
+void add_timeline(Page& page, const PlannedMigration& plan) {
+  page.heading("Timeline", 2);
+  const char* range = plan.runs >= kRunsForRange ? "in 90 % of all runs" : plan.runs > 1 ? "shortest to longest" : "";
+  std::vector<std::vector<std::string>> rows{{"step", "", "takes", range, "a way back?"}};
+  for (std::size_t i = 0; i < plan.steps.size(); ++i) {
+    const PlanStep& step = plan.steps[i];
+    const std::string none = step.is_simulated ? "not simulated" : "-";
+    rows.push_back({std::to_string(i + 1), step.title, step.length ? duration_text(step.length->middle.count()) : none,
+                    step.length && plan.runs > 1 ? fmt::format("{} to {}", duration_text(step.length->low.count()),
+                                                               duration_text(step.length->high.count()))
+                                                 : "",
+                    step.back.empty() ? "no" : "yes"});
+  }
+  page.table(rows);
+  if (plan.runs == 0) return;
+  page.say(
+      fmt::format("So say {}, in which a node needs {} from its end to its next start: --restart takes yours. Waiting "
+                  "between the steps is not in it. Nor is the time in which restarted brokers fetch what was written "
+                  "meanwhile: the more clients write, the longer a roll takes.",
+                  count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)));
+  if (!plan.trials.empty()) page.say(basis(plan.trials));
+}
+
+void add_step(Page& page, const PlanStep& step, std::size_t number) {
+  page.heading(fmt::format("{}. {}", number, step.title), 2);
+  for (const std::string& sentence : step.what) page.say(sentence);
+  for (const PlanStep::File& file : step.files) page.code(file.name, file.text, "properties");
+  if (!step.commands.empty()) {
+    std::string commands;
+    for (const std::string& command : step.commands) commands += command + '\n';
+    page.code("Commands", commands, "sh");
+  }
+  page.say("Unavailable meanwhile:");
+  std::vector<std::string> unavailable = step.unavailable;
+  if (step.no_writes > cluster::Duration{}) {
+    unavailable.push_back(fmt::format("in the simulated runs some partitions took no writes for up to {}",
+                                      duration_text(step.no_writes->count())));
+  }
+  page.items(unavailable);
+  if (!step.signs.empty()) {
+    page.say("It has worked when:");
+    std::vector<std::string> items;
+    for (const PlanSign& sign : step.signs) {
+      items.push_back(sign.is_log ? fmt::format("the {} has logged: {}", sign.where, sign.what)
+                                  : fmt::format("{} of the {} is {}", sign.what, sign.where, sign.value));
+    }
+    page.items(items);
+  }
+  if (!step.if_not.empty()) {
+    page.say("If not:");
+    page.items(step.if_not);
+  }
+  if (step.back.empty()) {
+    page.say("There is no way back to ZooKeeper.");
+  } else {
+    const cluster::Advice& rollback = step.rollback;
+    page.say(rollback.empty() ? "Rollback:"
+                              : fmt::format("Rollback [{}], only if {}; {}:", rollback.name(), rollback.precondition(),
+                                            rollback.action()));
+    page.items(step.back, step.back.size() > 1);
+  }
+}
+
+std::string page_of(const PlannedMigration& plan, bool markdown) {
+  Page page(markdown);
+  page.heading("From ZooKeeper to KRaft", 1);
+  std::vector<std::string> known;
+  if (plan.brokers) known.push_back(count_text(*plan.brokers, "broker", "brokers"));
+  known.push_back(count_text(plan.servers, "ZooKeeper server", "ZooKeeper servers"));
+  if (plan.topics) known.push_back(count_text(*plan.topics, "topic", "topics"));
+  if (plan.partitions) known.push_back(count_text(*plan.partitions, "partition", "partitions"));
+  page.say(fmt::format("{}.", fmt::join(known, ", ")));
+  if (!plan.unknown.empty()) page.say(plan.unknown);
+  add_checks(page, plan);
+  page.heading("Hardware for the controllers", 2);
+  page.items(plan.hardware);
+  add_timeline(page, plan);
+  for (std::size_t i = 0; i < plan.steps.size(); ++i) add_step(page, plan.steps[i], i + 1);
+  return page.take();
+}
+
+}  // namespace
+
+std::string migration_text(const PlannedMigration& plan) { return page_of(plan, false); }
+std::string migration_markdown(const PlannedMigration& plan) { return page_of(plan, true); }
+
+std::string migration_json(const Build& build, const PlannedMigration& plan) {
+  Json checks = Json::array();
+  for (const PlanCheck& check : plan.checks) {
+    checks.push_back({{"state", word(check.state)}, {"what", check.what}, {"how", check.how}});
+  }
+  Json steps = Json::array();
+  for (const PlanStep& step : plan.steps) {
+    Json files = Json::object();
+    for (const PlanStep::File& file : step.files) files[file.name] = file.text;
+    Json signs = Json::array();
+    for (const PlanSign& sign : step.signs) {
+      signs.push_back({{"where", sign.where}, {sign.is_log ? "log" : "metric", sign.what}});
+      if (!sign.is_log) signs.back()["value"] = sign.value;
+    }
+    Json length;
+    if (step.length) {
+      length = {{"p05_ns", step.length->low.count()},
+                {"p50_ns", step.length->middle.count()},
+                {"p95_ns", step.length->high.count()}};
+    }
+    steps.push_back({{"id", step.id},
+                     {"title", step.title},
+                     {"length", std::move(length)},
+                     {"no_writes_ns", step.no_writes ? Json(step.no_writes->count()) : Json()},
+                     {"what", step.what},
+                     {"files", std::move(files)},
+                     {"commands", step.commands},
+                     {"unavailable", step.unavailable},
+                     {"signs", std::move(signs)},
+                     {"if_not", step.if_not},
+                     {"back_only_if", step.rollback.precondition()},
+                     {"back", step.back}});
+  }
+  Json trials = Json::array();  // none without simulations
+  for (const tools::PlanTrials& size : plan.trials) {
+    Json real = Json::array();
+    for (const auto length : size.real) real.push_back(length.count());
+    trials.push_back({{"partitions", size.partitions}, {"real_ns", real}, {"simulated_ns", size.simulated.count()}});
+  }
+  const Json all{{"kraftsim", fmt::format("{} {}", build.version, build.commit)},
+                 {"brokers", or_null(plan.brokers)},
+                 {"zookeeper_servers", plan.servers},
+                 {"topics", or_null(plan.topics)},
+                 {"partitions", or_null(plan.partitions)},
+                 {"metadata_bytes", or_null(plan.metadata_bytes)},
+                 {"unknown", plan.unknown},
+                 {"runs", plan.runs},
+                 {"restart_ns", {plan.restart.quantile(0).count(), plan.restart.quantile(1'000'000).count()}},
+                 {"real_trials", std::move(trials)},
+                 {"checks", std::move(checks)},
+                 {"hardware", plan.hardware},
+                 {"steps", std::move(steps)}};
+  return all.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,533 @@
+// Putting the nodes' files together. What is wrong with them is no matter here.
+#include "sim/ops/quorum/quorum.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <functional>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/node/config.hpp"
+#include "core/node/recovery.hpp"
+#include "core/records/bytes.hpp"
+#include "sim/ops/config/config_values.hpp"
+#include "sim/ops/quorum/quorum_membership.hpp"
+#include "sim/ops/storage/zookeeper_data.hpp"
+#include "sim/scenario/newer_format.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/text_file.hpp"
+
+namespace kraftsim::tools {
+namespace {
+
+namespace fs = std::filesystem;
+using kraft::NodeId;
+
+NodeId as_id(std::string_view text) {
+  std::int32_t id = -1;
+  std::from_chars(text.data(), text.data() + text.size(), id);
+  return NodeId(id);
+}
+
+NodeId settings_id(const Properties& settings) {
+  return as_id(settings.value(settings.contains("node.id") ? "node.id" : "broker.id"));
+}
+
+void take_settings(QuorumNode& node, Deployment::Node& file) {
+  if (node.meta.empty()) node.id = settings_id(file.settings);
+  node.settings = std::move(file.settings);
+  node.settings_from = file.from;
+  node.settings_are_whole = file.is_whole;
+}
+
+/// Throws FileError if Kafka would not start on it.
+QuorumStateFile read_quorum_state(const fs::path& path) {
+  const scenario::TextFile file = scenario::read_text_file(path);
+  if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
+  const scenario::Document json = scenario::Document::parse(file.text, nullptr, false);
+  if (const auto version = json.find("data_version"); version != json.end() && version->is_number() && *version > 1) {
+    throw FileError(scenario::newer_than_kraftsim(fmt::format("{}: data_version {}", path.string(), version->dump())),
+                    FileError::Cause::kNewer);
+  }
+  std::string why;
+  const auto read = kraft::node::recover_quorum_state(file.text, why);
+  if (!read) throw FileError(fmt::format("{}: {}", path.string(), why), FileError::Cause::kCorruptLog);
+  QuorumStateFile state{.leader_id = read->leader_id.value_or(NodeId(-1)).value(),
+                        .leader_epoch = read->leader_epoch.value(),
+                        .voted_id = read->voted_key ? read->voted_key->id.value() : -1};
+  const auto voters = json.find("currentVoters");
+  if (voters == json.end() || !voters->is_array()) return state;
+  for (const auto& voter : *voters) {
+    const auto id = voter.is_object() ? voter.find("voterId") : voter.end();
+    if (id != voter.end() && id->is_number_integer()) state.current_voters.emplace_back(id->get<std::int32_t>());
+  }
+  return state;
+}
+
+/// Split as Kafka does: from metadata.version 3.6-IV1 on it is a transaction of batches of so many records, and before
+/// that one batch (ActivationRecordsGenerator). Throws FileError.
+BootstrapFile read_bootstrap(const fs::path& path) {
+  constexpr std::int16_t kTransactions = 13;
+  const std::string text = read_log_file(path);
+  kraft::protocol::Reader in(std::as_bytes(std::span(text)));
+  kraft::records::MetadataRecords records;
+  bool splits = false;
+  for (const kraft::records::BatchRef& batch : kraft::records::read_batches(in)) {
+    const auto* metadata = get_if<kraft::records::MetadataRecords>(&batch->records);
+    if (metadata == nullptr) continue;
+    for (const kraft::records::MetadataRecord& record : *metadata) {
+      const auto* feature = get_if<kraft::records::FeatureLevelRecord>(&record);
+      if (feature != nullptr && feature->name == "metadata.version") splits = feature->feature_level >= kTransactions;
+      records.push_back(record);
+    }
+  }
+  if (in.error()) {
+    const std::string newer = scenario::newer_batches(std::as_bytes(std::span(text)));
+    if (!newer.empty()) throw FileError(fmt::format("{}: {}", path.string(), newer), FileError::Cause::kNewer);
+    throw FileError(fmt::format("{}: {}", path.string(), in.error()->what));
+  }
+  const std::int64_t most = splits ? kraft::node::ControllerConfig().max_records_per_batch : std::ssize(records);
+  BootstrapFile largest;
+  BootstrapFile batch;
+  for (const kraft::records::MetadataRecord& record : records) {
+    if (batch.records == most) batch = {};
+    ++batch.records;
+    batch.bytes += kraft::records::size_bytes(record);
+    if (batch.bytes > largest.bytes) largest = batch;
+  }
+  return largest;
+}
+
+std::vector<QuorumVoter> voters_in(const kraft::protocol::VotersRecord& record) {
+  std::vector<QuorumVoter> voters;
+  for (const auto& voter : record.voters) {
+    QuorumVoter& added = voters.emplace_back(QuorumVoter{voter.voter_id, line(voter.voter_directory_id)});
+    for (const auto& endpoint : voter.endpoints) {
+      added.endpoints.push_back(fmt::format("{}://{}:{}", endpoint.name, endpoint.host, endpoint.port));
+    }
+  }
+  return voters;
+}
+
+/// "1@host:9093,2@…".
+std::vector<QuorumVoter> voters_in(const Properties& settings) {
+  std::vector<QuorumVoter> voters;
+  if (has_placeholder(settings.value("controller.quorum.voters"))) return voters;
+  const std::vector<std::string> names = settings.list("controller.listener.names");
+  for (const std::string& each : settings.list("controller.quorum.voters")) {
+    const cluster::VoterAddress voter = cluster::parse_voters(each).front();
+    voters.push_back({voter.id, "", {(names.empty() ? "CONTROLLER" : names.front()) + "://" + voter.address}});
+  }
+  return voters;
+}
+
+/// From the log if they are there; otherwise from what Kafka's tool said, settings, quorum-state files, registrations.
+void find_voters(Quorum& quorum, const DescribedQuorum& described) {
+  const ClusterState* const metadata = quorum.newest_metadata();
+  if (metadata != nullptr && metadata->voters) {
+    quorum.dynamic = true;
+    quorum.voters = voters_in(*metadata->voters);
+    quorum.voters_may_be_outdated = std::ranges::any_of(quorum.members(), [&](const QuorumNode& node) {
+      const LogExtent& extent = node.corrupt_extent;
+      return std::pair(extent.epoch, extent.end_offset) > std::pair(metadata->last_epoch, metadata->end_offset);
+    });
+    return;
+  }
+  quorum.voters = described.voters;
+  quorum.dynamic = std::ranges::any_of(described.voters, [](const QuorumVoter& voter) {
+    return !voter.directory_id.empty() && voter.directory_id != line(kraft::Uuid());
+  });
+  for (const QuorumNode& node : quorum.members()) {
+    if (quorum.voters.empty()) quorum.voters = voters_in(node.settings);
+  }
+  for (const QuorumNode& node : quorum.members()) {
+    if (!quorum.voters.empty() || !node.quorum_state) continue;
+    for (const NodeId id : node.quorum_state->current_voters) quorum.voters.push_back({id});
+  }
+  if (quorum.voters.empty() && metadata != nullptr) {
+    for (const auto& [id, controller] : metadata->controllers) quorum.voters.push_back({id});
+    quorum.voters_are_assumed = !quorum.voters.empty();
+  }
+}
+
+/// Where copies of files lie shows whose they are, if there is a folder for each node.
+struct DisksNearby {
+  QuorumNode* around = nullptr;  // controller-1, and the file is controller-1/server.properties
+  QuorumNode* beside = nullptr;  // controller-1/metadata
+};
+DisksNearby disks_near(const fs::path& file, std::vector<QuorumNode>& nodes) {
+  const fs::path folder = file.parent_path();
+  DisksNearby near;
+  std::size_t beside = 0;
+  for (QuorumNode& node : nodes) {
+    if (!node.has_log_dir || folder.empty()) continue;
+    const fs::path disk = (fs::path(node.path) / "").parent_path();  // without a slash at its end
+    if (disk == folder) near.around = &node;
+    if (disk.parent_path() != folder) continue;
+    near.beside = &node;
+    ++beside;
+  }
+  if (beside > 1) near.beside = nullptr;
+  return near;
+}
+
+/// First by what is sure. An id can be mistyped: one that is missing or another's says nothing.
+void give_settings(std::vector<Deployment::Node>& settings, std::vector<QuorumNode>& nodes) {
+  using Rule = std::function<QuorumNode*(const Deployment::Node&)>;
+  const auto same_id = [&](const Deployment::Node& file) {
+    const auto found = std::ranges::find_if(nodes, [id = settings_id(file.settings)](const QuorumNode& node) {
+      return node.id == id && node.settings.empty();
+    });
+    return found == nodes.end() ? nullptr : &*found;
+  };
+  const Rule rules[] = {
+      [&](const Deployment::Node& file) { return disks_near(file.from, nodes).around; },
+      [&](const Deployment::Node& file) {
+        QuorumNode* const beside = disks_near(file.from, nodes).beside;
+        return beside != nullptr && beside->id == settings_id(file.settings) ? beside : nullptr;
+      },
+      same_id,
+      [&](const Deployment::Node& file) {
+        const NodeId id = settings_id(file.settings);
+        const bool says_nothing = id.value() < 0 || std::ranges::find(nodes, id, &QuorumNode::id) != nodes.end();
+        return says_nothing && file.is_whole ? disks_near(file.from, nodes).beside : nullptr;
+      }};
+  for (const Rule& disk_of : rules) {
+    for (auto file = settings.begin(); file != settings.end();) {
+      QuorumNode* const node = disk_of(*file);
+      if (node == nullptr || !node->settings.empty()) {
+        ++file;
+        continue;
+      }
+      take_settings(*node, *file);
+      file = settings.erase(file);
+    }
+  }
+}
+
+constexpr const char* kMetadataLog = "__cluster_metadata-0";
+
+bool is_log_dir(const fs::path& folder) {
+  std::error_code error;
+  return fs::exists(folder / "meta.properties", error) || fs::exists(folder / kMetadataLog, error);
+}
+
+bool is_part_of_log(const fs::directory_entry& entry) {
+  return entry.path().extension() == ".log" || entry.path().extension() == ".checkpoint";
+}
+
+bool is_node_configuration(const fs::path& file) {
+  if (file.extension() != ".properties") return false;
+  const Properties settings = read_properties(file);
+  return settings.contains("process.roles") || settings.contains("zookeeper.connect");
+}
+
+/// The id in the meta.properties of a directory; -1 without one.
+NodeId id_of_log_dir(const fs::path& folder) {
+  std::error_code error;
+  const fs::path meta = folder / "meta.properties";
+  return fs::exists(meta, error) ? settings_id(read_properties(meta)) : NodeId(-1);
+}
+
+bool has_known_end(const QuorumNode& node) { return node.has_log_dir && (node.metadata || node.unreadable.empty()); }
+
+std::string members(const std::vector<QuorumVoter>& members) {
+  std::vector<std::string> texts;
+  for (const QuorumVoter& member : members) {
+    std::string text = fmt::format(R"({{"id": {}, "directoryId": {})", member.id.value(),
+                                   member.directory_id.empty() ? "null" : '"' + member.directory_id + '"');
+    if (!member.endpoints.empty())
+      text += fmt::format(R"(, "endpoints": ["{}"])", fmt::join(member.endpoints, R"(", ")"));
+    texts.push_back(text + "}");
+  }
+  return fmt::format("[{}]", fmt::join(texts, ", "));
+}
+
+std::vector<QuorumVoter> observers(const Quorum& quorum) {
+  std::vector<QuorumVoter> found;
+  for (const QuorumNode& node : quorum.members()) {
+    if (node.has_log_dir && !quorum.votes(node)) {
+      found.push_back({node.id, node.meta.value("directory.id")});
+    }
+  }
+  return found;
+}
+
+}  // namespace
+
+bool QuorumNode::is_controller() const { return settings.has("process.roles", "controller"); }
+
+std::string QuorumNode::newer_format() const {
+  if (unreadable_cause == FileError::Cause::kNewer) return unreadable;
+  if (to_number<int>(meta.value("version")) > 1)
+    return scenario::newer_than_kraftsim("meta.properties version " + meta.value("version"));
+  return metadata ? metadata->newer_feature() : std::string();
+}
+
+bool Quorum::votes(const QuorumNode& node) const {
+  const QuorumVoter* const listed = voter(node.id);
+  const std::string directory = node.meta.value("directory.id");
+  if (listed == nullptr || !node.is_member()) return false;
+  if (voters_may_be_outdated && !node.unreadable.empty()) return true;
+  return !dynamic || listed->directory_id.empty() || directory.empty() || directory == listed->directory_id;
+}
+
+std::vector<std::reference_wrapper<const QuorumNode>> Quorum::members() const {
+  std::vector<std::reference_wrapper<const QuorumNode>> found;
+  std::ranges::copy_if(nodes, std::back_inserter(found), &QuorumNode::is_member);
+  return found;
+}
+
+NodeId QuorumNode::configured_id() const { return settings_id(settings); }
+
+const QuorumVoter* Quorum::voter(NodeId id) const {
+  const auto found = std::ranges::find(voters, id, &QuorumVoter::id);
+  return found == voters.end() ? nullptr : &*found;
+}
+
+const QuorumNode* Quorum::node(NodeId id) const {
+  const auto found =
+      std::ranges::find_if(nodes, [&](const QuorumNode& node) { return node.id == id && node.is_member(); });
+  return found == nodes.end() ? nullptr : &*found;
+}
+
+const ClusterState* Quorum::newest_metadata() const {
+  const auto how_far = [](const QuorumNode& node) {
+    return node.metadata && node.is_member() ? std::pair(node.metadata->last_epoch, node.metadata->end_offset)
+                                             : std::pair(std::int64_t{-1}, std::int64_t{-1});
+  };
+  const auto newest = std::ranges::max_element(nodes, {}, how_far);
+  return newest == nodes.end() || !newest->metadata || !newest->is_member() ? nullptr : &*newest->metadata;
+}
+
+QuorumStateFile Quorum::latest() const {
+  QuorumStateFile latest;
+  for (const QuorumNode& node : members()) {
+    if (!node.quorum_state) continue;
+    const QuorumStateFile& state = *node.quorum_state;
+    const bool tells_more = state.leader_epoch == latest.leader_epoch && latest.leader_id < 0;
+    if (state.leader_epoch > latest.leader_epoch || tells_more) latest = state;
+  }
+  return latest;
+}
+
+std::int64_t Quorum::held_by_majority() const {
+  std::vector<std::int64_t> ends;
+  for (const QuorumVoter& voter : voters) {
+    if (const QuorumNode* const known = node(voter.id); known != nullptr && known->metadata && votes(*known)) {
+      ends.push_back(known->end_offset());
+    }
+  }
+  const std::size_t majority = voters.size() / 2 + 1;
+  if (ends.size() < majority || voters.empty()) return -1;
+  std::ranges::sort(ends, std::greater());
+  return ends[majority - 1];
+}
+
+std::vector<fs::path> look_into(const fs::path& path) {
+  std::error_code error;
+  if (path.extension() == ".cfg") {
+    throw FileError(path.string() + ": these are the settings of a ZooKeeper server; give the folder that they name as "
+                                    "dataDir, or a copy of it");
+  }
+  if (!fs::is_directory(path, error) || is_log_dir(path) || is_zookeeper_data(path)) return {path};
+  const fs::path plain = (path / "").parent_path();  // without a slash at its end
+  if (plain.filename() == kMetadataLog) return {plain.has_parent_path() ? plain.parent_path() : fs::path(".")};
+  std::vector<fs::path> found;
+  bool any = false;
+  for (const auto& entry : fs::directory_iterator(path, error)) {
+    if (entry.path().filename() == "lost+found") continue;  // of a disk that holds nothing yet
+    any = true;
+    if (is_part_of_log(entry)) return {path};  // a copy of what lies in the log's folder
+    if (is_node_configuration(entry.path())) found.push_back(entry.path());
+    if (!entry.is_directory(error)) continue;
+    if (is_log_dir(entry.path()) || is_zookeeper_data(entry.path())) found.push_back(entry.path());
+  }
+  if (error) throw FileError(fmt::format("{}: {}", path.string(), error.message()));
+  if (found.empty() && any) {
+    throw FileError(fmt::format("{}: neither this nor a folder in it is a log directory, which has meta.properties and "
+                                "{}, or ZooKeeper's data, which has version-2",
+                                path.string(), kMetadataLog));
+  }
+  std::ranges::sort(found);
+  return found.empty() ? std::vector{path} : found;
+}
+
+std::vector<std::string> add_settings_in_log_dirs(const std::vector<fs::path>& paths, Deployment& deployment) {
+  std::set<NodeId> configured;
+  for (const Deployment::Node& node : deployment.nodes) {
+    const NodeId around = node.is_whole ? id_of_log_dir(fs::path(node.from).parent_path()) : NodeId(-1);
+    configured.insert(around.value() >= 0 ? around : settings_id(node.settings));
+  }
+  std::vector<std::string> unread;
+  for (const fs::path& path : paths) {
+    const NodeId id = id_of_log_dir(path);
+    if (id.value() < 0 || configured.contains(id)) continue;
+    std::vector<std::string> files;
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(path, error)) {
+      try {
+        if (is_node_configuration(entry.path())) files.push_back(entry.path().string());
+      } catch (const FileError&) {
+        unread.push_back(entry.path().string());
+      }
+    }
+    const std::string usual = (path / "server.properties").string();
+    if (std::ranges::count(files, usual) > 0) files = {usual};
+    if (files.size() == 1) {
+      deployment.nodes.push_back({files.front(), read_properties(files.front()), /*is_whole=*/true});
+      configured.insert(id);
+    } else {
+      unread.insert(unread.end(), files.begin(), files.end());
+    }
+  }
+  std::ranges::sort(unread);
+  return unread;
+}
+
+QuorumNode read_disk(const fs::path& path) {
+  const bool is_copy = !is_log_dir(path) && std::ranges::any_of(fs::directory_iterator(path), is_part_of_log);
+  return is_copy ? QuorumNode{.path = path.string(), .metadata = read_cluster_state(path)} : read_log_dir(path);
+}
+
+QuorumNode read_log_dir(const fs::path& path) {
+  scenario::register_input_directory(path, scenario::DirectoryUse::kNodeData);
+  QuorumNode node{.path = path.string(), .has_log_dir = true};
+  std::error_code error;
+  if (fs::exists(path / "meta.properties", error)) node.meta = read_properties(path / "meta.properties");
+  node.id = settings_id(node.meta);  // broker.id, if the directory was created in ZooKeeper mode
+  node.has_partitions = std::ranges::any_of(fs::directory_iterator(path, error), [&](const fs::directory_entry& entry) {
+    return entry.is_directory(error) && entry.path().filename() != kMetadataLog &&
+           entry.path().filename() != "lost+found";
+  });
+  const fs::path partition = path / kMetadataLog;
+  if (!fs::is_directory(partition, error)) return node;
+  const auto attempt = [&](auto read) {
+    try {
+      read();
+    } catch (const FileError& failed) {
+      if (!node.unreadable.empty() && failed.cause() != FileError::Cause::kNewer) return;
+      node.unreadable = failed.what();
+      node.unreadable_cause = failed.cause();
+    }
+  };
+  const fs::path bootstrap = path / "bootstrap.checkpoint";
+  if (fs::exists(bootstrap, error)) attempt([&] { node.bootstrap = read_bootstrap(bootstrap); });
+  const fs::path state = partition / "quorum-state";
+  if (fs::exists(state, error)) attempt([&] { node.quorum_state = read_quorum_state(state); });
+  attempt([&] { node.metadata = read_cluster_state(path); });
+  if (node.unreadable_cause == FileError::Cause::kCorruptLog) {
+    try {
+      node.corrupt_extent = read_log_extent(partition);
+    } catch (const FileError&) {
+      node.unreadable_cause = FileError::Cause::kOther;  // an inaccessible segment may contain anything
+    }
+  }
+  return node;
+}
+
+Quorum make_quorum(std::vector<QuorumNode> nodes, std::vector<Deployment::Node> settings,
+                   const DescribedQuorum& described) {
+  Quorum quorum{.nodes = std::move(nodes), .voters = {}};
+  give_settings(settings, quorum.nodes);
+  for (Deployment::Node& file : settings) take_settings(quorum.nodes.emplace_back(QuorumNode{.path = file.from}), file);
+  std::ranges::stable_sort(quorum.nodes, {}, &QuorumNode::id);
+  find_membership(quorum.nodes);
+  find_voters(quorum, described);
+  return quorum;
+}
+
+Quorum read_quorum(const std::vector<fs::path>& paths) {
+  std::vector<QuorumNode> nodes;
+  std::vector<fs::path> settings;
+  std::vector<fs::path> all;
+  for (const fs::path& path : paths) std::ranges::move(look_into(path), std::back_inserter(all));
+  const bool only_zookeeper = std::ranges::all_of(all, is_zookeeper_data);
+  for (const fs::path& path : all) {
+    std::error_code error;
+    if (!only_zookeeper && is_zookeeper_data(path)) continue;  // beside the disks of brokers, say
+    if (fs::is_directory(path, error)) {
+      nodes.push_back(read_disk(path));
+    } else if (is_deployment(path)) {
+      settings.push_back(path);
+    } else {
+      throw FileError(fmt::format("{}: {}", path.string(),
+                                  fs::exists(path, error)
+                                      ? "it is neither a log directory nor a .properties or .yaml file"
+                                      : "there is no such file"));
+    }
+  }
+  Deployment deployment = read_deployment(settings);
+  std::vector<std::string> unread = add_settings_in_log_dirs(all, deployment);
+  Quorum quorum = make_quorum(std::move(nodes), std::move(deployment.nodes));
+  quorum.unread_settings = std::move(unread);
+  quorum.releases = std::move(deployment.releases);
+  return quorum;
+}
+
+std::string status(const Quorum& quorum) {
+  const QuorumStateFile latest = quorum.latest();
+  std::string cluster_id;
+  std::int64_t most = 0;
+  std::int64_t least = std::numeric_limits<std::int64_t>::max();
+  for (const QuorumNode& node : quorum.members()) {
+    if (cluster_id.empty()) cluster_id = node.meta.value("cluster.id");
+    if (quorum.voter(node.id) == nullptr || !node.has_log_dir) continue;
+    most = std::max(most, node.end_offset());
+    least = std::min(least, node.end_offset());
+  }
+  const bool lag_is_known = !quorum.voters.empty() && std::ranges::all_of(quorum.voters, [&](const QuorumVoter& voter) {
+    const QuorumNode* const node = quorum.node(voter.id);
+    return node != nullptr && has_known_end(*node) && quorum.votes(*node);
+  });
+  std::string text;
+  const auto add = [&](const char* name, const auto& value) { text += fmt::format("{:<24}{}\n", name, value); };
+  add("ClusterId:", cluster_id);
+  add("LeaderId:", latest.leader_id);
+  add("LeaderEpoch:", latest.leader_epoch);
+  add("HighWatermark:", quorum.held_by_majority());
+  add("MaxFollowerLag:", lag_is_known ? most - least : -1);
+  add("MaxFollowerLagTimeMs:", lag_is_known && most == least ? 0 : -1);
+  add("CurrentVoters:", quorum.voters.empty() ? "unknown" : members(quorum.voters));
+  add("CurrentObservers:", quorum.voters.empty() ? "unknown" : members(observers(quorum)));
+  return text;
+}
+
+std::string replication(const Quorum& quorum) {
+  using Row = std::array<std::string, 7>;
+  std::vector<Row> rows{
+      {"NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"}};
+  const std::int64_t leader = quorum.latest().leader_id;
+  std::int64_t most = 0;
+  for (const QuorumNode& node : quorum.members()) most = std::max(most, node.end_offset());
+  const auto add = [&](const char* role, auto belongs) {
+    for (const QuorumNode& node : quorum.members()) {
+      if (!node.has_log_dir || !belongs(node)) continue;
+      rows.push_back({line(node.id), node.meta.value("directory.id"),
+                      std::to_string(has_known_end(node) ? node.end_offset() : -1),
+                      std::to_string(has_known_end(node) ? most - node.end_offset() : -1), "-1", "-1", role});
+    }
+  };
+  const auto leads = [&](const QuorumNode& node) {
+    return leader >= 0 && node.id.value() == leader && (quorum.votes(node) || quorum.voter(node.id) == nullptr);
+  };
+  const auto votes = [&](const QuorumNode& node) { return quorum.votes(node); };
+  add("Leader", leads);
+  add("Follower", [&](const QuorumNode& node) { return votes(node) && !leads(node); });
+  add(quorum.voters.empty() ? "Unknown" : "Observer",
+      [&](const QuorumNode& node) { return !votes(node) && !leads(node); });
+  std::array<std::size_t, 7> widths{};
+  for (const Row& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+  }
+  std::string text;
+  for (const Row& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) text += fmt::format("{:<{}}\t", row[i], widths[i]);
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace kraftsim::tools

@@ -1,0 +1,106 @@
+// Kafka: ScramParser and ScramFormatter.
+#include "sim/ops/storage/scram.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/sha2.hpp"
+#include "core/metadata/credential_control.hpp"
+#include "core/protocol/base64.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/config/properties.hpp"
+
+namespace kraftsim::tools {
+namespace {
+
+using kraft::Sha2;
+using kraft::protocol::Bytes;
+
+Bytes as_bytes(std::string_view text) {
+  Bytes bytes(text.size());
+  std::ranges::transform(text, bytes.begin(), [](char c) { return static_cast<std::byte>(c); });
+  return bytes;
+}
+
+/// Hi() of RFC 5802: as costly to guess as there are iterations.
+Bytes salted(Sha2 function, const Bytes& password, Bytes salt, std::int32_t iterations) {
+  salt.insert(salt.end(), {std::byte{0}, std::byte{0}, std::byte{0}, std::byte{1}});
+  Bytes last = hmac(function, password, salt);
+  Bytes all = last;
+  for (std::int32_t i = 1; i < iterations; ++i) {
+    last = hmac(function, password, last);
+    std::ranges::transform(all, last, all.begin(), std::bit_xor());
+  }
+  return all;
+}
+
+[[noreturn]] void refuse_credential(const std::string& why) {
+  throw BadRequest(fmt::format("--add-scram: {}. It is written like SCRAM-SHA-256=[name=alice,password=secret]", why));
+}
+
+/// What stands between [ and ], without quotes.
+Properties pairs_in(const std::string& list) {
+  constexpr std::string_view kKeys[] = {"name", "password", "iterations", "salt", "saltedpassword"};
+  Properties pairs;
+  std::istringstream text(list);
+  for (std::string pair; std::getline(text, pair, ',');) {
+    const std::size_t equals = std::min(pair.find('='), pair.size());
+    const std::string key = pair.substr(0, equals);
+    if (equals == pair.size() || std::ranges::find(kKeys, key) == std::end(kKeys)) {
+      refuse_credential(fmt::format("each part begins with one of {}=", fmt::join(kKeys, "=, ")));  // not with a secret
+    }
+    std::string value = pair.substr(equals + 1);
+    if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) value = value.substr(1, value.size() - 2);
+    pairs[key] = value;
+  }
+  return pairs;
+}
+
+Bytes decoded(const Properties& pairs, const char* key) {
+  const auto bytes = kraft::protocol::from_base64(pairs.value(key));
+  if (!bytes) refuse_credential(fmt::format("{} is not in base64", key));
+  return *bytes;
+}
+
+}  // namespace
+
+kraft::protocol::UserScramCredentialRecord read_credential(const std::string& text, const std::string& salt) {
+  using kraft::metadata::kMaxScramIterations;
+  using kraft::metadata::kMinScramIterations;
+  const std::string mechanism = text.substr(0, text.find('='));
+  const std::string rest = text.substr(mechanism.size());
+  if (mechanism != "SCRAM-SHA-256" && mechanism != "SCRAM-SHA-512") {
+    refuse_credential("the mechanism is SCRAM-SHA-256 or SCRAM-SHA-512");
+  }
+  if (!rest.starts_with("=[") || !rest.ends_with(']'))
+    refuse_credential("[ and ] stand around what is said of the user");
+  const Properties pairs = pairs_in(rest.substr(2, rest.size() - 3));
+  if (pairs.value("name").empty()) refuse_credential("name is missing");
+  if (!pairs.contains("password") && !(pairs.contains("saltedpassword") && pairs.contains("salt"))) {
+    refuse_credential("password is missing, or saltedpassword with its salt");
+  }
+  const std::string said =
+      pairs.contains("iterations") ? pairs.value("iterations") : std::to_string(kMinScramIterations);
+  const std::int32_t iterations = to_number<std::int32_t>(said).value_or(0);
+  if (iterations < kMinScramIterations || iterations > kMaxScramIterations) {
+    refuse_credential(fmt::format("iterations is '{}', not {} to {}", said, kMinScramIterations, kMaxScramIterations));
+  }
+
+  const Sha2 function = mechanism == "SCRAM-SHA-256" ? Sha2::k256 : Sha2::k512;
+  const Bytes salt_bytes = pairs.contains("salt") ? decoded(pairs, "salt") : as_bytes(salt);
+  const Bytes key = pairs.contains("password")
+                        ? salted(function, as_bytes(pairs.value("password")), salt_bytes, iterations)
+                        : decoded(pairs, "saltedpassword");
+  return kraft::metadata::credential_of({.name = pairs.value("name"),
+                                         .mechanism = static_cast<std::int8_t>(function == Sha2::k256 ? 1 : 2),
+                                         .iterations = iterations,
+                                         .salt = salt_bytes,
+                                         .salted_password = key});
+}
+
+}  // namespace kraftsim::tools

@@ -1,0 +1,292 @@
+// Each problem of a quorum is found when it is there, alone, and named; a quorum that is well has none.
+#include "sim/ops/quorum/quorum_problems.hpp"
+#include "sim/ops/storage/zookeeper_data.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <functional>
+
+#include <doctest/doctest.h>
+
+#include "core/records/bytes.hpp"
+
+namespace kraftsim::tools {
+namespace {
+
+using kraft::NodeId;
+
+constexpr const char* kVoters = "1@a:9093,2@b:9093,3@c:9093";
+
+QuorumNode controller(int id) {
+  QuorumNode node{.path = "disk-" + std::to_string(id), .id = NodeId(id), .has_log_dir = true};
+  node.meta["cluster.id"] = "c";
+  node.meta["directory.id"] = "d" + std::to_string(id);
+  node.settings_from = "controller-" + std::to_string(id) + ".properties";
+  node.settings_are_whole = true;
+  node.settings["node.id"] = std::to_string(id);
+  node.settings["process.roles"] = "controller";
+  node.settings["listeners"] = "CONTROLLER://:9093";
+  node.settings["controller.listener.names"] = "CONTROLLER";
+  node.settings["controller.quorum.voters"] = kVoters;
+  node.quorum_state = QuorumStateFile{.leader_id = 1, .leader_epoch = 4};
+  node.metadata.emplace().end_offset = 100 * id;
+  return node;
+}
+
+Quorum three() {
+  Quorum quorum{.nodes = {controller(1), controller(2), controller(3)}, .voters = {}};
+  const char* const hosts[] = {"a", "b", "c"};
+  for (int id = 1; id <= 3; ++id) {
+    quorum.voters.push_back({NodeId(id), "", {std::string("CONTROLLER://") + hosts[id - 1] + ":9093"}});
+  }
+  return quorum;
+}
+
+/// The voters are in the log, each with its directory.
+void make_dynamic(Quorum& quorum) {
+  quorum.dynamic = true;
+  for (QuorumVoter& voter : quorum.voters) voter.directory_id = "d" + line(voter.id);
+}
+
+}  // namespace
+
+TEST_CASE("a quorum that is well has no problems") {
+  CHECK(find_problems(three()).empty());
+  Quorum dynamic = three();
+  make_dynamic(dynamic);
+  CHECK(find_problems(dynamic).empty());
+}
+
+TEST_CASE("each problem is found, and no other") {
+  struct Row {
+    const char* says;
+    std::function<void(Quorum&)> spoil;
+  };
+  const std::vector<Row> rows{
+      {"both are node 2", [](Quorum& q) { q.nodes[2].id = NodeId(2); }},
+      {"different clusters (c: node 1 (disk-1), node 3 (disk-3); x: node 2 (disk-2))",
+       [](Quorum& q) { q.nodes[1].meta["cluster.id"] = "x"; }},
+      {"disk-3 is not formatted",
+       [](Quorum& q) {
+         q.nodes[2].meta.clear();
+         q.nodes[2].metadata.reset();
+       }},
+      {"disk-3 has a metadata log and no meta.properties", [](Quorum& q) { q.nodes[2].meta.clear(); }},
+      {"cannot be read: checksum", [](Quorum& q) { q.nodes[0].unreadable = "checksum"; }},
+      {"controller.quorum.voters differs",
+       [](Quorum& q) { q.nodes[1].settings["controller.quorum.voters"] = "1@a:9093,2@b:9093,4@c:9093"; }},
+      {"voters 1, 2 share the address CONTROLLER://a:9093",
+       [](Quorum& q) { q.voters[1].endpoints = q.voters[0].endpoints; }},
+      {"name no controller", [](Quorum& q) { q.nodes[1].settings.erase("controller.quorum.voters"); }},
+      {"it knows of no voter and never votes",
+       [](Quorum& q) {
+         q.nodes[1].settings.erase("controller.quorum.voters");
+         q.nodes[1].settings["controller.quorum.bootstrap.servers"] = "a:9093,b:9093";
+       }},
+      {"controller-2.properties: broker.session.timeout.ms: expected an integer without a unit or comment, got '9s'",
+       [](Quorum& q) { q.nodes[1].settings["broker.session.timeout.ms"] = "9s"; }},
+      {"looks for the controllers' listener CTL, and in the log that of node 1 is CONTROLLER",
+       [](Quorum& q) {
+         make_dynamic(q);
+         q.nodes[1].settings["listeners"] = "CTL://:9093";
+         q.nodes[1].settings["controller.listener.names"] = "CTL";
+         q.nodes[1].settings["listener.security.protocol.map"] = "CTL:PLAINTEXT";
+       }},
+      {"has node 2 at localhost, where every node finds itself, and controller-2.properties listens for controllers",
+       [](Quorum& q) {
+         q.voters[1].endpoints = {"CONTROLLER://localhost:9093"};
+         q.nodes[1].settings["listeners"] = "CONTROLLER://b:9093";
+       }},
+      {"have no controller.listener.names",
+       [](Quorum& q) {
+         q.nodes[1].settings_are_whole = false;
+         q.nodes[1].settings.erase("controller.listener.names");
+       }},
+      {"nobody can reach this controller",
+       [](Quorum& q) {
+         q.nodes[1].settings_are_whole = false;
+         q.nodes[1].settings["listeners"] = "PLAINTEXT://:9092";
+       }},
+      {"controller-2.properties says node.id=1, and its disk, disk-2, is node 2's",
+       [](Quorum& q) { q.nodes[1].settings["node.id"] = "1"; }},
+      {"controller-2.properties has no node.id", [](Quorum& q) { q.nodes[1].settings.erase("node.id"); }},
+      {"Kafka does not start on controller-2.properties: process.roles: there is no role 'controler'",
+       [](Quorum& q) { q.nodes[1].settings["process.roles"] = "controler"; }},
+      {"process.roles is missing", [](Quorum& q) { q.nodes[1].settings.erase("process.roles"); }},
+      {"'2@b' is no ID@HOST:PORT",
+       [](Quorum& q) {
+         for (QuorumNode& node : q.nodes) {
+           node.settings["controller.quorum.voters"] = "1@a:9093,2@b,3@c:9093";
+           node.settings_are_whole = node.id == NodeId(1);
+         }
+       }},
+      {"controller.listener.names is CONTROLER, of which listener.security.protocol.map knows nothing",
+       [](Quorum& q) {
+         QuorumNode& broker = q.nodes.emplace_back(controller(4));
+         broker.settings["process.roles"] = "broker";
+         broker.settings["listeners"] = "PLAINTEXT://:9092";
+         broker.settings["controller.listener.names"] = "CONTROLER";
+         broker.settings["listener.security.protocol.map"] = "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT";
+       }},
+      {"has node 2 at port 9093, and controller-2.properties listens for controllers on 9193",
+       [](Quorum& q) { q.nodes[1].settings["listeners"] = "CONTROLLER://:9193"; }},
+      {"(PLAINTEXT: node 1 (disk-1), node 3 (disk-3); SSL: node 2 (disk-2))",
+       [](Quorum& q) { q.nodes[1].settings["listener.security.protocol.map"] = "CONTROLLER:SSL"; }},
+      {"names 1, 2, 4, but the log says that 1, 2, 3 vote",
+       [](Quorum& q) {
+         make_dynamic(q);
+         q.nodes[1].settings["controller.quorum.voters"] = "1@a:9093,2@b:9093,4@c:9093";
+       }},
+      {"names 1, 2, 3, but the log says that 1, 2, 3, 4 vote",
+       [](Quorum& q) {
+         make_dynamic(q);
+         q.voters.push_back({NodeId(4), "d4", {"CONTROLLER://d:9093"}});
+       }},
+      {"node 2 (disk-2) has a new disk (other)",
+       [](Quorum& q) {
+         make_dynamic(q);
+         q.nodes[1].meta["directory.id"] = "other";
+       }},
+      {"there are two voters", [](Quorum& q) { q.voters.pop_back(); }},
+      {"becomes a batch of 12000 records and 2400000 bytes, and the metadata log takes 10000 records",
+       [](Quorum& q) { q.nodes[0].bootstrap = BootstrapFile{.records = 12'000, .bytes = 2'400'000}; }},
+      {"no leader was elected in epoch 9: node 1 for 1, node 2 for 2",
+       [](Quorum& q) {
+         for (const int id : {1, 2}) {
+           q.nodes[static_cast<std::size_t>(id - 1)].quorum_state = QuorumStateFile{.leader_epoch = 9, .voted_id = id};
+         }
+       }},
+      {"node 3 (disk-3) is in epoch 9, and node 1 (disk-1), which leads, in epoch 4",
+       [](Quorum& q) { q.nodes[2].quorum_state = QuorumStateFile{.leader_epoch = 9, .voted_id = 3}; }},
+  };
+  for (const Row& row : rows) {
+    CAPTURE(row.says);
+    Quorum quorum = three();
+    row.spoil(quorum);
+    const std::vector<Problem> problems = find_problems(quorum);
+    std::string all;
+    for (const Problem& problem : problems) all += problem.what + "\n";
+    CHECK_MESSAGE(all.find(row.says) != std::string::npos, all);
+    CHECK_MESSAGE(problems.size() == 1, all);
+  }
+}
+
+TEST_CASE("a mistyped id is told from a wrong disk, and no disk that holds something is to be formatted") {
+  const auto mend = [](const Quorum& quorum) {
+    const std::vector<Problem> problems = find_problems(quorum);
+    std::string all;
+    for (const Problem& problem : problems) all += problem.what + "\n";
+    return problems.size() == 1 ? problems.front().advice.action() : all;
+  };
+  const auto read = [](const char* folder_of_2, const std::string& node_id) {
+    std::vector<QuorumNode> disks{controller(1), controller(2), controller(3)};
+    std::vector<Deployment::Node> files;
+    for (QuorumNode& disk : disks) {
+      const bool second = disk.id == NodeId(2);
+      const std::string folder = second ? folder_of_2 : "c" + line(disk.id) + "/";
+      disk.path = folder + "metadata-" + line(disk.id);
+      disk.settings["node.id"] = second ? node_id : line(disk.id);
+      disk.settings_are_whole = false;
+      // The mistyped one comes before the right one: the order says nothing.
+      files.insert(files.begin(), {folder + "x.properties", std::exchange(disk.settings, {}), /*is_whole=*/true});
+    }
+    return make_quorum(std::move(disks), std::move(files));
+  };
+  CHECK(find_problems(read("c2/", "2")).empty());
+  for (const char* const id : {"1", "3", ""}) {
+    CHECK(mend(read("c2/", id)).starts_with("set node.id=2 in c2/x.properties"));
+  }
+  // Where all lie together, nobody knows which of the two is wrong.
+  const std::string unsure = mend(read("c1/", "1"));
+  CHECK_MESSAGE(unsure.starts_with("Kafka's documentation"), unsure);
+
+  Quorum copied = three();
+  copied.nodes[2].id = NodeId(2);
+  copied.nodes[2].meta["directory.id"] = "d2";
+  CHECK(mend(copied).starts_with("Kafka's documentation"));
+
+  Quorum other_cluster = three();
+  other_cluster.nodes[1].meta["cluster.id"] = "x";
+  CHECK(mend(other_cluster).starts_with("Kafka's documentation"));
+  for (QuorumNode& node : other_cluster.nodes) node.metadata->topics[kraft::Uuid{1, 2}].name = "orders";
+  CHECK(mend(other_cluster) ==
+        "stop the node, set cluster.id=c in meta.properties of disk-2, and start it; do not format it");
+  other_cluster.nodes[1].metadata.reset();
+  CHECK(mend(other_cluster).find("format --cluster-id=c ") != std::string::npos);
+  other_cluster.nodes[1].has_partitions = true;
+  CHECK(mend(other_cluster).starts_with("Kafka's documentation"));
+}
+
+TEST_CASE("a quorum-state file that Kafka would not start on is named, and nothing of it believed") {
+  namespace fs = std::filesystem;
+  const fs::path folder = fs::temp_directory_path() / "kraftsim_quorum_test";
+  fs::create_directories(folder / "__cluster_metadata-0");
+  for (const char* text : {R"({"leaderId":"one","leaderEpoch":3,"votedId":-1,"data_version":1})", "[1]", "", "{"}) {
+    std::ofstream(folder / "__cluster_metadata-0/quorum-state") << text;
+    const QuorumNode node = read_log_dir(folder);
+    CHECK_FALSE(node.quorum_state);
+    CHECK(node.unreadable.find("quorum-state: ") != std::string::npos);
+  }
+  fs::remove_all(folder);
+}
+
+TEST_CASE("what bootstrap.checkpoint becomes: one batch before metadata.version 3.6-IV1, and several since") {
+  namespace fs = std::filesystem;
+  const fs::path folder = fs::temp_directory_path() / "kraftsim_quorum_test";
+  fs::create_directories(folder / "__cluster_metadata-0");
+  for (const auto& [level, records] : {std::pair<std::int16_t, std::int64_t>{12, 12'001}, {13, 10'000}}) {
+    kraft::records::MetadataRecords all{
+        kraft::records::FeatureLevelRecord{.name = "metadata.version", .feature_level = level}};
+    all.resize(12'001, kraft::records::UserScramCredentialRecord{.name = "alice", .mechanism = 1, .iterations = 4096});
+    const auto bytes = kraft::records::to_bytes(*kraft::records::make_snapshot({}, {std::move(all)}));
+    std::ofstream(folder / "bootstrap.checkpoint", std::ios::binary)
+        .write(reinterpret_cast<const char*>(bytes.data()), std::ssize(bytes));
+    const QuorumNode node = read_log_dir(folder);
+    REQUIRE(node.bootstrap);
+    CHECK(node.bootstrap->records == records);
+    CHECK(node.bootstrap->bytes > records * 20);
+  }
+  fs::remove_all(folder);
+}
+
+TEST_CASE("a folder for a node stands for the disk and the settings in it, and any other is refused") {
+  namespace fs = std::filesystem;
+  const fs::path folder = fs::temp_directory_path() / "kraftsim_quorum_test";
+  fs::remove_all(folder);
+  const auto write = [&](const fs::path& name, const char* text) {
+    fs::create_directories((folder / name).parent_path());
+    std::ofstream(folder / name) << text;
+  };
+  write("c1/metadata/meta.properties", "node.id=1\n");
+  write("c1/server.properties", "process.roles=controller\n");
+  write("c1/log4j.properties", "rootLogger=INFO\n");
+  write("c2/__cluster_metadata-0/quorum-state", "{}");
+  write("other/notes.txt", "");
+  write("both/kafka/meta.properties", "broker.id=1\n");
+  write("both/kafka/log.audit-0/00000000000000000000.log", "");  // a topic that is named like ZooKeeper's files
+  write("both/zookeeper/version-2/snapshot.0", "");
+  write("both/zookeeper/zoo.cfg", "dataDir=.\n");
+  fs::create_directories(folder / "new/lost+found");
+  using Paths = std::vector<fs::path>;
+  CHECK(look_into(folder / "c1") == Paths{folder / "c1/metadata", folder / "c1/server.properties"});
+  CHECK(look_into(folder / "c2") == Paths{folder / "c2"});
+  CHECK(look_into(folder / "c2/__cluster_metadata-0/") == Paths{folder / "c2"});
+  CHECK(look_into(folder / "new") == Paths{folder / "new"});
+  CHECK(look_into(folder / "both") == Paths{folder / "both/kafka", folder / "both/zookeeper"});
+  CHECK(look_into(folder / "both/kafka") == Paths{folder / "both/kafka"});
+  CHECK(!is_zookeeper_data(folder / "both/kafka"));
+  CHECK_THROWS_AS(static_cast<void>(look_into(folder / "both/zookeeper/zoo.cfg")), FileError);
+  CHECK_THROWS_AS(static_cast<void>(look_into(folder / "other")), FileError);
+  fs::remove_all(folder);
+}
+
+TEST_CASE("what a majority holds is as far as the quorum can have committed") {
+  Quorum quorum = three();
+  CHECK(quorum.held_by_majority() == 200);
+  quorum.nodes.pop_back();
+  CHECK(quorum.held_by_majority() == 100);  // of the third voter nothing is known
+  quorum.nodes.pop_back();
+  CHECK(quorum.held_by_majority() == -1);
+}
+
+}  // namespace kraftsim::tools
