@@ -5,10 +5,10 @@
 #include "python/bindings/bindings.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/events.hpp"
-#include "sim/report/json.hpp"
-#include "sim/report/page.hpp"
-#include "sim/report/story_text.hpp"
+#include "sim/report/data/json.hpp"
+#include "sim/report/html/events.hpp"
+#include "sim/report/html/page.hpp"
+#include "sim/report/text/story_text.hpp"
 
 namespace kraftsim::python {
 namespace {

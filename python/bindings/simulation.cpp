@@ -10,7 +10,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/json.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/support/duration_text.hpp"
 
 namespace kraftsim::python {

@@ -4,10 +4,10 @@
 #include <array>
 
 #include "sim/check/checker.hpp"
-#include "sim/check/data_promises.hpp"
+#include "sim/check/data/data_promises.hpp"
 #include "sim/check/ensemble/checker.hpp"
-#include "sim/check/linearizability.hpp"
-#include "sim/check/liveness.hpp"
+#include "sim/check/liveness/liveness.hpp"
+#include "sim/check/metadata/linearizability.hpp"
 #include "sim/check/migration/checker.hpp"
 
 namespace kraftsim::check {

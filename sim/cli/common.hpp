@@ -10,7 +10,7 @@
 
 #include "sim/cli/command.hpp"
 #include "sim/experiment/summary.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/text/text.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader.hpp"
 

@@ -9,7 +9,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
-#include "sim/report/json.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {

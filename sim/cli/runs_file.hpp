@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/cli/plan.hpp"
+#include "sim/cli/sweep_options.hpp"
 
 namespace kraftsim::cli {
 

@@ -9,7 +9,7 @@
 
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
-#include "sim/report/csv.hpp"
+#include "sim/report/data/csv.hpp"
 
 namespace kraftsim::report {
 namespace {

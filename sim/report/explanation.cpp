@@ -11,8 +11,8 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/fault_words.hpp"
-#include "sim/report/json.hpp"
-#include "sim/report/story_text.hpp"
+#include "sim/report/data/json.hpp"
+#include "sim/report/text/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 

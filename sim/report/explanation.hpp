@@ -7,7 +7,7 @@
 #include "sim/explain/explain.hpp"
 #include "sim/explain/in_common.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/text/text.hpp"
 
 namespace kraftsim::report {
 

@@ -9,7 +9,7 @@
 
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/text/text.hpp"
 #include "sim/swarm/shrink.hpp"
 #include "sim/swarm/swarm.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/experiment/tune.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/text/text.hpp"
 
 namespace kraftsim::report {
 

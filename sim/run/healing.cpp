@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/check/core_choice.hpp"
-#include "sim/check/liveness.hpp"
+#include "sim/check/liveness/core_choice.hpp"
+#include "sim/check/liveness/liveness.hpp"
 #include "sim/cluster/heal.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/run/due.hpp"

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "sim/check/checker.hpp"
-#include "sim/check/data_promises.hpp"
+#include "sim/check/data/data_promises.hpp"
 #include "sim/check/ensemble/checker.hpp"
-#include "sim/check/linearizability.hpp"
+#include "sim/check/metadata/linearizability.hpp"
 #include "sim/check/migration/checker.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/kraft/kraft_cluster.hpp"

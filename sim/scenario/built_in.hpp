@@ -19,7 +19,7 @@ struct BuiltIn {
 [[nodiscard]] const std::vector<BuiltIn>& first_project();
 /// tests/figures/data/kafka_migration.json: moves of real clusters from ZooKeeper to KRaft, by tools/migration.
 [[nodiscard]] std::string_view migration_trials();
-/// sim/report/page.html, which shows a run.
+/// sim/report/html/page.html, which shows a run.
 [[nodiscard]] std::string_view report_page();
 /// The one of that name, or nullptr.
 [[nodiscard]] const BuiltIn* find(const std::vector<BuiltIn>& all, std::string_view name);

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
-#include "sim/check/core_choice.hpp"
+#include "sim/check/liveness/core_choice.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/cluster/fault_plan.hpp"
 #include "sim/cluster/observation.hpp"

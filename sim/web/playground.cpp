@@ -9,9 +9,9 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/fault.hpp"
-#include "sim/report/events.hpp"
-#include "sim/report/json.hpp"
-#include "sim/report/page.hpp"
+#include "sim/report/data/json.hpp"
+#include "sim/report/html/events.hpp"
+#include "sim/report/html/page.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/built_in.hpp"

@@ -1,4 +1,4 @@
-// The playground's page. The viewer is that of reports (sim/report/page.html), whose `tell` and `show` are called here;
+// The playground's page. The viewer is that of reports (sim/report/html/page.html), whose `tell` and `show` are called here;
 // the simulator runs in a worker. What is done by hand is kept as a list of faults: going back in time is the same run
 // anew, up to that time, with those faults that had struck by then.
 import {completeIn} from "./editor.mjs";

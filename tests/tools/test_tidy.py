@@ -168,7 +168,7 @@ SILENT: dict[str, list[tuple[str, str]]] = {
         ("sim/zookeeper", '// #include "core/raft/replica.hpp"'),
         ("sim/kraft", '#include "core/node/controller.hpp"\n#include "sim/cluster/port.hpp"'),
         ("sim/check", '#include "sim/kraft/host.hpp"\n#include "sim/zookeeper/session.hpp"'),
-        ("sim/report", '#include "sim/report/text.hpp"\n#include "kraftsim_version.hpp"'),
+        ("sim/report", '#include "sim/report/text/text.hpp"\n#include "kraftsim_version.hpp"'),
         ("tests/core/base", '#include "sim/zookeeper/session.hpp"'),
     ],
     "header-comment": [], "pragma-once": [],

@@ -1,5 +1,5 @@
 // The oracle on made-up clusters: whom it finds, and when it finds nobody.
-#include "sim/check/core_choice.hpp"
+#include "sim/check/liveness/core_choice.hpp"
 
 #include <doctest/doctest.h>
 

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/state_machine_safety.hpp"
+#include "sim/check/raft/state_machine_safety.hpp"
+#include "sim/check/raft/vote_once.hpp"
 #include "sim/check/view.hpp"
-#include "sim/check/vote_once.hpp"
 
 namespace kraftsim::check {
 

@@ -7,7 +7,7 @@
 
 #include "core/metadata/apply.hpp"
 #include "sim/check/checker.hpp"
-#include "sim/check/liveness.hpp"
+#include "sim/check/liveness/liveness.hpp"
 #include "tests/sim/check/history.hpp"
 
 namespace kraftsim::check {

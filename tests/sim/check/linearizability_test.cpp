@@ -1,5 +1,5 @@
 // Histories of clients that can be explained, and such that cannot.
-#include "sim/check/linearizability.hpp"
+#include "sim/check/metadata/linearizability.hpp"
 
 #include <doctest/doctest.h>
 

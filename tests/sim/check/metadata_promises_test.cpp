@@ -1,6 +1,6 @@
 // Every promise about the metadata, on long random lives of a cluster: whatever a controller decides keeps all of them.
 // That each can be broken is shown by the planted bugs beside this file (test_planted_bugs.py).
-#include "sim/check/metadata_promises.hpp"
+#include "sim/check/metadata/metadata_promises.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 
 #include "sim/experiment/kept_runs.hpp"
-#include "sim/report/page.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/html/page.hpp"
+#include "sim/report/text/text.hpp"
 #include "sim/report/tuning.hpp"
 #include "tests/sim/report/fixture.hpp"
 

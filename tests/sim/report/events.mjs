@@ -4,7 +4,7 @@ import {readFileSync} from "node:fs";
 import {runInThisContext} from "node:vm";
 
 const page = readFileSync(process.argv[2], "utf8");
-const Events = runInThisContext(`${readFileSync("sim/report/events.js", "utf8")}; Events`);
+const Events = runInThisContext(`${readFileSync("sim/report/html/events.js", "utf8")}; Events`);
 for (const packed of JSON.parse(/id="events">(.*?)<\/script>/s.exec(page)[1])) {
   const events = new Events(packed), lines = [];
   for (let i = 0; i < events.count; ++i) {

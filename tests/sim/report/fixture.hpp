@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/experiment/summary.hpp"
-#include "sim/report/json.hpp"
+#include "sim/report/data/json.hpp"
 
 namespace kraftsim::report::fixture {
 

@@ -10,9 +10,9 @@
 #include <set>
 #include <sstream>
 
-#include "sim/report/csv.hpp"
-#include "sim/report/json.hpp"
-#include "sim/report/text.hpp"
+#include "sim/report/data/csv.hpp"
+#include "sim/report/data/json.hpp"
+#include "sim/report/text/text.hpp"
 #include "sim/support/layout.hpp"
 #include "tests/sim/report/fixture.hpp"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <doctest/doctest.h>
 
-#include "sim/report/story_text.hpp"
+#include "sim/report/text/story_text.hpp"
 
 namespace {
 

@@ -1,0 +1,369 @@
+// Sources are Kafka's classes, all of its controller, and KIPs. To add a promise is to add a row, and a planted bug
+// that breaks it (tests/sim/check/planted).
+#include "sim/check/metadata/metadata_promises.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+
+#include "core/base/variant.hpp"
+#include "core/metadata/config_control.hpp"
+
+namespace kraftsim::check {
+namespace {
+
+using namespace kraft::records;
+using kraft::metadata::contains;
+using kraft::metadata::Image;
+using kraft::metadata::Partition;
+using kraft::metadata::Replicas;
+using kraft::metadata::ResourceType;
+using kraft::metadata::TopicPartition;
+
+bool subset(const auto& some, const auto& of) {
+  return std::ranges::all_of(some, [&](NodeId id) { return contains(of, id); });
+}
+/// Those of `now` that were not among `then`.
+Replicas gained(const Replicas& now, const Replicas& then) {
+  Replicas fresh;
+  std::ranges::copy_if(now, std::back_inserter(fresh), [&](NodeId id) { return !contains(then, id); });
+  return fresh;
+}
+
+// ---- of a partition ----
+
+struct Changed {
+  const TopicPartition& id;
+  const Partition& before;  // without replicas if it was made just now
+  const Partition& after;
+  const Image& image;  // after
+  const Written& written;
+
+  [[nodiscard]] bool is_new() const { return before.replicas.empty(); }
+  /// Or else there was something in between, which nobody sees.
+  [[nodiscard]] bool in_one_step() const {
+    return after.partition_epoch == (is_new() ? kraft::PartitionEpoch(0) : before.partition_epoch + 1);
+  }
+};
+
+bool is_sound(const Changed& p) {
+  return subset(p.after.isr, p.after.replicas) &&
+         (p.after.leader == kNoLeader || contains(p.after.isr, p.after.leader)) &&
+         std::ranges::none_of(p.after.eligible_leader_replicas, [&](NodeId id) { return contains(p.after.isr, id); });
+}
+
+/// How many records changed it for certain, and how many may have.
+std::pair<std::int64_t, std::int64_t> changes_of(const Changed& p) {
+  std::int64_t certain = 0;
+  std::int64_t possible = 0;
+  for (const auto& records : p.written) {
+    for (const MetadataRecord& record : records) {
+      const auto* change = get_if<PartitionChangeRecord>(&record);
+      const bool its =
+          change != nullptr && change->topic_id == p.id.topic_id && change->partition_id == p.id.partition_id;
+      if (its) ++certain;
+      if (holds_alternative<ClearElrRecord>(record)) ++possible;
+    }
+  }
+  return {certain, certain + possible};
+}
+
+bool epochs_rise(const Changed& p) {
+  if (p.is_new()) return true;
+  const std::int64_t led = p.after.leader_epoch - p.before.leader_epoch;
+  if (led < 0 || (led == 0 && p.after.leader != p.before.leader)) return false;
+  if (p.in_one_step()) return led <= 1;
+  const auto [certain, possible] = changes_of(p);
+  const std::int64_t changed = p.after.partition_epoch - p.before.partition_epoch;
+  return certain <= changed && changed <= possible && led <= certain;
+}
+
+/// A migration copies the ISR that it finds. Its brokers have registered by then, and may not be unfenced yet
+/// (KRaftMigrationDriver.areZkBrokersReadyForMigration).
+bool nobody_fenced_joins(const Changed& p) {
+  if (!p.in_one_step()) return true;
+  return std::ranges::all_of(gained(p.after.isr, p.before.isr), [&](NodeId id) {
+    return p.image.is_active(id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
+  });
+}
+
+bool leader_has_everything(const Changed& p) {
+  if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader || p.after.leader == p.before.leader) return true;
+  // It may have joined the ISR by the very change that ended a reassignment.
+  const bool moved = p.before.reassignment && !p.after.reassignment;
+  return moved || p.after.is_recovering || contains(p.before.isr, p.after.leader) ||
+         contains(p.before.eligible_leader_replicas, p.after.leader);
+}
+
+bool eligible_were_in_sync(const Changed& p) {
+  if (p.is_new() || !p.in_one_step()) return true;
+  return std::ranges::all_of(p.after.eligible_leader_replicas, [&](NodeId id) {
+    return contains(p.before.isr, id) || contains(p.before.eligible_leader_replicas, id);
+  });
+}
+
+bool unclean_election_clears_elr(const Changed& p) {
+  if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader) return true;
+  const bool unclean = p.after.is_recovering && !contains(p.before.isr, p.after.leader) &&
+                       !contains(p.before.eligible_leader_replicas, p.after.leader);
+  return !unclean || p.after.eligible_leader_replicas.empty();
+}
+
+bool replicas_go_last(const Changed& p) {
+  if (p.is_new() || !p.in_one_step() || subset(p.before.replicas, p.after.replicas)) return true;
+  const bool taken_back =
+      p.before.reassignment && subset(gained(p.before.replicas, p.after.replicas), p.before.reassignment->adding);
+  return taken_back || subset(p.after.replicas, p.after.isr);
+}
+
+bool replicas_are_brokers(const Changed& p) {
+  return std::ranges::all_of(gained(p.after.replicas, p.before.replicas),
+                             [&](NodeId id) { return p.image.brokers.contains(id); });
+}
+
+/// Somebody may be both: where a new reassignment adds nobody, Kafka keeps the list of the one that it replaces.
+bool reassignment_is_sound(const Changed& p) {
+  return !p.after.reassignment || (subset(p.after.reassignment->adding, p.after.replicas) &&
+                                   subset(p.after.reassignment->removing, p.after.replicas));
+}
+
+bool numbers_have_no_gaps(const Changed& p) {
+  const auto* topic = p.image.topics.find(p.id.topic_id);
+  return !p.is_new() || p.id.partition_id.value() < static_cast<std::int64_t>(topic->partitions.size());
+}
+
+bool can_read(const Changed& p) {
+  return p.after.leader == kNoLeader || p.image.is_online(p.after, p.after.leader);
+}
+
+bool each_has_a_place(const Changed& p) {
+  return !p.after.directories || p.after.directories->size() == p.after.replicas.size();
+}
+
+struct PartitionPromise {
+  Card card;
+  bool (*holds)(const Changed& partition);
+};
+constexpr PartitionPromise kOfPartitions[] = {
+    {{"PartitionsSound",
+      "Of every partition the ISR is among the replicas, the leader in the ISR, and nobody both in the ISR and "
+      "eligible.",
+      "KIP-631; KIP-966; ReplicationControlManager", kBasic},
+     is_sound},
+    {{"PartitionEpochsRise", "Each change of a partition raises its epoch by one, each election its leader's by one.",
+      "KIP-497; PartitionRegistration.merge", kDelta},
+     epochs_rise},
+    {{"NobodyFencedJoins", "Whoever joins an ISR is neither fenced nor about to stop.", "KIP-841", kDelta},
+     nobody_fenced_joins},
+    {{"LeaderHasEverything",
+      "A new leader was in sync or eligible, or the record says that it has to recover from an unclean election.",
+      "KIP-966; KIP-704", kDelta},
+     leader_has_everything},
+    {{"EligibleWereInSync", "Whoever is eligible to lead was in sync, or eligible, before.", "KIP-966", kDelta},
+     eligible_were_in_sync},
+    {{"UncleanElectionClearsElr", "An unclean leader election leaves the partition without eligible leader replicas.",
+      "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta},
+     unclean_election_clears_elr},
+    {{"ReassignmentSound", "Whoever a reassignment adds or removes is a replica until it is done.", "KIP-455", kBasic},
+     reassignment_is_sound},
+    {{"ReplicasGoLast", "A reassignment takes replicas away only once all that stay are in sync.",
+      "KIP-455; PartitionReassignmentReplicas", kDelta},
+     replicas_go_last},
+    {{"ReplicasAreBrokers", "New replicas are on brokers that are registered.",
+      "ReplicationControlManager.validateManualPartitionAssignment", kDelta},
+     replicas_are_brokers},
+    {{"PartitionsNumbered", "The partitions of a topic are numbered from 0 without gaps.",
+      "ReplicationControlManager.createPartitions", kDelta},
+     numbers_have_no_gaps},
+    {{"LeaderHasItsLog", "Nobody becomes the leader of a partition whose log directory has failed there.",
+      "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic},
+     can_read},
+    {{"EachReplicaHasAPlace", "Where a partition names log directories, it names one for each replica.",
+      "KIP-858; PartitionRegistration", kBasic},
+     each_has_a_place},
+};
+
+// ---- of anything else: a record, what there was and what there is ----
+
+/// True if it is not about such a record.
+template <class Record, bool (*kHolds)(const Record&, const Image& before, const Image& after)>
+bool of(const MetadataRecord& record, const Image& before, const Image& after) {
+  const auto* one = get_if<Record>(&record);
+  return one == nullptr || kHolds(*one, before, after);
+}
+
+/// A broker that comes back leads what has waited for it. What it says of a replica's new log directory only later does
+/// not count: that elects nobody (ReplicationControlManager.handleAssignReplicasToDirs).
+bool nobody_waits_in_vain(const BrokerRegistrationChangeRecord& record, const Image& before, const Image& after) {
+  if (record.fenced != kUnfence) return true;  // it says something else of a broker that was back already
+  return std::ranges::none_of(after.leaderless, [&](const auto& entry) {
+    const Partition& partition = *after.partition(entry.key);
+    const Partition* const waited = before.partition(entry.key);
+    const auto could_lead = [&](NodeId id) {
+      return id == record.broker_id && after.can_serve(partition, id) && waited != nullptr &&
+             after.is_online(*waited, id);
+    };
+    return std::ranges::any_of(partition.isr, could_lead) ||
+           (partition.isr.empty() && std::ranges::any_of(partition.eligible_leader_replicas, could_lead));
+  });
+}
+
+bool names_are_apart(const TopicRecord& record, const Image& /*before*/, const Image& after) {
+  const auto same = [](char a, char b) { return (a == '.' ? '_' : a) == (b == '.' ? '_' : b); };
+  std::string first = record.name;
+  std::ranges::replace(first, '_', '.');
+  auto it = after.topics_by_name.lower_bound(first);  // the first name that may collide
+  const auto collides = [&] {
+    return it != after.topics_by_name.end() && std::ranges::equal(it->key, record.name, same);
+  };
+  if (!collides()) return true;  // deleted again
+  ++it;
+  return !collides();
+}
+
+bool leaves_nothing(const RemoveTopicRecord& record, const Image& before, const Image& after) {
+  const auto* topic = before.topics.find(record.topic_id);
+  const bool configured = topic != nullptr && !after.topics_by_name.contains(topic->name) &&
+                          after.settings.configs.contains({ResourceType::kTopic, topic->name});
+  const auto listed = [&](const auto& partitions) {
+    const auto it = partitions.lower_bound({record.topic_id, {}});
+    return it != partitions.end() && it->key.topic_id == record.topic_id;
+  };
+  return !configured && !after.topics.contains(record.topic_id) && !listed(after.leaderless) &&
+         !listed(after.displaced);
+}
+
+bool was_given_once(const ProducerIdsRecord& record, const Image& before, const Image& /*after*/) {
+  return record.next_producer_id > before.settings.next_producer_id;
+}
+
+bool ends_in_time(const DelegationTokenRecord& record, const Image& before, const Image& /*after*/) {
+  const auto* known = before.settings.tokens.find(record.token_id);
+  return record.expiration_timestamp <= record.max_timestamp &&
+         (known == nullptr || known->max_timestamp == record.max_timestamp);
+}
+
+bool is_said_once(const AccessControlEntryRecord& record, const Image& /*before*/, const Image& after) {
+  if (!after.settings.acls.contains(record.id)) return true;  // it was removed again, and may have been added anew
+  return std::ranges::none_of(after.settings.acls, [&](const auto& entry) {
+    AccessControlEntryRecord other = entry.value;
+    other.id = record.id;
+    return entry.key != record.id && other == record;
+  });
+}
+
+bool can_be_read(const ConfigRecord& record, const Image& /*before*/, const Image& /*after*/) {
+  const bool of_topic = ResourceType{record.resource_type} == ResourceType::kTopic;
+  return !of_topic || !record.value || kraft::metadata::is_valid_topic_config(record.name, *record.value);
+}
+
+bool permits_something(const ClientQuotaRecord& record, const Image& /*before*/, const Image& /*after*/) {
+  return record.remove || record.value > 0;
+}
+
+bool has_no_work_left(const UnregisterBrokerRecord& record, const Image& /*before*/, const Image& after) {
+  if (after.brokers.contains(record.broker_id)) return true;  // it is back
+  return std::ranges::none_of(after.replicas_on(record.broker_id), [&](const TopicPartition& id) {
+    return contains(after.partition(id)->isr, record.broker_id);
+  });
+}
+
+bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& /*before*/, const Image& after) {
+  if (record.log_dirs.empty()) return true;
+  return std::ranges::none_of(after.replicas_on(record.broker_id), [&](const TopicPartition& id) {
+    const Partition& partition = *after.partition(id);
+    return partition.leader == record.broker_id && !after.is_online(partition, record.broker_id);
+  });
+}
+
+struct RecordPromise {
+  Card card;
+  bool (*holds)(const MetadataRecord& record, const Image& before, const Image& after);
+};
+constexpr RecordPromise kOfRecords[] = {
+    {{"NobodyWaitsInVain", "No partition goes on without a leader when a broker comes back that may lead it.",
+      "ReplicationControlManager.handleBrokerUnfenced", kBasic},
+     of<BrokerRegistrationChangeRecord, nobody_waits_in_vain>},
+    {{"TopicNamesApart", "No two topics have names that differ in '.' and '_' only.",
+      "common.internals.Topic.hasCollision", kBasic},
+     of<TopicRecord, names_are_apart>},
+    {{"DeletedTopicLeavesNothing", "With a topic go its partitions and its configuration.",
+      "ReplicationControlManager.replay(RemoveTopicRecord)", kDelta},
+     of<RemoveTopicRecord, leaves_nothing>},
+    {{"ProducerIdsGivenOnce", "No producer id is given out twice.", "KIP-730", kDelta},
+     of<ProducerIdsRecord, was_given_once>},
+    {{"TokensEndInTime", "However often a delegation token is renewed, it ends when it was to end at the latest.",
+      "KIP-48; DelegationTokenControlManager", kDelta},
+     of<DelegationTokenRecord, ends_in_time>},
+    {{"AccessRulesDiffer", "No access rule is there twice.", "AclControlManager.createAcls", kBasic},
+     of<AccessControlEntryRecord, is_said_once>},
+    {{"TopicConfigsValid", "A topic's configuration holds only keys and values that brokers can read.",
+      "ControllerConfigurationValidator", kDelta},
+     of<ConfigRecord, can_be_read>},
+    {{"QuotasPositive", "A quota permits something.", "ClientQuotaControlManager", kDelta},
+     of<ClientQuotaRecord, permits_something>},
+    {{"UnregisteredBrokerIsFree", "A broker that is unregistered is in no ISR.",
+      "ReplicationControlManager.handleBrokerUnregistered", kDelta},
+     of<UnregisterBrokerRecord, has_no_work_left>},
+    {{"FailedDirectoryLeadsNothing", "When a log directory fails, its broker leads no partition from there any more.",
+      "KIP-858; ReplicationControlManager.handleDirectoriesOffline", kDelta},
+     of<BrokerRegistrationChangeRecord, leads_nothing>},
+};
+
+std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
+  if (const auto* made = get_if<PartitionRecord>(&record))
+    return TopicPartition{made->topic_id, made->partition_id};
+  if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
+    return TopicPartition{change->topic_id, change->partition_id};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Card> metadata_promises() {
+  std::vector<Card> cards;
+  for (const PartitionPromise& promise : kOfPartitions) cards.push_back(promise.card);
+  for (const RecordPromise& promise : kOfRecords) cards.push_back(promise.card);
+  return cards;
+}
+
+std::optional<Violation> judge_metadata(const Image& before, const Written& written, const Image& after) {
+  const Partition none;
+  const auto judge = [&](const MetadataRecord& record) -> std::optional<Violation> {
+    const auto id = partition_of(record);
+    if (!id) {
+      const auto broken = std::ranges::find_if_not(
+          kOfRecords, [&](const RecordPromise& promise) { return promise.holds(record, before, after); });
+      if (broken == std::end(kOfRecords)) return std::nullopt;
+      return Violation{broken->card.name, line(record)};
+    }
+    const Partition* const now = after.partition(*id);
+    if (now == nullptr) return std::nullopt;  // deleted again
+    const Partition* const then = before.partition(*id);
+    const Changed changed{*id, then == nullptr ? none : *then, *now, after, written};
+    const auto broken = std::ranges::find_if_not(
+        kOfPartitions, [&](const PartitionPromise& promise) { return promise.holds(changed); });
+    if (broken == std::end(kOfPartitions)) return std::nullopt;
+    return Violation{broken->card.name, line(*id) + " was " + line(changed.before) + " and is " + line(*now)};
+  };
+  for (const auto& records : written) {
+    for (const MetadataRecord& record : records) {
+      if (auto broken = judge(record)) return broken;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<Violation> MetadataPromises::check(const Step& step, std::span<const BatchRef> fresh) {
+  const kraft::Ref<Image> after(step.after->image);
+  const kraft::Ref<Image> before = judged_ != nullptr ? judged_ : kraft::share<Image>();
+  judged_ = after;
+  Written written;
+  for (const BatchRef& batch : fresh) {
+    if (const auto* records = get_if<MetadataRecords>(&batch->records)) written.emplace_back(*records);
+  }
+  return judge_metadata(*before, written, *after);
+}
+
+}  // namespace kraftsim::check

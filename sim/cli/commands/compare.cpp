@@ -1,0 +1,383 @@
+// `compare`: designs against the first of them, with the same seeds, so that their differences are paired. Designs are
+// the coordinations of a scenario, scenarios, or one scenario with other settings.
+//
+// Unless --seeds says which, more and more seeds are run until enough is known; what may be looked at when is
+// sim/stats/looks.hpp's.
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "sim/cli/exit_code.hpp"
+#include "sim/cli/many.hpp"
+#include "sim/cli/seed.hpp"
+#include "sim/cli/sweep_options.hpp"
+#include "sim/experiment/frame.hpp"
+#include "sim/report/data/csv.hpp"
+#include "sim/report/html/page.hpp"
+#include "sim/scenario/built_in.hpp"
+#include "sim/support/duration_text.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::cli {
+namespace {
+
+namespace po = boost::program_options;
+using scenario::Override;
+using scenario::Scenario;
+using scenario::SweepResult;
+
+constexpr std::uint64_t kFirstLook = 50;  // seeds; the next looks are at twice as many as the one before
+constexpr std::uint64_t kTurn = 10;       // seeds for each job, before the next design has its turn
+
+/// A scenario with settings of its own.
+struct Design {
+  std::string path;
+  std::string name;  // empty: as it is
+  std::vector<Override> settings;
+  bool named = false;  // by whoever asked, so that nothing needs to be added
+  Scenario scenario{};
+};
+
+// ---- options ----
+
+std::vector<std::string> texts(const Arguments& arguments, const char* option) {
+  return arguments.count(option) > 0 ? arguments[option].as<std::vector<std::string>>() : std::vector<std::string>();
+}
+
+/// "count=5, replication=3".
+std::string name_of(const std::vector<Override>& settings) {
+  std::vector<std::string> pointers;
+  for (const Override& set : settings) pointers.push_back(set.pointer);
+  const std::vector<std::string> names = report::names_of(pointers);
+  std::string name;
+  for (std::size_t i = 0; i < settings.size(); ++i) {
+    if (pointers[i] == "/coordination") continue;  // which is said anyway
+    name += fmt::format("{}{}={}", name.empty() ? "" : ", ", names[i], settings[i].value);
+  }
+  return name;
+}
+
+/// "five: /cluster/controllers/count=5,/cluster/brokers/count=5", with or without a name.
+Design design_of(const std::string& text) {
+  Design design;
+  std::size_t colon = text.starts_with('/') ? std::string::npos : text.find(':');
+  while (colon != std::string::npos && !text.substr(colon + 1).starts_with('/') &&
+         !text.substr(colon + 1).starts_with(" /")) {
+    colon = text.find(':', colon + 1);  // it belongs to the name
+  }
+  if (colon != std::string::npos) design.name = text.substr(0, colon);
+  for (std::string part : divided(text.substr(colon == std::string::npos ? 0 : colon + 1))) {
+    part.erase(0, part.find_first_not_of(' '));
+    const std::size_t equals = part.find('=');
+    if (!part.starts_with('/') || equals == std::string::npos) {
+      throw UsageError(fmt::format("--design {}: write settings, with a name if you like: "
+                                   "--design \"five: /cluster/controllers/count=5,/cluster/brokers/count=6\"", text));
+    }
+    design.settings.push_back({part.substr(0, equals), part.substr(equals + 1)});
+  }
+  design.named = !design.name.empty();
+  if (!design.named) design.name = name_of(design.settings);
+  return design;
+}
+
+/// "10%" is 0.1; none for what is no share.
+std::optional<double> share_of(const std::string& text) {
+  char* end = nullptr;
+  const double percent = std::strtod(text.c_str(), &end);
+  const bool is_share = end != text.c_str() && std::string_view(end) == "%" && std::isfinite(percent);
+  return is_share ? std::optional(percent / 100) : std::nullopt;
+}
+
+report::Limit limit_of(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  report::Limit limit{.metric = &metric_named("limit", text.substr(0, equals)), .share = {}, .text = text};
+  const std::string much = equals == std::string::npos ? std::string() : text.substr(equals + 1);
+  limit.share = share_of(much);
+  if (limit.share) return limit;
+  if (limit.metric->unit == measure::Unit::kCount) {
+    char* end = nullptr;
+    limit.amount = std::strtod(much.c_str(), &end);
+    if (!much.empty() && *end == '\0' && std::isfinite(limit.amount)) return limit;
+  } else if (const auto length = scenario::parse_duration(much); length.value) {
+    limit.amount = static_cast<double>(length.value->count());
+    return limit;
+  }
+  throw UsageError(fmt::format("--limit {}: say by how much a design may be worse than the first: {}=10% or {}={}",
+                               text, limit.metric->name, limit.metric->name,
+                               limit.metric->unit == measure::Unit::kCount ? "3" : "500ms"));
+}
+
+double matters(const Arguments& arguments) {
+  const std::string text = arguments["find"].as<std::string>();
+  const auto share = share_of(text);
+  if (!share || *share < 0.001 || *share > 1) {
+    throw UsageError(fmt::format("--find {}: write a share from 0.1% to 100%: 10%", text));
+  }
+  return *share;
+}
+
+report::Question question_of(const Arguments& arguments) {
+  report::Question question{.matters = matters(arguments), .metrics = chosen_metrics(arguments)};
+  for (const std::string& text : texts(arguments, "limit")) question.limits.push_back(limit_of(text));
+  return question;
+}
+
+void compare_options(Options& options) {
+  using Texts = std::vector<std::string>;
+  options.add_options()
+      ("design", po::value<Texts>()->value_name("SETTINGS")->composing(),
+       "one more design: the scenario with these settings, with commas between them, --design \"five: "
+       "/cluster/controllers/count=5,/duration=60s\"; may be repeated")
+      ("find", po::value<std::string>()->value_name("10%")->default_value("10%"),
+       "run until a difference this large would be found in four of five comparisons")
+      ("limit", po::value<Texts>()->value_name("METRIC=10%")->composing(),
+       "exit with 1 if a design is worse than the first by more than this, with 4 if that is open, as it is after "
+       "fewer than 20 seeds; may be repeated");
+  add_metric_option(options, "judge this metric instead of what clients feel; may be repeated");
+  add_sweep_options(options, {{1, 1000}}, "1-1000, as many as it takes");
+}
+
+// ---- designs ----
+
+/// What is said of a design's settings names the option that they were given with.
+void name_option(std::vector<scenario::Diagnostic>& diagnostics, const Design& design, const Arguments& arguments) {
+  if (arguments.count("design") == 0) return;
+  for (scenario::Diagnostic& diagnostic : diagnostics) {
+    for (const Override& set : design.settings) {
+      const std::string setting = fmt::format(" {}={}", set.pointer, set.value);
+      if (diagnostic.path == "--set" + setting) diagnostic.path = "--design" + setting;
+    }
+  }
+}
+
+Scenario read_design(const Arguments& arguments, const Design& design, const std::vector<Override>& common) {
+  scenario::ReadOptions options{.overrides = common, .only = only(arguments)};
+  for (const Override& set : design.settings) {
+    options.overrides.push_back(set);
+    if (set.pointer == "/coordination") options.only.reset();
+  }
+  const std::string text = scenario::scenario_text(design.path);
+  Scenario scenario = scenario::read_text(text, design.path, options);
+  const auto states_start = [](const Override& set) { return set.pointer.starts_with("/warm_up"); };
+  const auto start = scenario::random_start(scenario);
+  if (start && std::ranges::none_of(options.overrides, states_start)) {
+    options.overrides.push_back(*start);
+    scenario = scenario::read_text(text, design.path, options);
+  }
+  if (flag(arguments, "shuffle-ties")) scenario.arguments += " --shuffle-ties";
+  name_option(scenario.warnings, design, arguments);
+  return scenario;
+}
+
+Scenario read(const Arguments& arguments, const Design& design, const std::vector<Override>& common) {
+  try {
+    return read_design(arguments, design, common);
+  } catch (const scenario::ScenarioError& error) {
+    std::vector<scenario::Diagnostic> diagnostics = error.diagnostics();
+    name_option(diagnostics, design, arguments);
+    throw scenario::ScenarioError(std::move(diagnostics));
+  }
+}
+
+/// The first is what the others are held against. `set_note` receives the meaning of --set, if it is given.
+std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note) {
+  const std::vector<std::string> files = operands(arguments);
+  const std::vector<std::string> stated = texts(arguments, "design");
+  std::vector<Override> common = overrides(arguments);
+  std::vector<Design> designs;
+  for (const std::string& file : files) designs.push_back({.path = file, .name = {}, .settings = {}});
+  if (files.size() > 1 && !stated.empty()) {
+    throw UsageError("--design changes one scenario; name one file, or several without --design");
+  }
+  for (const std::string& text : stated) {
+    designs.push_back(design_of(text));
+    designs.back().path = files.front();
+  }
+  designs.front().scenario = read(arguments, designs.front(), common);
+  if (!common.empty()) set_note = "note: --set applies to every design; to compare with and without it, use --design";
+  if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1 && !common.empty()) {
+    set_note = "note: --set defines the second design, because there is nothing else to compare with";
+    designs.push_back({.path = files.front(), .name = name_of(common), .settings = common});  // before and after
+    common.clear();
+    designs.front().scenario = read(arguments, designs.front(), common);
+  }
+  std::size_t sides = 0;
+  for (Design& design : designs) {
+    if (&design != &designs.front()) design.scenario = read(arguments, design, common);
+    if (files.size() > 1) design.name = design.scenario.name, design.named = true;
+    sides += design.scenario.coordination.size();
+  }
+  for (std::size_t i = 0; i < designs.size(); ++i) {
+    for (std::size_t j = 0; j < i && files.size() == 1; ++j) {
+      if (designs[i].name != designs[j].name) continue;
+      throw UsageError(fmt::format("--design: two are called '{}'; give each a name of its own", designs[i].name));
+    }
+  }
+  if (sides < 2) {
+    throw UsageError("there is nothing to compare with: name a scenario with two coordinations, several files, or one "
+                     "with --set or --design");
+  }
+  return designs;
+}
+
+std::vector<report::Side> sides_of(const std::vector<Design>& designs, const std::vector<SweepResult>& results) {
+  std::vector<report::Side> sides;
+  for (std::size_t i = 0; i < designs.size(); ++i) {
+    std::ranges::move(report::sides_of(designs[i].scenario, results[i]), std::back_inserter(sides));
+  }
+  const bool several = std::ranges::any_of(
+      sides, [&](const report::Side& side) { return side.coordination != sides.front().coordination; });
+  if (designs.size() == 1) return sides;
+  for (report::Side& side : sides) {
+    const auto design = std::ranges::find_if(designs, [&](const Design& d) { return &d.scenario == side.scenario; });
+    const bool enough = design->named && design->scenario.coordination.size() == 1;
+    std::string label = several && !enough ? report::title(side.coordination) : std::string();
+    if (!design->name.empty()) label += (label.empty() ? "" : ", ") + design->name;
+    side.label = label.empty() ? "as it is" : label;
+  }
+  return sides;
+}
+
+/// By side, what is meant to differ.
+std::vector<std::vector<std::string>> named(const std::vector<Design>& designs) {
+  std::vector<std::vector<std::string>> all;
+  for (const Design& design : designs) {
+    std::vector<std::string> pointers;
+    for (const Override& set : design.settings) pointers.push_back(set.pointer);
+    all.insert(all.end(), design.scenario.coordination.size(), pointers);
+  }
+  return all;
+}
+
+// ---- results ----
+
+std::string said(const Arguments& arguments) {
+  std::string text;
+  for (const char* option : {"design", "set", "metric", "limit"}) {
+    for (const std::string& one : texts(arguments, option)) {
+      text += fmt::format(" --{} {}", option, scenario::shell_word(one));
+    }
+  }
+  for (const char* option : {"find", "seeds"}) {
+    if (arguments[option].defaulted()) continue;
+    const scenario::SeedRange range = seeds(arguments);
+    text += fmt::format(" --{} {}", option,
+                        option == std::string_view("find") ? arguments[option].as<std::string>()
+                                                           : fmt::format("{}-{}", range.first, range.last));
+  }
+  return text;
+}
+
+std::string result_text(const std::vector<report::Side>& sides, const std::vector<report::Summary>& summaries,
+                        const report::SweepFacts& what, const report::Comparison& comparison,
+                        const Arguments& arguments) {
+  if (format(arguments) == Format::kCsv && what.samples) return report::samples_csv(sides);
+  switch (format(arguments)) {
+    case Format::kText:
+      return report::compare_text(report::this_build(), what, summaries, comparison, text_options(arguments));
+    case Format::kJson: return report::compare_json(report::this_build(), what, summaries, comparison);
+    case Format::kCsv: return report::compare_csv(summaries, error_of(comparison));
+    case Format::kOpenMetrics:
+    case Format::kPerfetto:
+    case Format::kMermaid: break;
+  }
+  return {};
+}
+
+int worst_code(const std::vector<report::Summary>& summaries, const report::Comparison& comparison) {
+  int worst = exit_code(summaries);
+  const auto add = [&](int code) {
+    if (worst != kViolated && code != kHeld) worst = code;
+  };
+  for (const report::LimitKept& kept : comparison.limits) {
+    add(!kept.held ? kInconclusive : *kept.held ? kHeld : kViolated);
+  }
+  return worst;
+}
+
+int compare_main(const Arguments& arguments) {
+  report::Question question = question_of(arguments);
+  std::string set_note;
+  const std::vector<Design> designs = designs_of(arguments, set_note);
+  question.named = named(designs);
+  scenario::SeedRange range = seeds(arguments);
+  const bool growing = arguments["seeds"].defaulted() || !arguments["find"].defaulted();
+  const std::optional<OutputFile> page = html(arguments);
+  std::string files;
+  for (const std::string& file : operands(arguments)) files += " " + scenario::shell_word(file);
+  const std::string again = fmt::format("kraftsim compare{}{}{}", files, said_coordination(arguments), said(arguments));
+  announce(arguments, again);
+  if (!set_note.empty()) announce(arguments, set_note);
+  for (const Design& design : designs) warn(arguments, design.scenario);
+
+  std::vector<SweepResult> results(designs.size());
+  std::vector<report::Side> sides;
+  std::vector<report::Summary> summaries;
+  report::Comparison comparison;
+  bool interrupted = false;
+  std::uint64_t done = 0;
+  while (done < range.count() && !interrupted) {
+    const std::uint64_t next = growing ? std::min(range.count(), std::max(kFirstLook, 2 * done)) : range.count();
+    Tally tally((next - done) * question.named.size(), arguments);
+    while (done < next && !interrupted) {  // by turns, so that an interrupted comparison has runs of every design
+      const std::uint64_t upto = std::min(next, done + kTurn * static_cast<std::uint64_t>(jobs(arguments)));
+      const scenario::SeedRange some{range.first + done, range.first + upto - 1};
+      for (std::size_t i = 0; i < designs.size() && !interrupted; ++i) {
+        SweepResult more = sweep_all(designs[i].scenario, some, arguments, tally);
+        interrupted = more.interrupted;
+        std::ranges::move(more.runs, std::back_inserter(results[i].runs));
+      }
+      done = upto;
+    }
+    sides = sides_of(designs, results);
+    for (report::Side& side : sides) side.complete = !interrupted;
+    summaries = summaries_of(sides);
+    comparison =
+        report::compare(summaries, question, std::move(comparison.looks), interrupted || done == range.count());
+    if (comparison.enough) break;
+  }
+  range.last = range.first + done - 1;
+  report::SweepFacts what = facts(arguments, interrupted);
+  what.seeds = range;
+  print(result_text(sides, summaries, what, comparison, arguments));
+  if (page) page->write(report::page(summaries, again, &comparison));
+  if (interrupted) {
+    std::fputs("kraftsim: interrupted; the result holds the runs that had ended\n", stderr);
+    return kInterrupted;
+  }
+  return worst_code(summaries, comparison);
+}
+
+}  // namespace
+
+Command compare_command() {
+  return {
+      .name = "compare",
+      .summary = "which design is better, by how much, and how sure that is",
+      .operands = "FILE...",
+      .least = 1,
+      .most = kManyFiles,
+      .help = "Compares designs with the first of them: the coordinations of a scenario, several scenarios, or one\n"
+              "scenario with other settings. All run with the same seeds and faults; what they do differently is\n"
+              "taken seed by seed. Faults strike at random moments of the nodes' timers. It runs as many seeds as\n"
+              "it takes, or those that --seeds names.\n\n"
+              "--set has two meanings, and a note on standard error says which applies. With one file, one\n"
+              "coordination and no --design, its settings define the second design. Otherwise they apply to every\n"
+              "design.\n\n"
+              "  kraftsim compare scenarios/demo.json\n"
+              "  kraftsim compare scenarios/demo.json --html compared.html   (every run a dot, to look around in)\n"
+              "  kraftsim compare scenarios/thesis_wan_same_f0.json scenarios/thesis_wan_same_f2.json\n"
+              "  kraftsim compare scenarios/demo.json --coordination kraft \\\n"
+              "      --design \"five controllers: /cluster/controllers/count=5\" \\\n"
+              "      --design \"impatient: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
+              "  kraftsim compare scenarios/demo.json --coordination kraft --set /cluster/controllers/count=5 \\\n"
+              "      --limit unavailable_controller=10%   (in CI: exit code 1 if it is worse by more than that)",
+      .options = compare_options,
+      .run = compare_main,
+  };
+}
+
+}  // namespace kraftsim::cli

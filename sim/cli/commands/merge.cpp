@@ -1,0 +1,64 @@
+// `merge`: the report of a sweep that was divided.
+#include <fmt/format.h>
+
+#include "sim/cli/exit_code.hpp"
+#include "sim/cli/runs_file.hpp"
+#include "sim/cli/sweep_options.hpp"
+
+namespace kraftsim::cli {
+namespace {
+
+void merge_options(Options& options) {
+  add_report_options(options);
+  options.add_options()("samples", boost::program_options::bool_switch(), "with every single sample (json, csv)");
+  add_result_options(options, 3);
+}
+
+int merge_main(const Arguments& arguments) {
+  auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
+  prepare_jmx_table(arguments, points, /*runs_are_saved=*/true);
+  const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
+  if (!not_recorded.empty()) {
+    announce(arguments,
+             fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
+  }
+  const SweepReport result(plan, points);
+  print(result.text({.seeds = plan.seeds,
+                     .interrupted = !missing.empty(),
+                     .samples = flag(arguments, "samples"),
+                     .recorded_by = recorded_by},
+                    arguments));
+  if (missing.empty()) return result.exit_code();
+  constexpr std::size_t kMostNamed = 10;
+  for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
+    std::string where;
+    for (const report::PointValue& value : points[missing[i].point].values) {
+      where += fmt::format(" {}={}", value.pointer, value.value);
+    }
+    const scenario::SeedRange& seeds = missing[i].seeds;
+    std::fputs(fmt::format("kraftsim: no file has seeds {}-{}{}\n", seeds.first, seeds.last, where).c_str(), stderr);
+  }
+  const int code = result.exit_code();
+  return code == kHeld ? kInconclusive : code;
+}
+
+}  // namespace
+
+Command merge_command() {
+  return {
+      .name = "merge",
+      .summary = "put the parts of a sweep together",
+      .operands = "FILE...",
+      .least = 1,
+      .most = kManyFiles,
+      .help = "Prints what 'kraftsim sweep' would have printed, had one machine made all runs. The files are those\n"
+              "that it wrote with --keep, each for another --shard. Exit code 4: seeds are missing; they are named.\n"
+              "Files of earlier releases can be merged, too; metrics that they lack are shown as not recorded.\n\n"
+              "  kraftsim merge part-*.runs\n"
+              "  kraftsim merge part-1.runs part-2.runs --format json > result.json",
+      .options = merge_options,
+      .run = merge_main,
+  };
+}
+
+}  // namespace kraftsim::cli

@@ -1,0 +1,234 @@
+// `run`: one scenario, one seed, each of its coordinations. The command itself is said first on stderr, seed
+// included, so that even a run that hangs can be had again.
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+
+#include <fmt/format.h>
+
+#include "core/base/digest.hpp"
+#include "sim/cli/common.hpp"
+#include "sim/cli/exit_code.hpp"
+#include "sim/cli/interrupt.hpp"
+#include "sim/cli/progress.hpp"
+#include "sim/cli/seed.hpp"
+#include "sim/report/data/csv.hpp"
+#include "sim/report/data/json.hpp"
+#include "sim/report/html/events.hpp"
+#include "sim/report/html/page.hpp"
+#include "sim/report/trace/mermaid.hpp"
+#include "sim/report/trace/openmetrics.hpp"
+#include "sim/report/trace/perfetto.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::cli {
+namespace {
+
+namespace po = boost::program_options;
+using scenario::RunResult;
+using scenario::Scenario;
+
+void run_options(Options& options) {
+  options.add_options()
+      ("seed", po::value<Seed>()->default_value(Seed{}, "1")->value_name("N"), "a number, 0x..., or a commit hash")
+      ("trace", po::value<std::string>()->value_name("FILE"), "write every event, with its cause; - is stdout")
+      ("events", po::bool_switch(), "with --html: every event, what caused it and what it caused (12 bytes each)")
+      ("log-dirs", po::value<std::string>()->value_name("DIR"),
+       "write what the KRaft nodes' disks hold at the end, as Kafka's log directories")
+      ("check-determinism", po::bool_switch(), "run twice; exit 5 unless both end in the same digest");
+  add_html_option(options);
+  add_table_option(options);
+  add_run_options(options, 6);
+}
+
+/// Runs each coordination until all are done or Ctrl-C.
+std::vector<RunResult> run_all(const Scenario& scenario, std::uint64_t seed, const Arguments& arguments) {
+  std::vector<RunResult> runs;
+  for (const cluster::Coordination coordination : scenario.coordination) {
+    const kraft::Duration longest = scenario.warm_up.quantile(1'000'000) + scenario.duration;
+    const auto total = static_cast<std::uint64_t>(longest.count() / 1'000'000'000);
+    Progress progress(fmt::format("simulated seconds ({})", line(coordination)), total, flag(arguments, "quiet"));
+    scenario::RunOptions run_options;
+    run_options.shuffle_ties = flag(arguments, "shuffle-ties");
+    run_options.trace =
+        arguments.count("trace") > 0 || flag(arguments, "events") || format(arguments) == Format::kMermaid;
+    run_options.log_dirs = arguments.count("log-dirs") > 0;
+    run_options.keep_going = [&](std::uint64_t events, kraft::Time now) {
+      const std::int64_t seconds = std::max<std::int64_t>(0, kraft::nanos(now)) / 1'000'000'000;
+      progress.update(static_cast<std::uint64_t>(seconds), fmt::format("{} events", events));
+      return !interrupted();
+    };
+    runs.push_back(scenario::run(scenario, coordination, seed, run_options));
+    if (interrupted()) break;
+  }
+  return runs;
+}
+
+void write_trace(const std::vector<RunResult>& runs, const OutputFile::Sink& sink) {
+  for (const RunResult& run : runs) {
+    std::string text = fmt::format("# {} seed {}\n", line(run.coordination), run.seed);
+    for (const engine::TraceEntry& entry : run.trace.entries()) {
+      text += line(entry, run.began.value_or(kraft::Time{}));
+      text += '\n';
+      constexpr std::size_t kEnough = 1 << 20;
+      if (text.size() < kEnough) continue;
+      sink(text);
+      text.clear();
+    }
+    sink(text);
+  }
+}
+
+/// A folder for each node. There must be nothing in `dir`: what lies there may be somebody's cluster.
+void write_log_dirs(const std::vector<RunResult>& runs, const std::filesystem::path& dir) {
+  for (const RunResult& run : runs) {
+    for (const scenario::LogDir& node : run.log_dirs) {
+      for (const cluster::File& file : node.files) {
+        OutputFile(dir / node.name / file.path, {}, OutputFile::Mode::kInNewTree).write(file.content);
+      }
+    }
+  }
+}
+
+void expect_log_dirs(const Scenario& scenario, const std::filesystem::path& dir) {
+  const auto has = [&](cluster::Coordination one) { return std::ranges::count(scenario.coordination, one) > 0; };
+  if (!has(cluster::Coordination::kKraft)) {
+    throw UsageError(has(cluster::Coordination::kMigration)
+                         ? "--log-dirs: disks can only be written of a cluster that has KRaft from the start, and this "
+                           "one moves there from ZooKeeper"
+                         : "--log-dirs: only KRaft's nodes have a metadata log, and this scenario runs on ZooKeeper");
+  }
+  std::error_code error;
+  if (std::filesystem::exists(dir, error) && !std::filesystem::is_empty(dir, error)) {
+    throw UsageError(fmt::format("--log-dirs: '{}' is there already and not empty", dir.string()));
+  }
+}
+
+std::string mermaid(const std::vector<RunResult>& runs) {
+  const report::Diagram diagram = report::mermaid(runs.front());
+  if (diagram.text.empty()) {
+    throw UsageError(fmt::format(
+        "--format mermaid: {} arrows are too many for a sequence diagram, which has {} at most\n"
+        "run less of it: with an earlier end (--set /duration=...), with fewer nodes, or without \"workload\"",
+        report::count_text(diagram.arrows), report::kMostArrows));
+  }
+  return diagram.text;
+}
+
+std::string result_text(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
+  if (auto table = table_text(arguments, runs)) return *std::move(table);
+  switch (format(arguments)) {
+    case Format::kText: return report::run_text(report::this_build(), scenario, runs, text_options(arguments));
+    case Format::kJson: return report::run_json(report::this_build(), scenario, runs);
+    case Format::kCsv: {
+      const auto sides = [&] {
+        std::vector<report::Side> result;
+        for (const RunResult& run : runs) {
+          result.push_back({line(run.coordination), &scenario, run.coordination, {&run}});
+        }
+        return result;
+      }();
+      return report::samples_csv(sides);
+    }
+    case Format::kOpenMetrics: return report::openmetrics(runs);
+    case Format::kPerfetto: return report::perfetto(runs);
+    case Format::kMermaid: return mermaid(runs);
+  }
+  return {};
+}
+
+/// True if a second time gives the same.
+bool same_again(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
+  bool same = true;
+  const std::vector<RunResult> again = run_all(scenario, runs.front().seed, arguments);
+  for (std::size_t i = 0; i < again.size(); ++i) {
+    if (again[i].digest == runs[i].digest || interrupted()) continue;
+    same = false;
+    std::fprintf(stderr,
+                 "kraftsim: not deterministic: %s ended in digest %s, then in %s\nreproduce  kraftsim diff %s "
+                 "--coordination %s --seed %llu%s\n",
+                 line(runs[i].coordination).c_str(), kraft::hex(runs[i].digest).c_str(),
+                 kraft::hex(again[i].digest).c_str(), scenario::shell_word(scenario.path).c_str(),
+                 line(runs[i].coordination).c_str(), static_cast<unsigned long long>(runs[i].seed),
+                 scenario.arguments.c_str());
+  }
+  return same;
+}
+
+int run_main(const Arguments& arguments) {
+  const Scenario scenario = load(arguments, operands(arguments).front());
+  const std::uint64_t seed = arguments["seed"].as<Seed>().value;
+  const bool prints_trace = arguments.count("trace") > 0 && arguments["trace"].as<std::string>() == "-";
+  const std::optional<OutputFile> trace = prints_trace ? std::nullopt : output(arguments, "trace");
+  const std::optional<OutputFile> page = html(arguments);
+  if (flag(arguments, "events") && !page) throw UsageError("--events is for --html FILE; without a page use --trace");
+  const std::optional<OutputFile> dirs = output(arguments, "log-dirs", OutputFile::Mode::kDirectory);
+  if (dirs) expect_log_dirs(scenario, dirs->path());
+  const std::string command = fmt::format("kraftsim run {} --seed {}{}{}", scenario::shell_word(scenario.path), seed,
+                                          said_coordination(arguments), scenario.arguments);
+  announce(arguments, command);
+  warn(arguments, scenario);
+  const scenario::Replay& saved = scenario.replay;
+  const bool is_another = saved.seed != seed || saved.shuffle_ties != flag(arguments, "shuffle-ties");
+  if (!saved.invariant.empty() && is_another) {
+    announce(arguments, fmt::format("the file was saved for another run, which broke {}: kraftsim replay {}",
+                                    saved.invariant, scenario::shell_word(scenario.path)));
+  }
+  if (format(arguments) == Format::kMermaid && scenario.coordination.size() > 1) {
+    throw UsageError("--format mermaid draws one run: choose it with --coordination kraft, or zookeeper");
+  }
+  watch_for_interrupt();
+  const std::vector<RunResult> runs = run_all(scenario, seed, arguments);
+  if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
+  print(result_text(scenario, runs, arguments));
+  if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
+  if (dirs) write_log_dirs(runs, dirs->path());
+  if (page) {
+    std::vector<std::string> events;
+    for (const RunResult& run : runs) {
+      if (flag(arguments, "events")) events.push_back(report::packed_events(run));
+    }
+    page->write(report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
+  }
+  if (interrupted()) {
+    std::fputs("kraftsim: interrupted; the last run above is not complete\n", stderr);
+    return kInterrupted;
+  }
+  if (flag(arguments, "check-determinism") && !same_again(scenario, runs, arguments)) return kNotDeterministic;
+  return interrupted() ? kInterrupted : exit_code(runs);
+}
+
+}  // namespace
+
+Command run_command() {
+  return {
+      .name = "run",
+      .summary = "run one scenario with one seed and tell what happened",
+      .operands = "FILE",
+      .least = 1,
+      .most = 1,
+      .help = "Runs a scenario once, on KRaft, on ZooKeeper or on both, as the scenario says. Prints what happened\n"
+              "to the cluster and what its clients noticed, then the numbers. The same scenario and seed give the\n"
+              "same run, to the byte, on every machine. (Only kraftsim replay, diff, shrink and explain use the\n"
+              "\"replay\" of a file.)\n\n"
+              "A line of --trace: time since the scenario's time 0, #event<-#its cause, node (- for none), kind\n"
+              "(message, timer, disk, process, connection, fault, workload, note), and what happened.\n\n"
+              "  kraftsim run scenarios/election_leader_killed.json\n"
+              "  kraftsim run scenarios/demo.json --seed 7 --coordination zookeeper\n"
+              "  kraftsim run scenarios/demo.json --set /cluster/brokers/count=15 --format json\n"
+              "  kraftsim run scenarios/demo.json --table roles\n"
+              "  kraftsim run scenarios/demo.json --html demo.html   (a picture of it, to look around in)\n"
+              "  kraftsim run scenarios/demo.json --html demo.html --events   (each event, with what caused it)\n"
+              "  kraftsim run scenarios/election_leader_killed.json --log-dirs disks\n"
+              "  kraftsim run scenarios/demo.json --format openmetrics   (Kafka's own metrics, for Prometheus)\n"
+              "  kraftsim run scenarios/demo.json --format perfetto > run.json   (to open in ui.perfetto.dev)\n"
+              "  kraftsim run scenarios/election_leader_killed.json --coordination kraft --format mermaid\n"
+              "                                          (a sequence diagram, which Markdown shows)\n"
+              "  kraftsim run scenarios/demo.json --coordination kraft --trace trace.txt",
+      .options = run_options,
+      .run = run_main,
+  };
+}
+
+}  // namespace kraftsim::cli

@@ -1,0 +1,127 @@
+// Lines of fields; a field is quoted when it must be. Every table has one header and the same fields in every line, so
+// that whatever reads it needs no options.
+#include "sim/report/data/csv.hpp"
+
+#include <fmt/format.h>
+
+#include "core/base/check.hpp"
+#include "sim/experiment/frame.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+std::string number(const std::optional<std::int64_t>& value) { return value ? fmt::format("{}", *value) : ""; }
+
+/// count, mean, min, p50, p90, p99, max.
+std::string quantiles(const measure::Sorted& samples) {
+  const auto mean = samples.mean();
+  return fmt::format("{},{},{},{},{},{},{}", samples.count(), mean ? mean_data(*mean) : "", number(samples.min()),
+                     number(samples.quantile(500'000)), number(samples.quantile(900'000)),
+                     number(samples.quantile(990'000)), number(samples.max()));
+}
+
+/// The columns that qualify those of quantiles(), each with a leading comma.
+std::string qualifier_names(const std::string& prefix) {
+  std::string names = "," + csv_field(prefix + "status") + "," + csv_field(prefix + "open");
+  for (const AtLeast& one : lower_bounds_of({})) names += "," + csv_field(prefix + at_least_name(one.statistic));
+  return names;
+}
+
+std::string qualifiers(const Samples& samples) {
+  const std::size_t open = samples.observed.open();
+  std::string fields =
+      !samples.recorded ? ",not recorded," : fmt::format(",{},{}", open > 0 ? "lower bound" : "", open);
+  for (const AtLeast& one : lower_bounds_of(samples.observed)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
+  return fields;
+}
+
+}  // namespace
+
+std::string csv_field(std::string_view text) {
+  if (text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string(text);
+  std::string quoted = "\"";
+  for (const char c : text) quoted += c == '"' ? std::string("\"\"") : std::string(1, c);
+  return quoted + '"';
+}
+
+std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts) {
+  std::string csv = "side,coordination,seed,metric,unit,sample\n";
+  for (const Side& side : sides) {
+    const std::string prefix = fmt::format("{},{}", csv_field(side.label), line(side.coordination));
+    for (const scenario::RunResult* run : side.runs) {
+      for (const measure::Metric& metric : measure::metrics()) {
+        if (!facts.shows(metric)) continue;
+        for (const std::int64_t sample : metric.samples(run->measures)) {
+          csv += fmt::format("{},{},{},{},{}\n", prefix, run->seed, metric.name, line(metric.unit), sample);
+        }
+        for (const measure::Sample& sample : metric.observed(run->measures)) {
+          if (!sample.open) continue;
+          csv += fmt::format("{},{},{},{},{}\n", prefix, run->seed, at_least_name(metric.name), line(metric.unit),
+                             sample.value);
+        }
+      }
+    }
+  }
+  return csv;
+}
+
+std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts) {
+  std::string csv;
+  for (const PointValue& value : sides.front().side->point) csv += csv_field(value.name) + ",";
+  csv += "side,coordination,metric,unit,per,count,mean,min,p50,p90,p99,max" + qualifier_names("") + "\n";
+  for (const Summary& summary : sides) {
+    std::string point;
+    for (const PointValue& value : summary.side->point) point += csv_field(value.value) + ",";
+    for (const Samples& samples : summary.metrics) {
+      if (!exists(*samples.metric, *summary.side) || !facts.shows(*samples.metric)) continue;
+      csv += fmt::format("{}{},{},{},{},{},{}\n", point, csv_field(summary.side->label),
+                         line(summary.side->coordination),
+                         samples.metric->name, line(samples.metric->unit), samples.metric->per,
+                         quantiles(samples.all) + qualifiers(samples));
+    }
+  }
+  return csv;
+}
+
+std::string compare_csv(const std::vector<Summary>& sides, double error) {
+  ENSURE_GE(sides.size(), 2U);
+  std::string csv = "metric,unit,per";
+  for (const Summary& summary : sides) {
+    for (const std::string_view column : {"count", "mean", "min", "p50", "p90", "p99", "max"}) {
+      csv += "," + csv_field(fmt::format("{} {}", summary.side->label, column));
+    }
+  }
+  for (std::size_t i = 1; i < sides.size(); ++i) {
+    for (const std::string_view column : {"pairs", "difference", "difference_low", "difference_high", "ks"}) {
+      const bool alone = sides.size() == 2;
+      csv += "," + (alone ? std::string(column) : csv_field(fmt::format("{} {}", sides[i].side->label, column)));
+    }
+  }
+  for (const Summary& summary : sides) csv += qualifier_names(summary.side->label + " ");
+  csv += '\n';
+  for (const measure::Metric& metric : measure::metrics()) {
+    csv += fmt::format("{},{},{}", metric.name, line(metric.unit), metric.per);
+    for (const Summary& summary : sides) csv += "," + quantiles(summary[metric.name]);
+    for (std::size_t i = 1; i < sides.size(); ++i) {
+      const Difference d = difference(sides[0], sides[i], metric, error);
+      csv += fmt::format(",{}", d.pairs);
+      csv += d.mean ? fmt::format(",{},{},{}", mean_data(d.mean->mean), mean_data(d.mean->low), mean_data(d.mean->high))
+                    : ",,,";
+      csv += d.ks ? fmt::format(",{:.6f}", *d.ks) : ",";
+    }
+    for (const Summary& summary : sides) csv += qualifiers(summary.of(metric.name));
+    csv += '\n';
+  }
+  return csv;
+}
+
+std::string metrics_csv() {
+  std::string csv = "name,unit,per,what,kafka\n";
+  for (const measure::Metric& metric : measure::metrics()) {
+    csv += fmt::format("{},{},{},{},{}\n", metric.name, line(metric.unit), metric.per, csv_field(metric.what),
+                       csv_field(metric.kafka));
+  }
+  return csv;
+}
+
+}  // namespace kraftsim::report

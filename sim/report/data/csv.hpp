@@ -1,0 +1,26 @@
+// CSV results (RFC 4180, with a header line and \n): for spreadsheets and data frames. Numbers are as in the JSON; an
+// empty field is what JSON calls null.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/experiment/summary.hpp"
+#include "sim/report/data/json.hpp"
+
+namespace kraftsim::report {
+
+/// A field as it stands in a line: quoted when it must be.
+[[nodiscard]] std::string csv_field(std::string_view text);
+/// One line per sample: side,coordination,seed,metric,unit,sample. What `run` and `sweep --samples` print.
+[[nodiscard]] std::string samples_csv(const std::vector<Side>& sides, const SweepFacts& facts = {});
+/// One line per side and metric, with quantiles: what `sweep` prints.
+[[nodiscard]] std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts = {});
+/// One line per metric, all sides in it, and how each differs from the first: what `compare` prints. `error`: how often
+/// an interval may miss.
+[[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, double error = 0.05);
+/// The table of metrics itself: name,unit,per,what,kafka.
+[[nodiscard]] std::string metrics_csv();
+
+}  // namespace kraftsim::report

@@ -1,0 +1,478 @@
+// Objects are built in the order in which their keys are to appear. One function per object of the schema, so that the
+// two can be read side by side.
+#include "sim/report/data/json.hpp"
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "core/base/check.hpp"
+#include "core/base/digest.hpp"
+#include "core/base/overloaded.hpp"
+#include "sim/measure/tables.hpp"
+#include "sim/report/sweep_notes.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using scenario::RunResult;
+
+Json or_null(const std::optional<std::int64_t>& value) { return value ? Json(*value) : Json(); }
+Json or_null(const std::optional<std::string>& value) { return value ? Json(*value) : Json(); }
+Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
+
+std::string dump(const Json& json) {
+  // Bytes that are no UTF-8 can only come from the names in a scenario file; they are replaced, not refused.
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
+}
+
+Json build_json(const Build& build) {
+  return {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}};
+}
+
+Json scenario_json(const scenario::Scenario& scenario) {
+  return {{"name", scenario.name}, {"hash", kraft::hex(scenario.hash)}};
+}
+
+Json quantiles_json(const measure::Sorted& samples) {
+  return {{"count", samples.count()},
+          {"p50", or_null(samples.quantile(500'000))},
+          {"p90", or_null(samples.quantile(900'000))},
+          {"p99", or_null(samples.quantile(990'000))},
+          {"max", or_null(samples.max())}};
+}
+
+Json name_json(const std::optional<cluster::NodeId>& node, cluster::Coordination coordination) {
+  return node ? Json(cluster::name(*node, coordination)) : Json();
+}
+
+Json failover_json(const measure::Failover& failover, cluster::Coordination coordination,
+                   std::span<const cluster::Phase> phases_told) {
+  Json phases = Json::object();
+  for (const cluster::Phase phase : phases_told) {
+    const auto& reached = failover.at(phase);
+    phases[line(phase)] = reached ? Json(reached->count()) : Json();
+  }
+  return {{"fault", text_or_null(failover.fault)},
+          {"fault_at_ns", kraft::nanos(failover.fault_at)},
+          {"cause", text_or_null(failover.cause)},
+          {"epochs", failover.epochs},
+          {"elections", failover.elections},
+          {"leader", name_json(failover.leader, coordination)},
+          {"phases", std::move(phases)}};
+}
+
+Json markers_json(const check::MarkerCounts& counts) {
+  Json json = Json::object();
+  for (std::size_t i = 0; i < check::kMarkers; ++i) json[check::marker_names()[i].name] = counts[i];
+  return json;
+}
+
+Json story_json(const RunResult& run) {
+  Json story = Json::array();
+  for (const measure::Entry& entry : run.measures.story) {
+    Json nodes = Json::array();
+    for (const cluster::NodeId node : entry.nodes) nodes.push_back(cluster::name(node, run.coordination));
+    story.push_back(Json{{"at_ns", kraft::nanos(entry.at)},
+                         {"kind", line(entry.kind)},
+                         {"nodes", std::move(nodes)},
+                         {"text", entry.text},
+                         {"cause", entry.cause ? Json(*entry.cause) : Json()},
+                         {"duration_ns", entry.duration ? Json(entry.duration->count()) : Json()},
+                         {"open", entry.open},
+                         {"count", or_null(entry.count)},
+                         {"total", or_null(entry.total)},
+                         {"reasons", reasons_json(entry.reasons, run.coordination)}});
+  }
+  return story;
+}
+
+/// Each table of the timeline, as a list of its rows.
+Json timeline_json(const RunResult& run) {
+  Json timeline = Json::object();
+  for (const measure::TableCard& table : measure::tables()) {
+    if (!table.timeline) continue;
+    Json& rows = timeline[table.name] = Json::array();
+    for (std::size_t row = 0; row < table.rows(run.measures); ++row) {
+      Json json = Json::object();
+      for (const measure::ColumnCard& column : columns_of(table)) {
+        json[column.name] = visit(
+            kraft::overloaded{[&](measure::NumberOf value) { return or_null(value(run.measures, row)); },
+                              [&](measure::TextOf value) { return Json(value(run.measures, row)); }},
+            column.value);
+      }
+      rows.push_back(std::move(json));
+    }
+  }
+  return timeline;
+}
+
+Json unavailable_json(const measure::Unavailable& unavailable) {
+  return {{"controller", unavailable.controller.count()},
+          {"controller_longest", unavailable.controller_longest.count()},
+          {"changes", unavailable.changes.count()},
+          {"changes_longest", unavailable.changes_longest.count()},
+          {"write_gap", unavailable.write_gap.count()},
+          {"partitions", unavailable.partitions.count()},
+          {"partitions_longest", unavailable.partitions_longest.count()},
+          {"commits", unavailable.controller.count()}};  // deprecated
+}
+
+/// The metrics with a value that was still growing at the end, each with the largest such value.
+Json lower_bounds_json(const measure::Measures& measures) {
+  Json bounds = Json::object();
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.so_far == nullptr) continue;
+    std::optional<std::int64_t> largest;
+    for (const measure::Sample& sample : metric.observed(measures)) {
+      if (sample.open) largest = std::max(largest.value_or(0), sample.value);
+    }
+    if (largest) bounds[metric.name] = *largest;
+  }
+  return bounds;
+}
+
+Json not_modelled_json(const measure::Measures& measures) {
+  Json notes = Json::array();
+  for (const measure::NotModelled& gap : measures.not_modelled) {
+    notes.push_back(Json{{"mechanism", gap.mechanism}, {"text", gap.text}});
+  }
+  return notes;
+}
+
+Json one_run_json(const RunResult& run) {
+  const bool violated = run.verdict == scenario::Verdict::kViolated;
+  Json failovers = Json::array();
+  for (const auto& failover : run.measures.failovers) {
+    failovers.push_back(failover_json(failover, run.coordination, phases_of(run.coordination)));
+  }
+  Json ensemble = Json::array();
+  for (const auto& failover : run.measures.ensemble) {
+    ensemble.push_back(failover_json(failover, run.coordination, ensemble_phases()));
+  }
+  Json expectations = Json::array();
+  for (const scenario::ExpectationResult& expectation : run.expect) {
+    expectations.push_back(Json{{"text", expectation.text},
+                                {"observed_ns", or_null(expectation.observed_ns)},
+                                {"observed", text_or_null(expectation.observed)},
+                                {"held", expectation.held ? Json(*expectation.held) : Json()},
+                                {"lower_bound", expectation.lower_bound}});
+  }
+  Json liveness;
+  if (run.liveness) {
+    Json core = Json::array();
+    for (const cluster::NodeId node : run.liveness->core) core.push_back(node.value());
+    liveness = Json{{"began_ns", kraft::nanos(run.liveness->began)},
+                    {"bound_ns", run.liveness->bound.count()},
+                    {"core", std::move(core)},
+                    {"took_ns", run.liveness->took ? Json(run.liveness->took->count()) : Json()}};
+  }
+  const measure::Measures& measures = run.measures;
+  const auto quantiles = [](const std::vector<std::int64_t>& samples) {
+    return quantiles_json(measure::Sorted(samples));
+  };
+  return {{"coordination", line(run.coordination)},
+          {"verdict", line(run.verdict)},
+          {"invariant", or_null(run.invariant)},
+          {"detail", text_or_null(run.detail)},
+          {"violated_at_ns", violated ? Json(kraft::nanos(run.violated_at)) : Json()},
+          {"digest", kraft::hex(run.digest)},
+          {"events", run.events},
+          {"simulated_ns", run.simulated.count()},
+          {"ended_ns", (run.simulated - run.began.value_or(kraft::Time{}).time_since_epoch()).count()},
+          {"wall_ns", run.wall.count()},
+          {"summary", measures.summary},
+          {"story", story_json(run)},
+          {"failovers", std::move(failovers)},
+          {"ensemble_failovers", std::move(ensemble)},
+          {"timeline", timeline_json(run)},
+          {"commit_latency_ns", quantiles(measures.commit.total_ns)},
+          {"commit_latency_by_time_ns",
+           {{"before", quantiles_json(commit_latency(measures, measure::When::kBefore))},
+            {"during", quantiles_json(commit_latency(measures, measure::When::kDuring))},
+            {"after", quantiles_json(commit_latency(measures, measure::When::kAfter))}}},
+          {"commit_stages_ns",
+           {{"lingered", quantiles(measures.commit.lingered_ns)},
+            {"leader_durable", quantiles(measures.commit.leader_durable_ns)},
+            {"replicated", quantiles(measures.commit.replicated_ns)}}},
+          {"operations",
+           {{"ok", measures.operations.ok},
+            {"failed", measures.operations.failed},
+            {"errors", measures.operations.errors},
+            {"latency_ns", quantiles(measures.operations.latency_ns())}}},
+          {"unavailable_ns", unavailable_json(measures.unavailable)},
+          {"partitions_unserved_most", measures.unavailable.partitions_most},
+          {"lower_bounds", lower_bounds_json(measures)},
+          {"not_modelled", not_modelled_json(measures)},
+          {"expect", std::move(expectations)},
+          {"liveness", std::move(liveness)},
+          {"markers", markers_json(run.markers)}};
+}
+
+// ---- sweeps ----
+
+Json mean_json(const std::optional<double>& mean) { return mean ? Json::parse(mean_data(*mean)) : Json(); }
+
+/// The first release listed the metrics of failovers for both modes, so they keep their keys even without samples.
+bool has_key(const measure::Metric& metric, const Side& side) {
+  return metric.per == "failover" || exists(metric, side);
+}
+
+Json metric_json(const Samples& samples, const Side& side, bool raw) {
+  Json json{{"unit", line(samples.metric->unit)},
+            {"per", samples.metric->per},
+            {"count", samples.all.count()},
+            {"mean", mean_json(samples.all.mean())},
+            {"min", or_null(samples.all.min())},
+            {"p50", or_null(samples.all.quantile(500'000))},
+            {"p90", or_null(samples.all.quantile(900'000))},
+            {"p99", or_null(samples.all.quantile(990'000))},
+            {"max", or_null(samples.all.max())},
+            {"recorded", samples.recorded},
+            {"open", samples.observed.open()}};
+  for (const auto& [statistic, bound] : lower_bounds_of(samples.observed)) {
+    if (samples.observed.open() > 0) json["at_least"][statistic] = mean_json(bound);
+  }
+  if (raw) {
+    Json lists = Json::array();
+    for (const RunResult* run : side.runs) lists.push_back(samples.metric->samples(run->measures));
+    json["samples"] = std::move(lists);
+  }
+  if (raw && samples.observed.open() > 0) {
+    for (const RunResult* run : side.runs) {
+      Json& bounds = json["open_samples"].emplace_back(Json::array());
+      for (const measure::Sample& sample : samples.metric->observed(run->measures)) {
+        if (sample.open) bounds.push_back(sample.value);
+      }
+    }
+  }
+  return json;
+}
+
+void add_caveats(Json& side, const std::vector<Caveat>& caveats) {
+  Json losses = Json::array();
+  Json gaps = Json::array();
+  for (const Caveat& caveat : caveats) {
+    if (caveat.is_loss) {
+      losses.push_back({{"metric", caveat.name},
+                        {"runs", caveat.runs},
+                        {"most", or_null(caveat.amount)},
+                        {"worst_seed", std::to_string(caveat.seed)}});
+    } else {
+      gaps.push_back({{"mechanism", caveat.name}, {"text", caveat.text}, {"runs", caveat.runs}});
+    }
+  }
+  side["losses"] = std::move(losses);
+  side["not_modelled"] = std::move(gaps);
+}
+
+Json sweep_expectations_json(const Summary& summary) {
+  Json list = Json::array();
+  for (const scenario::ExpectationResult& result : summary.expect) {
+    list.push_back({{"text", result.text},
+                    {"observed_ns", or_null(result.observed_ns)},
+                    {"observed", text_or_null(result.observed)},
+                    {"held", result.held ? Json(*result.held) : Json()},
+                    {"lower_bound", result.lower_bound}});
+  }
+  return list;
+}
+
+Json different_roles_json(const std::vector<Summary>& sides) {
+  const auto roles = [&](std::size_t side, const RolesHit& hit) {
+    return Json{{"side", side},
+                {"times", hit.times},
+                {"broker", hit.broker},
+                {"dedicated_controller", hit.dedicated_controller},
+                {"active_controller", hit.active_controller}};
+  };
+  Json list = Json::array();
+  for (const SidesDiffer& one : different_roles(sides)) {
+    list.push_back({{"fault", line(sides[one.baseline].side->scenario->faults[one.roles.baseline.fault].action)},
+                    {"baseline", roles(one.baseline, one.roles.baseline)},
+                    {"variant", roles(one.variant, one.roles.variant)},
+                    {"text", one.text}});
+  }
+  return list;
+}
+
+Json side_json(const Summary& summary, const SweepFacts& facts) {
+  const bool raw = facts.samples;
+  const Side& side = *summary.side;
+  Json metrics = Json::object();
+  for (const Samples& samples : summary.metrics) {
+    if (!has_key(*samples.metric, side) || !facts.shows(*samples.metric)) continue;
+    metrics[samples.metric->name] = metric_json(samples, side, raw);
+  }
+  Json seeds = Json::array();
+  Json failures = Json::array();
+  for (const RunResult* run : side.runs) {
+    seeds.push_back(std::to_string(run->seed));
+    if (run->verdict == scenario::Verdict::kHeld) continue;
+    failures.push_back(Json{{"seed", std::to_string(run->seed)},
+                            {"verdict", line(run->verdict)},
+                            {"invariant", or_null(run->invariant)},
+                            {"detail", text_or_null(run->detail)},
+                            {"digest", kraft::hex(run->digest)},
+                            {"reproduce", reproduce_line(*side.scenario, *run)}});
+  }
+  Json happened = Json::object();
+  for (const Happened& what : summary.happened) {
+    happened[line(what.kind)] = Json{{"runs", what.runs},
+                                     {"times", what.times},
+                                     {"longest_ns", what.longest ? Json(what.longest->count()) : Json()},
+                                     {"worst_seed", std::to_string(what.worst_seed)},
+                                     {"open", what.open}};
+  }
+  Json unmet = Json::array();
+  for (const check::Marker marker : summary.unmet) unmet.push_back(line(marker));
+  Json point = Json::object();
+  for (const PointValue& value : side.point) {
+    point[value.pointer] = Json::accept(value.value) ? Json::parse(value.value) : Json(value.value);
+  }
+  Json json{{"label", side.label},
+            {"point", std::move(point)},
+            {"scenario", scenario_json(*side.scenario)},
+            {"coordination", line(side.coordination)},
+            {"runs", side.runs.size()},
+            {"held", summary.verdicts.held},
+            {"violated", summary.verdicts.violated},
+            {"inconclusive", summary.verdicts.inconclusive},
+            {"events", summary.events},
+            {"digest", kraft::hex(summary.digest)},
+            {"failures", std::move(failures)},
+            {"happened", std::move(happened)},
+            {"markers", markers_json(summary.markers)},
+            {"unmet", std::move(unmet)}};
+  if (raw) json["sample_seeds"] = std::move(seeds);  // whose samples the lists are, in their order
+  json["metrics"] = std::move(metrics);
+  add_caveats(json, summary.caveats);
+  json["expect"] = sweep_expectations_json(summary);
+  return json;
+}
+
+Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
+  Json list = Json::array();
+  for (const Summary& side : sides) list.push_back(side_json(side, facts));
+  return {{"kraftsim", build_json(build)},
+          {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
+          {"interrupted", facts.interrupted},
+          {"sides", std::move(list)},
+          {"recorded_by", text_or_null(facts.recorded_by)}};
+}
+
+Json difference_json(const Difference& difference) {
+  const auto& mean = difference.mean;
+  return {{"pairs", difference.pairs},
+          {"mean", mean ? mean_json(mean->mean) : Json()},
+          {"low", mean ? mean_json(mean->low) : Json()},
+          {"high", mean ? mean_json(mean->high) : Json()},
+          {"ks", difference.ks ? Json(std::round(*difference.ks * 1e6) / 1e6) : Json()},
+          {"open", difference.open}};
+}
+
+}  // namespace
+
+Json reasons_json(const std::vector<cluster::Reason>& reasons, cluster::Coordination coordination) {
+  Json list = Json::array();
+  for (const cluster::Reason& reason : reasons) {
+    list.push_back(Json{{"kind", line(reason.kind)},
+                        {"request", text_or_null(reason.request)},
+                        {"key", text_or_null(reason.key)},
+                        {"error", text_or_null(reason.error)},
+                        {"timeout_ns", reason.timeout ? Json(reason.timeout->count()) : Json()},
+                        {"peer", name_json(reason.peer, coordination)}});
+  }
+  return list;
+}
+
+std::string run_json(const Build& build, const scenario::Scenario& scenario, const std::vector<RunResult>& runs) {
+  ENSURE(!runs.empty());
+  Json list = Json::array();
+  for (const RunResult& run : runs) {
+    ENSURE_EQ(run.seed, runs.front().seed);
+    list.push_back(one_run_json(run));
+  }
+  return dump({{"kraftsim", build_json(build)},
+               {"scenario", scenario_json(scenario)},
+               {"seed", std::to_string(runs.front().seed)},
+               {"runs", std::move(list)}});
+}
+
+std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
+  Json json = sweep_object(build, facts, sides);
+  json["different_roles"] = different_roles_json(sides);
+  return dump(json);
+}
+
+Json comparison_json(const std::vector<Summary>& sides, const Comparison& comparison) {
+  const auto label = [&](std::size_t side) { return title_of(*sides[side].side); };
+  const auto share = [](double value) { return std::round(value * 1e6) / 1e6; };
+  std::vector<std::string> labels;
+  for (std::size_t i = 0; i < sides.size(); ++i) labels.push_back(label(i));
+  Json looks = Json::array();
+  for (const measure::Look& look : comparison.looks) {
+    looks.push_back({{"seeds", look.seeds}, {"known", share(look.known)}});
+  }
+  Json outcomes = Json::array();
+  Json also = Json::array();
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    const Outcomes& of = comparison.outcomes[i];
+    outcomes.push_back(
+        {{"design", label(i)}, {"failover", of.failovers}, {"none", of.none}, {"unfinished", of.unfinished}});
+    for (const scenario::Contrast& one : comparison.also_different[i]) {
+      also.push_back({{"design", label(i)}, {"what", one.what}, {"baseline", one.a}, {"here", one.b}});
+    }
+  }
+  Json findings = Json::array();
+  for (const Versus& versus : comparison.versus) {
+    const measure::Judged& judged = versus.judged;
+    const auto rounded = [&](double measure::Estimate::*what) {
+      return judged.difference ? mean_json(*judged.difference.*what) : Json();
+    };
+    findings.push_back({{"design", label(versus.side)},
+                        {"metric", versus.metric->name},
+                        {"finding", line(judged.finding)},
+                        {"pairs", judged.pairs},
+                        {"mean", rounded(&measure::Estimate::mean)},
+                        {"low", rounded(&measure::Estimate::low)},
+                        {"high", rounded(&measure::Estimate::high)},
+                        {"wins", judged.better ? Json(share(*judged.better)) : Json()},
+                        {"pairs_wanted", judged.wanted},
+                        {"baseline_open", judged.baseline_open},
+                        {"design_open", judged.design_open}});
+  }
+  Json limits = Json::array();
+  for (const LimitKept& kept : comparison.limits) {
+    const Json held = kept.held ? Json(*kept.held) : Json();
+    limits.push_back({{"design", label(kept.side)}, {"limit", kept.limit}, {"kept", held}});
+  }
+  Json worst = Json::array();
+  for (const WorstRun& one : worst_runs(sides, comparison)) {
+    worst.push_back({{"design", label(one.side)},
+                     {"metric", one.metric->name},
+                     {"seed", std::to_string(one.run->seed)},
+                     {"reproduce", reproduce_line(*sides[one.side].side->scenario, *one.run)}});
+  }
+  return {{"baseline", label(0)},         {"matters", comparison.question.matters}, {"looks", std::move(looks)},
+          {"enough", comparison.enough},  {"outcomes", std::move(outcomes)},        {"findings", std::move(findings)},
+          {"limits", std::move(limits)},  {"also_different", std::move(also)},
+          {"to_be_weighed", to_be_weighed(sides, labels)},
+          {"worst", std::move(worst)},
+          {"different_roles", different_roles_json(sides)}};
+}
+
+std::string compare_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
+                         const Comparison& comparison) {
+  Json differences = Json::object();
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (!has_key(metric, *sides[0].side) || !has_key(metric, *sides[1].side)) continue;
+    differences[metric.name] = difference_json(difference(sides[0], sides[1], metric, error_of(comparison)));
+  }
+  Json json = sweep_object(build, facts, sides);
+  json["differences"] = std::move(differences);
+  json["comparison"] = comparison_json(sides, comparison);
+  return dump(json);
+}
+
+}  // namespace kraftsim::report

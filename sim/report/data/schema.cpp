@@ -1,0 +1,358 @@
+// The schema of result objects. The lists of phases and metrics come from their tables, so that a new metric is in the
+// schema without being written here; sim/report/result.schema.json is this text, committed, and a test compares them.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "sim/measure/tables.hpp"
+#include "sim/report/data/json.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json ref(std::string_view name) { return {{"$ref", fmt::format("#/$defs/{}", name)}}; }
+Json list_of(Json items) { return {{"type", "array"}, {"items", std::move(items)}}; }
+Json text() { return {{"type", "string"}}; }
+Json flag() { return {{"type", "boolean"}}; }
+Json count() { return {{"type", "integer"}, {"minimum", 0}}; }
+Json integer() { return {{"type", "integer"}}; }
+/// The type, or null.
+Json maybe(Json type) {
+  type["type"] = Json::array({type["type"], "null"});
+  return type;
+}
+/// What most values are: an integer, or null for what did not happen.
+Json value() { return ref("value"); }
+Json mean() { return {{"type", Json::array({"number", "null"})}}; }
+
+/// An object with exactly these keys, all of which are there unless named in `optional`.
+Json object(Json properties, const std::vector<std::string>& optional = {}) {
+  Json required = Json::array();
+  for (const auto& [key, value] : properties.items()) {
+    if (std::find(optional.begin(), optional.end(), key) == optional.end()) required.push_back(key);
+  }
+  return {{"type", "object"},
+          {"properties", std::move(properties)},
+          {"required", std::move(required)},
+          {"additionalProperties", false}};
+}
+
+/// An object whose keys are among `names`, with a value of one type each; with `all`, every name is there.
+Json by_name(Json names, Json type, bool all = false) {
+  Json schema{{"type", "object"}};
+  if (all) schema["minProperties"] = names.size();
+  schema["propertyNames"] = {{"enum", std::move(names)}};
+  schema["additionalProperties"] = std::move(type);
+  return schema;
+}
+
+Json quantiles() {
+  return object({{"count", count()},
+                 {"p50", value()},
+                 {"p90", value()},
+                 {"p99", value()},
+                 {"max", value()}});
+}
+
+Json phases(std::span<const cluster::Phase> told) {
+  Json names = Json::array();
+  for (const cluster::Phase phase : told) names.push_back(line(phase));
+  return by_name(std::move(names), value(), true);
+}
+
+Json markers() {
+  Json names = Json::array();
+  for (const check::MarkerName& marker : check::marker_names()) names.push_back(marker.name);
+  return by_name(std::move(names), count(), true);
+}
+
+Json coordinations() { return {{"enum", Json::array({"kraft", "zookeeper"})}}; }
+Json verdicts() { return {{"enum", Json::array({"held", "violated", "inconclusive"})}}; }
+
+Json timeline() {
+  Json lists = Json::object();
+  for (const measure::TableCard& table : measure::tables()) {
+    if (!table.timeline) continue;
+    Json columns = Json::object();
+    for (const measure::ColumnCard& column : columns_of(table)) {
+      Json& type = columns[column.name] =
+          holds_alternative<measure::TextOf>(column.value) ? text() : value();
+      type["description"] = column.what;
+    }
+    lists[table.name] = list_of(object(std::move(columns)));
+    lists[table.name]["description"] = table.what;
+  }
+  return object(std::move(lists));
+}
+
+Json run() {
+  return object({
+      {"coordination", coordinations()},
+      {"verdict", verdicts()},
+      {"invariant", maybe(text())},
+      {"detail", maybe(text())},
+      {"violated_at_ns", value()},
+      {"digest", ref("digest")},
+      {"events", count()},
+      {"simulated_ns", count()},
+      {"ended_ns", count()},
+      {"wall_ns", count()},
+      {"summary", text()},
+      {"story", list_of(ref("entry"))},
+      {"failovers", list_of(ref("failover"))},
+      {"ensemble_failovers", list_of(ref("failover"))},
+      {"timeline", timeline()},
+      {"commit_latency_ns", ref("quantiles")},
+      {"commit_latency_by_time_ns",
+       object({{"before", ref("quantiles")}, {"during", ref("quantiles")}, {"after", ref("quantiles")}})},
+      {"commit_stages_ns", object({{"lingered", ref("quantiles")},
+                                   {"leader_durable", ref("quantiles")},
+                                   {"replicated", ref("quantiles")}})},
+      {"operations",
+       object({{"ok", count()},
+               {"failed", count()},
+               {"errors", {{"type", "object"}, {"additionalProperties", count()}}},
+               {"latency_ns", ref("quantiles")}})},
+      {"unavailable_ns", object({{"controller", count()},
+                                 {"controller_longest", count()},
+                                 {"changes", count()},
+                                 {"changes_longest", count()},
+                                 {"write_gap", count()},
+                                 {"partitions", count()},
+                                 {"partitions_longest", count()},
+                                 {"commits", {{"type", "integer"}, {"deprecated", true}}}})},
+      {"partitions_unserved_most", count()},
+      {"lower_bounds", {{"type", "object"}, {"additionalProperties", count()}}},
+      {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}}))},
+      {"expect",
+       list_of(object({{"text", text()},
+                       {"observed_ns", value()},
+                       {"observed", maybe(text())},
+                       {"held", maybe(flag())},
+                       {"lower_bound", flag()}}))},
+      {"liveness", maybe(object({{"began_ns", integer()},
+                                 {"bound_ns", count()},
+                                 {"core", list_of(integer())},
+                                 {"took_ns", value()}}))},
+      {"markers", ref("markers")},
+  });
+}
+
+Json failover() {
+  return object({{"fault", maybe(text())},
+                 {"fault_at_ns", integer()},
+                 {"cause", maybe(text())},
+                 {"epochs", count()},
+                 {"elections", count()},
+                 {"leader", maybe(text())},
+                 {"phases",
+                  {{"oneOf", Json::array({phases(phases_of(cluster::Coordination::kKraft)),
+                                          phases(phases_of(cluster::Coordination::kZookeeper)),
+                                          phases(ensemble_phases())})}}}});
+}
+
+Json kinds() {
+  Json names = Json::array();
+  for (int kind = 0; kind < measure::kKinds; ++kind) names.push_back(line(static_cast<measure::Kind>(kind)));
+  return names;
+}
+
+/// The names of all of them; a result has those of its coordination.
+Json metrics() {
+  Json names = Json::array();
+  for (const measure::Metric& row : measure::metrics()) names.push_back(row.name);
+  return names;
+}
+
+Json reason() {
+  return object({{"kind", {{"enum", Json::array({"timeout", "rejection", "unreachable", "exit"})}}},
+                 {"request", maybe(text())},
+                 {"key", maybe(text())},
+                 {"error", maybe(text())},
+                 {"timeout_ns", maybe(count())},
+                 {"peer", maybe(text())}});
+}
+
+Json entry() {
+  return object({{"at_ns", integer()},
+                 {"kind", {{"enum", kinds()}}},
+                 {"nodes", list_of(text())},
+                 {"text", text()},
+                 {"cause", maybe(count())},
+                 {"duration_ns", maybe(count())},
+                 {"open", flag()},
+                 {"count", maybe(count())},
+                 {"total", maybe(count())},
+                 {"reasons", list_of(reason())}});
+}
+
+Json metric() {
+  Json pers = Json::array();
+  for (const measure::TableCard& table : measure::tables()) {
+    if (std::ranges::any_of(measure::metrics(), [&](const auto& row) { return row.per == table.per; })) {
+      pers.push_back(table.per);
+    }
+  }
+  Json at_least = Json::object();
+  for (const AtLeast& one : lower_bounds_of({})) at_least[one.statistic] = mean();
+  at_least = object(std::move(at_least));
+  at_least["description"] = "lower bounds, given the `open` intervals that had not ended; null: the statistic is exact";
+  return object({{"unit", {{"enum", Json::array({line(measure::Unit::kNanoseconds),
+                                                line(measure::Unit::kPartitionNanoseconds),
+                                                line(measure::Unit::kCount)})}}},
+                 {"per", {{"enum", std::move(pers)}}},
+                 {"count", count()},
+                 {"mean", mean()},
+                 {"min", value()},
+                 {"p50", value()},
+                 {"p90", value()},
+                 {"p99", value()},
+                 {"max", value()},
+                 {"recorded", flag()},
+                 {"open", count()},
+                 {"at_least", std::move(at_least)},
+                 {"samples", list_of(list_of(integer()))},
+                 {"open_samples", list_of(list_of(integer()))}},
+                {"at_least", "samples", "open_samples"});
+}
+
+Json side() {
+  Json failure = object({{"seed", ref("seed")},
+                         {"verdict", verdicts()},
+                         {"invariant", maybe(text())},
+                         {"detail", maybe(text())},
+                         {"digest", ref("digest")},
+                         {"reproduce", text()}});
+  Json happened = object(
+      {{"runs", count()}, {"times", count()}, {"longest_ns", value()}, {"worst_seed", ref("seed")}, {"open", count()}});
+  Json loss = object({{"metric", text()}, {"runs", count()}, {"most", value()}, {"worst_seed", ref("seed")}});
+  Json expectation = object({{"text", text()},
+                             {"observed_ns", value()},
+                             {"observed", maybe(text())},
+                             {"held", maybe(flag())},
+                             {"lower_bound", flag()}});
+  return object({{"label", text()},
+                 {"point", {{"type", "object"},
+                            {"description", "the values of a grid at this point, by JSON pointer; else empty"}}},
+                 {"scenario", ref("scenario")},
+                 {"coordination", coordinations()},
+                 {"runs", count()},
+                 {"held", count()},
+                 {"violated", count()},
+                 {"inconclusive", count()},
+                 {"events", count()},
+                 {"digest", ref("digest")},
+                 {"failures", list_of(std::move(failure))},
+                 {"happened", by_name(kinds(), std::move(happened))},
+                 {"markers", ref("markers")},
+                 {"unmet", list_of(text())},
+                 {"sample_seeds", list_of(ref("seed"))},
+                 {"metrics", by_name(metrics(), ref("metric"))},
+                 {"losses", list_of(std::move(loss))},
+                 {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}, {"runs", count()}}))},
+                 {"expect", list_of(std::move(expectation))}},
+                {"sample_seeds"});
+}
+
+Json different_roles_schema() {
+  const Json roles = object({{"side", count()},
+                             {"times", count()},
+                             {"broker", count()},
+                             {"dedicated_controller", count()},
+                             {"active_controller", count()}});
+  return list_of(object({{"fault", text()}, {"baseline", roles}, {"variant", roles}, {"text", text()}}));
+}
+
+Json comparison() {
+  const Json share{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
+  Json findings = Json::array();
+  for (const auto finding :
+       {measure::Finding::kBetter, measure::Finding::kWorse, measure::Finding::kAlike, measure::Finding::kOpen}) {
+    findings.push_back(line(finding));
+  }
+  return object(
+      {{"baseline", text()},
+       {"matters", {{"type", "number"}}},
+       {"looks", list_of(object({{"seeds", count()}, {"known", share}}))},
+       {"enough", flag()},
+       {"outcomes",
+        list_of(object({{"design", text()}, {"failover", count()}, {"none", count()}, {"unfinished", count()}}))},
+       {"findings", list_of(object({{"design", text()},
+                                    {"metric", {{"enum", metrics()}}},
+                                    {"finding", {{"enum", std::move(findings)}}},
+                                    {"pairs", count()},
+                                    {"mean", mean()},
+                                    {"low", mean()},
+                                    {"high", mean()},
+                                    {"wins", {{"type", Json::array({"number", "null"})}}},
+                                    {"pairs_wanted", count()},
+                                    {"baseline_open", count()},
+                                    {"design_open", count()}}))},
+       {"limits", list_of(object({{"design", text()}, {"limit", text()}, {"kept", maybe(flag())}}))},
+       {"also_different",
+        list_of(object({{"design", text()}, {"what", text()}, {"baseline", text()}, {"here", text()}}))},
+       {"to_be_weighed", list_of(text())},
+       {"worst", list_of(object({{"design", text()},
+                                 {"metric", {{"enum", metrics()}}},
+                                 {"seed", ref("seed")},
+                                 {"reproduce", text()}}))},
+       {"different_roles", different_roles_schema()}});
+}
+
+/// Of a sweep or, with what follows from it, of a comparison.
+Json sweep() {
+  Json difference = object({{"pairs", count()},
+                            {"mean", mean()},
+                            {"low", mean()},
+                            {"high", mean()},
+                            {"ks", {{"type", Json::array({"number", "null"})}, {"minimum", 0}, {"maximum", 1}}},
+                            {"open", count()}});
+  return object({{"kraftsim", ref("build")},
+                 {"seeds", object({{"first", ref("seed")}, {"last", ref("seed")}})},
+                 {"interrupted", flag()},
+                 {"sides", list_of(ref("side"))},
+                 {"recorded_by", maybe(text())},
+                 {"different_roles", different_roles_schema()},
+                 {"differences", by_name(metrics(), std::move(difference))},
+                 {"comparison", comparison()}},
+                {"different_roles", "differences", "comparison"});
+}
+
+}  // namespace
+
+std::string result_schema() {
+  const Json digest{{"type", "string"}, {"pattern", "^[0-9a-f]{16}$"}};
+  const Json seed{{"type", "string"}, {"pattern", "^[0-9]{1,20}$"}};
+  const Json value_or_null = maybe(integer());
+  const Json run_object = object({{"kraftsim", ref("build")},
+                                  {"scenario", ref("scenario")},
+                                  {"seed", ref("seed")},
+                                  {"runs", list_of(ref("run"))}});
+  const Json schema{
+      {"$schema", "https://json-schema.org/draft/2020-12/schema"},
+      {"title", "kraftsim result"},
+      {"description",
+       "What run, sweep and compare print with --format json. Durations are integer nanoseconds of simulated time, and "
+       "phases count from the fault; what did not happen is null."},
+      {"oneOf", Json::array({run_object, sweep()})},
+      {"$defs",
+       {{"build", object({{"version", text()}, {"commit", text()}, {"compiler", text()}})},
+        {"scenario", object({{"name", text()}, {"hash", digest}})},
+        {"value", value_or_null},
+        {"digest", digest},
+        {"seed", seed},
+        {"quantiles", quantiles()},
+        {"entry", entry()},
+        {"failover", failover()},
+        {"markers", markers()},
+        {"run", run()},
+        {"metric", metric()},
+        {"side", side()}}}};
+  return schema.dump(2) + '\n';
+}
+
+}  // namespace kraftsim::report

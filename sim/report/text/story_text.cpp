@@ -1,0 +1,150 @@
+// Choosing what to show, and laying it out in two columns: the time, and what happened.
+#include "sim/report/text/story_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <numeric>
+
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using measure::Entry;
+using measure::kKinds;
+
+constexpr std::size_t kMostLines = 14;  // beside the one for the rest
+
+/// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
+/// ends something, come last.
+int importance(const std::vector<Entry>& story, std::size_t index) {
+  using measure::Kind;
+  switch (story[index].kind) {
+    case Kind::kFault: {
+      const auto is_effect = [&](const Entry& entry) { return entry.cause == index && entry.kind != Kind::kFaultOver; };
+      return std::ranges::any_of(story, is_effect) ? 1 : 0;
+    }
+    case Kind::kControllerLost:
+    case Kind::kSessionsExpired:
+    case Kind::kBrokersFenced:
+    case Kind::kPartitionsUnserved:
+    case Kind::kWritingStood:
+    case Kind::kReadingStood:
+    case Kind::kChangesStood:
+    case Kind::kChangesHung:
+    case Kind::kVotersChange:
+    case Kind::kVoterBehind:
+    case Kind::kGaveUp:
+    case Kind::kMove:
+    case Kind::kMoveState:
+    case Kind::kMoveStood:
+    case Kind::kMoveStuck:
+    case Kind::kMoveEnded:
+    case Kind::kTopicsDeleted:
+    case Kind::kNeverStruck:
+    case Kind::kRegistrationFailed:
+    case Kind::kUncleanElection:
+    case Kind::kDamageFound: return 2;
+    case Kind::kRecordsLost:
+    case Kind::kMetadataLost: return 4;
+    case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
+    case Kind::kIsrShrunk:
+    case Kind::kPreferredElection:
+    case Kind::kController:
+    case Kind::kEnsembleLeader:
+    case Kind::kProcessEnded: return 1;
+    case Kind::kFaultOver:
+    case Kind::kIsrExpanded:
+    case Kind::kSessionsBack:
+    case Kind::kBrokersBack: return 0;
+  }
+  return 0;
+}
+
+/// Which entries to show: of each kind the one that lasted longest, then the others, and with each what set it off.
+std::vector<bool> choose(const std::vector<Entry>& story) {
+  std::vector<bool> shown(story.size(), story.size() <= kMostLines);
+  if (story.size() <= kMostLines) return shown;
+  const auto length = [&](std::size_t i) { return story[i].duration.value_or(kraft::Duration{}); };
+  std::vector<std::size_t> order(story.size());
+  std::iota(order.begin(), order.end(), 0U);
+  std::ranges::stable_sort(order, std::greater(), length);
+  std::vector<int> weight(story.size());
+  std::array<bool, kKinds> met{};
+  for (const std::size_t i : order) {
+    bool& is_met = met[static_cast<std::size_t>(story[i].kind)];
+    weight[i] = importance(story, i) + (is_met ? 0 : 2);
+    is_met = true;
+  }
+  std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) { return weight[i]; });
+  // The steps of a move are few and belong together.
+  for (std::size_t i = 0; i < story.size(); ++i) {
+    shown[i] = story[i].kind == measure::Kind::kMove || story[i].kind == measure::Kind::kMoveState;
+  }
+  std::size_t left = kMostLines;
+  for (const std::size_t i : order) {
+    for (std::optional<std::size_t> next = i; next && left > 0 && !shown[*next]; next = story[*next].cause) {
+      shown[*next] = true;
+      --left;
+    }
+  }
+  return shown;
+}
+
+/// "and between 40.0 s and 55.0 s: new active controller (12), clean stop"
+std::string rest(const std::vector<Entry>& story, const std::vector<bool>& shown) {
+  std::array<std::uint64_t, kKinds> more{};
+  std::optional<kraft::Time> from;
+  kraft::Time to{};
+  for (std::size_t i = 0; i < story.size(); ++i) {
+    if (shown[i]) continue;
+    ++more[static_cast<std::size_t>(story[i].kind)];
+    if (!from) from = story[i].at;
+    to = story[i].at;
+  }
+  if (!from) return {};
+  std::string text;
+  for (std::size_t kind = 0; kind < more.size(); ++kind) {
+    if (more[kind] == 0) continue;
+    text += (text.empty() ? "" : ", ") + title(static_cast<measure::Kind>(kind));
+    if (more[kind] > 1) text += " (" + count_text(more[kind]) + ")";
+  }
+  if (moment(*from) == moment(to)) return fmt::format("and at {}: {}", moment(to), text);
+  return fmt::format("and between {} and {}: {}", moment(*from), moment(to), text);
+}
+
+}  // namespace
+
+std::string moment(kraft::Time at) {
+  const std::int64_t ns = kraft::nanos(at);
+  const std::int64_t tenths = ((ns < 0 ? -ns : ns) + 50'000'000) / 100'000'000;
+  return fmt::format("{}{}.{} s", ns < 0 && tenths > 0 ? "-" : "", tenths / 10, tenths % 10);
+}
+
+std::string story_text(const std::vector<Entry>& story) {
+  const std::vector<bool> shown = choose(story);
+  std::size_t width = 0;
+  for (const Entry& entry : story) width = std::max(width, moment(entry.at).size());
+  std::string text;
+  const auto add = [&](const std::string& when, std::string_view what) {
+    std::string lines = paragraph(what, width + 4);
+    lines.replace(0, width + 2, fmt::format("  {:>{}}", when, width));
+    text += lines;
+  };
+  for (std::size_t i = 0; i < story.size(); ++i) {
+    if (shown[i]) add(moment(story[i].at), story[i].text);
+  }
+  if (const std::string more = rest(story, shown); !more.empty()) add("", more);
+  return text;
+}
+
+std::string not_modelled_text(const measure::Measures& measures) {
+  std::string text;
+  for (const measure::NotModelled& gap : measures.not_modelled) text += paragraph("Not modelled: " + gap.text);
+  return text;
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,264 @@
+// The report of one run, and of a failure. Reports of many runs are in text_sweep.cpp. What happened comes first, for
+// whoever has never seen this project; numbers follow below. Phases are listed in the order of their coordination and
+// all of them, so that what was not reached is seen missing.
+#include "sim/report/text/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/digest.hpp"
+#include "sim/report/text/story_text.hpp"
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+using measure::Failover;
+using scenario::RunResult;
+using scenario::Verdict;
+using enum Table::Align;
+
+std::string verdict_text(Verdict verdict, const Paint& paint) {
+  switch (verdict) {
+    case Verdict::kHeld: return paint.good(line(verdict));
+    case Verdict::kViolated: return paint.bad(line(verdict));
+    case Verdict::kInconclusive: return paint.doubtful(line(verdict));
+  }
+  return {};
+}
+
+/// Phases in time, each with the step from the one before it in the table.
+std::string phase_table(const measure::Measures& measures, std::size_t index) {
+  const Failover& failover = measures.failovers[index];
+  Table table({kLeft, kRight, kRight, kLeft});
+  table.row({"phase", "after fault", "step", "until"});
+  std::optional<std::int64_t> before = 0;
+  for (const cluster::Phase phase : phases_of(measures.coordination)) {
+    const measure::Metric& metric = measure::phase_metric(phase);
+    const auto& reached = failover.at(phase);
+    if (!reached) {
+      const auto so_far = metric.sample(measures, index);
+      table.row({line(phase), so_far ? "> " + duration_text(so_far->value) : "-", "", std::string(metric.what)});
+      continue;
+    }
+    const std::int64_t at = reached->count();
+    const std::int64_t step = at - before.value_or(at);
+    table.row({line(phase), duration_text(at), (step < 0 ? "" : "+") + duration_text(step), std::string(metric.what)});
+    before = at;
+  }
+  return table.text(4);
+}
+
+std::string failover_text(const measure::Measures& measures, std::size_t index) {
+  const Failover& failover = measures.failovers[index];
+  std::string head = fmt::format("failover {}: {} at {}", index + 1,
+                                 failover.fault.empty() ? "without a fault, detected" : failover.fault,
+                                 duration_text(kraft::nanos(failover.fault_at)));
+  if (!failover.cause.empty()) head += "; cause: " + failover.cause;
+  if (failover.elections > 1) head += fmt::format("; {} elections", failover.elections);
+  return paragraph(head, 2) + phase_table(measures, index);
+}
+
+std::string latencies_text(const measure::Measures& measures) {
+  Table table({kLeft, kRight, kRight, kRight, kRight, kRight});
+  table.row({"latency", "count", "p50", "p90", "p99", "max"});
+  const auto row = [&](std::string name, const measure::Sorted& samples) {
+    if (samples.count() == 0) return;
+    table.row({std::move(name), count_text(samples.count()), duration_text(samples.quantile(500'000)),
+               duration_text(samples.quantile(900'000)), duration_text(samples.quantile(990'000)),
+               duration_text(samples.max())});
+  };
+  for (const std::string_view name : {"commit_lingered", "commit_leader_durable", "commit_replicated",
+                                      "commit_latency"}) {
+    row(std::string(name), measure::Sorted(measure::find_metric(name)->samples(measures)));
+  }
+  const auto during = measure::commit_latency(measures, measure::When::kDuring);
+  const auto after = measure::commit_latency(measures, measure::When::kAfter);
+  if (during.count() + after.count() > 0) {
+    row("  before the first fault", measure::commit_latency(measures, measure::When::kBefore));
+    row("  during faults", during);
+    row("  after faults", after);
+  }
+  if (const measure::Censored took(measure::find_metric("operation_latency")->observed(measures)); took.count() > 0) {
+    const auto cell = [&](std::uint32_t millionths) {
+      const measure::Sample sample = *took.quantile(millionths);
+      return (sample.open ? "> " : "") + duration_text(sample.value);
+    };
+    table.row({"operation_latency", count_text(took.count()), cell(500'000), cell(900'000), cell(990'000),
+               cell(1'000'000)});
+  }
+  return table.text(2);
+}
+
+/// "operations: 258 succeeded, 4 failed (REQUEST_TIMED_OUT 3, NOT_CONTROLLER 1)".
+std::string operations_text(const measure::Operations& operations) {
+  if (operations.ok + operations.failed + operations.unanswered == 0) return {};
+  std::string errors;
+  for (const auto& [error, count] : operations.errors) {
+    errors += (errors.empty() ? " (" : ", ") + error + " " + count_text(static_cast<std::uint64_t>(count));
+  }
+  const auto waiting = static_cast<std::uint64_t>(operations.unanswered);
+  const std::string unanswered =
+      waiting == 0 ? "" : fmt::format(", {} without an answer by the end", count_text(waiting));
+  return paragraph(fmt::format("operations: {} succeeded, {} failed{}{}{}",
+                               count_text(static_cast<std::uint64_t>(operations.ok)),
+                               count_text(static_cast<std::uint64_t>(operations.failed)), errors,
+                               errors.empty() ? "" : ")", unanswered),
+                   2);
+}
+
+/// "errors after which clients tried again: NETWORK_EXCEPTION 33, NOT_LEADER_OR_FOLLOWER 12".
+std::string data_errors_text(const measure::Data& data) {
+  std::string errors;
+  for (const auto& [error, count] : data.errors) {
+    errors += fmt::format("{}{} {}", errors.empty() ? "" : ", ", error, count_text(static_cast<std::uint64_t>(count)));
+  }
+  return errors.empty() ? errors : paragraph("errors after which clients tried again: " + errors, 2);
+}
+
+std::string unavailable_text(const measure::Measures& measures) {
+  Table table({kLeft, kRight, kRight});
+  table.row({"unavailable", "longest", "total"});
+  bool any = false;
+  const auto cell = [&](std::string_view metric) {
+    const auto sample = metric.empty() ? std::nullopt : measure::find_metric(metric)->sample(measures, 0);
+    return sample ? (sample->open ? "> " : "") + duration_text(sample->value) : std::string();
+  };
+  const auto row = [&](std::string what, std::string_view longest, std::string_view sum) {
+    if (measure::find_metric(longest)->value(measures, 0).value_or(0) == 0) return;
+    table.row({std::move(what), cell(longest), cell(sum)});
+    any = true;
+  };
+  row("active controller", "unavailable_controller_longest", "unavailable_controller");
+  row("metadata changes", "unavailable_changes_longest", "unavailable_changes");
+  row("partition leaders (total: over all partitions)", "unavailable_partitions_longest", "unavailable_partitions");
+  row("a partition, for producers", "unavailable_writing_longest", "");
+  row("a partition, for consumers", "unavailable_reading_longest", "");
+  return any ? table.text(2) : "";
+}
+
+/// "active controllers: controller 2 for 11.0 s, controller 1 for 49.0 s".
+std::string terms_text(const RunResult& run) {
+  std::vector<std::pair<cluster::NodeId, kraft::Duration>> led;
+  const kraft::Time end(run.simulated - run.began.value_or(kraft::Time{}).time_since_epoch());
+  for (const measure::Term& term : run.measures.terms) {
+    auto found = std::ranges::find(led, term.controller, &std::pair<cluster::NodeId, kraft::Duration>::first);
+    if (found == led.end()) found = led.insert(found, {term.controller, {}});
+    found->second += term.to.value_or(end) - term.from;
+  }
+  std::string text;
+  for (const auto& [node, length] : led) {
+    text += fmt::format("{}{} for {}", text.empty() ? "active controllers: " : ", ",
+                        cluster::name(node, run.coordination), duration_text(length.count()));
+  }
+  return text.empty() ? text : paragraph(text, 2);
+}
+
+std::string ensemble_text(const Failover& failover, std::size_t number) {
+  std::string text = fmt::format("failover {} of the ensemble itself: {} at {}", number,
+                                 failover.fault.empty() ? "without a fault, detected" : failover.fault,
+                                 duration_text(kraft::nanos(failover.fault_at)));
+  for (const cluster::Phase phase : ensemble_phases()) {
+    const auto& reached = failover.at(phase);
+    text += fmt::format("{} {} after {}", phase == ensemble_phases().front() ? ";" : ",", line(phase),
+                        duration_text(reached ? std::optional(reached->count()) : std::nullopt));
+  }
+  return paragraph(text, 2);
+}
+
+std::string observed_text(const scenario::ExpectationResult& expectation) {
+  return expectation.observed.empty() ? duration_text(expectation.observed_ns) : expectation.observed;
+}
+
+std::string expectations_text(const RunResult& run, const Paint& paint) {
+  std::string text;
+  for (const scenario::ExpectationResult& expectation : run.expect) {
+    const char* const unknown = expectation.observed.empty() ? "no sample" : "undecided";
+    const std::string mark = !expectation.held  ? paint.doubtful(unknown)
+                             : *expectation.held ? paint.good("ok")
+                                                 : paint.bad("not met");
+    text += fmt::format("  expected: {}; observed: {}: {}\n", expectation.text,
+                        observed_text(expectation), mark);
+  }
+  return text;
+}
+
+std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Coordination coordination) {
+  if (liveness.core.empty()) return {};
+  const std::string how = liveness.took ? "they worked again after " + duration_text(liveness.took->count())
+                                        : "they did not recover";
+  return paragraph(fmt::format("liveness: {} healed at {}; {} (bound {})", cluster::names(liveness.core, coordination),
+                               duration_text(kraft::nanos(liveness.began)), how, duration_text(liveness.bound.count())),
+                   2);
+}
+
+/// What clients went through comes first: that every promise was kept is no success if nobody could work.
+std::string head_text(const RunResult& run, const Paint& paint) {
+  std::string text = paragraph(title(run.coordination) + ": " + run.measures.summary + ".");
+  text += "Invariants and expectations: " + verdict_text(run.verdict, paint) +
+          (run.invariant ? " (" + *run.invariant + ")" : "") + ".\n";
+  if (!run.detail.empty()) text += paragraph(run.detail, 2);
+  text += not_modelled_text(run.measures);
+  if (run.measures.story.empty()) return text;
+  return text + '\n' + story_text(run.measures.story);
+}
+
+std::string one_run_text(const RunResult& run, const Paint& paint) {
+  const measure::Measures& measures = run.measures;
+  std::string text = head_text(run, paint) + "\nIn detail\n";
+  if (measures.failovers.empty()) text += "  no failover\n";
+  for (std::size_t i = 0; i < measures.failovers.size(); ++i) text += failover_text(measures, i);
+  for (std::size_t i = 0; i < measures.ensemble.size(); ++i) text += ensemble_text(measures.ensemble[i], i + 1);
+  text += terms_text(run);
+  text += unavailable_text(measures);
+  text += latencies_text(measures);
+  text += operations_text(measures.operations);
+  if (measures.zookeeper_behind > 0) {
+    const auto behind = static_cast<std::uint64_t>(measures.zookeeper_behind);
+    text += paragraph(fmt::format("ZooKeeper was up to {} behind KRaft while both were written to",
+                                  count_text(behind, "record", "records")),
+                      2);
+  }
+  text += data_errors_text(measures.data);
+  if (run.liveness) text += liveness_text(*run.liveness, run.coordination);
+  text += markers_text(run.markers, 2);
+  text += expectations_text(run, paint);
+  return text + fmt::format("  {} simulated, {}, digest {}\n", duration_text(run.simulated.count()),
+                            count_text(run.events, "event", "events"), kraft::hex(run.digest));
+}
+
+}  // namespace
+
+std::string failure_text(const Build& build, const scenario::Scenario& scenario, const RunResult& run,
+                         const TextOptions& options) {
+  const Paint paint(options.colour);
+  const bool violated = run.verdict == Verdict::kViolated;
+  std::string text = fmt::format("{}  {}  {}  seed={}", violated ? paint.bad("FAIL") : paint.doubtful("INCONCLUSIVE"),
+                                 scenario.path, line(run.coordination), run.seed);
+  // A broken expectation has no moment of its own.
+  text += violated && run.invariant ? fmt::format("  at t={}\n", line(run.violated_at)) : "\n";
+  if (run.invariant) text += fmt::format("  invariant  {}\n", *run.invariant);
+  if (!run.detail.empty()) text += fmt::format("  detail     {}\n", run.detail);
+  for (const scenario::ExpectationResult& expectation : run.expect) {
+    if (expectation.held == true) continue;
+    text += fmt::format("  expected   {}; observed: {}\n", expectation.text, observed_text(expectation));
+  }
+  text += fmt::format("  digest     {} after {}\n", kraft::hex(run.digest), count_text(run.events, "event", "events"));
+  text += fmt::format("  build      kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
+  return text + fmt::format("  reproduce  {}\n", reproduce_line(scenario, run));
+}
+
+std::string run_text(const Build& build, const scenario::Scenario& scenario, const std::vector<RunResult>& runs,
+                     const TextOptions& options) {
+  const Paint paint(options.colour);
+  std::string text = fmt::format("seed {}\n{}\n", runs.front().seed, paint.bold(scenario.name));
+  text += paragraph(scenario.description);
+  for (const RunResult& run : runs) text += '\n' + one_run_text(run, paint);
+  for (const RunResult& run : runs) {
+    if (run.verdict != Verdict::kHeld) text += '\n' + failure_text(build, scenario, run, options);
+  }
+  return text;
+}
+
+}  // namespace kraftsim::report
