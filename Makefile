@@ -26,7 +26,7 @@ bench: ## the speed of the engine, the full stack, sweeps and clusters of 2,000,
 figures: ## published and measured results reproduced: ours beside theirs; pictures in build/figures
 	@tools/setup
 	@tools/build release kraftsim
-	@/usr/bin/python3 tools/figures
+	@/usr/bin/python3 tools/validation/figures
 
 coverage: ## run the C++ tests with coverage on; fails below 90 % of the lines of core/
 	@tools/setup
@@ -39,7 +39,7 @@ fuzz: ## fuzz every reader of foreign bytes; TIME=600 seconds each
 campaign: ## look for a broken invariant: SEEDS=100000 runs of each crash_*, election_* and partition_* scenario; JOBS=2
 	@tools/setup
 	@tools/build release kraftsim
-	@tools/campaign --seeds $(or $(SEEDS),100000) --jobs $(or $(JOBS),2)
+	@tools/validation/campaign --seeds $(or $(SEEDS),100000) --jobs $(or $(JOBS),2)
 
 try: ## after a change of the protocol: build, hunt for TIME=60 seconds, end with a named failure and a minimal scenario
 	@tools/setup
@@ -47,11 +47,11 @@ try: ## after a change of the protocol: build, hunt for TIME=60 seconds, end wit
 
 mutants: ## plant each known bug and hunt it; rewrites docs/mutants.md. SAMPLE=2 takes two, chosen by the commit
 	@tools/setup
-	@tools/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
+	@tools/validation/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
 
 determinism: ## compare digests between g++ -O3, g++ -O0 and clang -O2, twice each, and through forks
 	@tools/setup
-	@tools/determinism
+	@tools/validation/determinism
 
 web: ## the playground, a page that holds the simulator: build/web; SERVE=1 hands it out on http://127.0.0.1:8000
 	@tools/web $(if $(SERVE),--serve)

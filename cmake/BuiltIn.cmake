@@ -23,7 +23,7 @@ kraftsim_texts(KRAFTSIM_PROFILES ${profiles})
 kraftsim_texts(KRAFTSIM_FIRST_PROJECT ${first_project}/cluster.kraftsim.json ${first_project}/test_cluster.py
                ${first_project}/.github/workflows/cluster.yml ${first_project}/.gitlab-ci.yml)
 # What real clusters took to move from ZooKeeper, which a plan stands beside its simulated lengths.
-set(trials ${PROJECT_SOURCE_DIR}/tests/figures/data/kafka_migration.json)
+set(trials ${PROJECT_SOURCE_DIR}/data/kafka_migration.json)
 file(READ ${trials} KRAFTSIM_MIGRATION_TRIALS)
 set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${trials})
 # A report is one file, so that the scripts which the page names stand in it.

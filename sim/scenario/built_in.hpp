@@ -17,7 +17,7 @@ struct BuiltIn {
 [[nodiscard]] const std::vector<BuiltIn>& built_in_profiles();
 /// The files of a project that tests its cluster, by path: python/examples/property_tests. `kraftsim init` writes them.
 [[nodiscard]] const std::vector<BuiltIn>& first_project();
-/// tests/figures/data/kafka_migration.json: moves of real clusters from ZooKeeper to KRaft, by tools/migration.
+/// data/kafka_migration.json: moves of real clusters from ZooKeeper to KRaft, by tools/real_cluster/migration.
 [[nodiscard]] std::string_view migration_trials();
 /// sim/report/html/page.html, which shows a run.
 [[nodiscard]] std::string_view report_page();

@@ -12,7 +12,7 @@ namespace {
 
 /// Standard errors between 0 and a difference that is found in 95 % of comparisons at 5 %: the normal distribution's
 /// quantiles at 97.5 and 95 %. It is to be 80 % at least although the scatter itself is estimated from few seeds, and
-/// although a design that is 10 % worse is measured by its own mean (tools/null_check).
+/// although a design that is 10 % worse is measured by its own mean (tools/validation/null_check).
 constexpr double kFound = 1.959964 + 1.644854;
 constexpr double kError = 0.05;
 

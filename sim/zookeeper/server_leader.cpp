@@ -258,7 +258,7 @@ void Server::leader_timer(Time now, Leading& leading, Effects& fx) {
 }
 
 /// After a pause all threads of the leader wake at once, and their order decides what happens to the sessions. The
-/// probabilities were measured on a real ensemble (tools/figures/ensemble_pause.py).
+/// probabilities were measured on a real ensemble (tools/validation/figures/ensemble_pause.py).
 void Server::resume(Time now, Leading& leading) {
   // Pings and reconnects that wait in the sockets renew their sessions if they are read before SessionTracker runs.
   if (rng_.chance(1, 3)) leading.tracker_resumes = now + Duration(1);

@@ -1,6 +1,6 @@
 """Interleavings that once broke something: on the code as it is, each of them holds.
 
-They are scenarios that planted bugs were shrunk to (tools/mutants --corpus), or that found a real one. A file's "replay"
+They are scenarios that planted bugs were shrunk to (tools/validation/mutants --corpus), or that found a real one. A file's "replay"
 says with which seed it is run and what it broke then.
 """
 from __future__ import annotations

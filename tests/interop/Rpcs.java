@@ -1,5 +1,5 @@
 // Prints requests and answers as Kafka's own classes write them, in every flexible version, with something in each
-// field: java -cp "$(tools/kafka_jars)/*" tests/interop/Rpcs.java CreateAcls DeleteAcls ...
+// field: java -cp "$(tools/real_cluster/kafka_jars)/*" tests/interop/Rpcs.java CreateAcls DeleteAcls ...
 // The lines have the form of those that were captured between real nodes (README.md).
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;

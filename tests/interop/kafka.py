@@ -20,15 +20,15 @@ class Kafka:
     """Keeps settings and logs of its nodes in `folder`, and ends them when the block does."""
 
     def __init__(self, folder: Path, controllers: tuple[int, ...], *pom: Path):
-        fetched = subprocess.run([ROOT / "tools/kafka_jars", *pom], stdout=subprocess.PIPE, text=True)
+        fetched = subprocess.run([ROOT / "tools/real_cluster/kafka_jars", *pom], stdout=subprocess.PIPE, text=True)
         if fetched.returncode != 0 or not shutil.which("java"):
             print("skipped: there is no real Kafka here. It takes Java, and Maven to fetch Kafka's jars")
             sys.exit(SKIPPED)
         self.folder = folder
         self.voters = ",".join(f"{node}@127.0.0.1:{port(node)}" for node in controllers)
         self.java = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx400m",
-                     f"-Dlog4j2.configurationFile={ROOT}/tools/measure/log4j2.xml",
-                     f"-Dlog4j.configuration=file:{ROOT}/tools/migration/log4j.properties"]  # before 4.0
+                     f"-Dlog4j2.configurationFile={ROOT}/tools/real_cluster/measure/log4j2.xml",
+                     f"-Dlog4j.configuration=file:{ROOT}/tools/real_cluster/migration/log4j.properties"]  # before 4.0
         self.jars = ["-cp", f"{fetched.stdout.strip()}/*"]
         self.nodes: dict[int, subprocess.Popen] = {}
 

@@ -29,7 +29,7 @@ def test_it_holds(repository):
 def test_it_finds_a_planted_bug(repository):
     module = repository / "build/mutants/modules" / BUG
     if not module.exists():
-        pytest.skip(f"no module with a planted bug here; 'tools/mutants {BUG} --module' builds one")
+        pytest.skip(f"no module with a planted bug here; 'tools/validation/mutants {BUG} --module' builds one")
     done = run_example(repository, module)
     assert done.returncode == 1, done.stdout
     assert "AcknowledgedIsCommitted" in done.stdout

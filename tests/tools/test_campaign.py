@@ -1,4 +1,4 @@
-"""tools/campaign: a violated run fails it and is printed with its command; every seed is asked for once."""
+"""tools/validation/campaign: a violated run fails it and is printed with its command; every seed is asked for once."""
 from __future__ import annotations
 
 import os

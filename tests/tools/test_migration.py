@@ -1,11 +1,11 @@
-"""What tools/migration reads from the controllers' logs. The cluster itself takes a quiet machine and minutes: not here."""
+"""What tools/real_cluster/migration reads from the controllers' logs. The cluster itself takes a quiet machine and minutes: not here."""
 from __future__ import annotations
 
 import importlib.util
 import sys
 from pathlib import Path
 
-PATH = Path(__file__).resolve().parents[2] / "tools/migration/__main__.py"
+PATH = Path(__file__).resolve().parents[2] / "tools/real_cluster/migration/__main__.py"
 spec = importlib.util.spec_from_file_location("migration", PATH)
 migration = importlib.util.module_from_spec(spec)
 sys.modules["migration"] = migration

@@ -18,7 +18,7 @@ TABLE = ROOT / "docs" / "mutants.json"
 
 
 def tool():
-    """tools/mutants as a module."""
+    """tools/validation/mutants as a module."""
     loader = importlib.machinery.SourceFileLoader("mutants", str(ROOT / "tools" / "mutants"))
     module = importlib.util.module_from_spec(importlib.util.spec_from_loader("mutants", loader))
     loader.exec_module(module)

@@ -943,7 +943,7 @@ class Planner {
         shell("get /migration"), fix(Remedy::kRestartActiveController));
   }
 
-  /// Tried on a real cluster, as all that can go wrong here: tests/figures/data/kafka_migration_lost_answers.json.
+  /// Tried on a real cluster, as all that can go wrong here: data/kafka_migration_lost_answers.json.
   [[nodiscard]] std::string write_incomplete_topic_anew() const {
     return fmt::format("Find it: {} lists a znode \"state\" for each partition of the others. {}",
                        shell("ls -R /brokers/topics"), fix(Remedy::kRewriteIncompleteTopic, {shell(), "TOPIC"}));

@@ -2,7 +2,7 @@
 // its settings and commands, its signs of success and the way back.
 //
 // Source: Kafka 3.9, docs/ops.html ("ZooKeeper to KRaft Migration"), KRaftMigrationDriver and QuorumControllerMetrics;
-// KIP-866. What a real migration showed beyond that is in tests/figures/data/kafka_migration.json. How long steps take
+// KIP-866. What a real migration showed beyond that is in data/kafka_migration.json. How long steps take
 // is not known here: whoever runs simulations fills it in. sim/ops/migration/render.hpp shows it.
 #pragma once
 

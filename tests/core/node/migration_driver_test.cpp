@@ -354,7 +354,7 @@ TEST_CASE("a setting is written whether ZooKeeper has it or not") {
   CHECK(bench.driver.is_up_to_date());
 }
 
-// All three on a real cluster: tests/figures/data/kafka_migration_lost_answers.json.
+// All three on a real cluster: data/kafka_migration_lost_answers.json.
 
 TEST_CASE("who does not hear that it has written writes no more, and the next leader goes on") {
   Bench bench;

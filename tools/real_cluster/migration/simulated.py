@@ -18,7 +18,7 @@ MUCH = 0.3  # of the CPUs: a trial counts for nothing while others took so much 
 
 # The cluster of this tool: everything on one machine with two cores. A node starts as fast as there. It runs until
 # everything is copied.
-SCENARIO = {"version": 1, "name": "real_migration", "description": "What tools/migration does to a real cluster.",
+SCENARIO = {"version": 1, "name": "real_migration", "description": "What tools/real_cluster/migration does to a real cluster.",
             "duration": "120s", "coordination": "migration", "profile": "loopback-kafka-3.9.1",
             "migration": {"last_step": "migrating_brokers", "restart": {"uniform": ["10s", "13s"]}},
             "cluster": {"machines": [{"nodes": ["*"], "cores": 2}],

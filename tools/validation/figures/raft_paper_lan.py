@@ -41,7 +41,7 @@ class Curve:
 
 
 def published() -> dict:
-    return json.loads((ROOT / "tests/figures/data/raft_paper_lan.json").read_text())["ranges"]
+    return json.loads((ROOT / "data/raft_paper_lan.json").read_text())["ranges"]
 
 
 def trials(path: Path = TRIALS) -> dict[str, np.ndarray]:

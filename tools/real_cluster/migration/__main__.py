@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 """Migrates a real Kafka cluster on this machine from ZooKeeper to KRaft, again and again, and says how long each part took.
 
-    /usr/bin/python3 tools/migration --partitions 1200 --trials 10 --out trials.json
-    /usr/bin/python3 tools/migration --partitions 1200 --roll-back-from brokers_kraft
-    /usr/bin/python3 tools/migration --partitions 40 --lose-answers
-    /usr/bin/python3 tools/migration --compare tests/figures/data/kafka_migration.json
+    /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --trials 10 --out trials.json
+    /usr/bin/python3 tools/real_cluster/migration --partitions 1200 --roll-back-from brokers_kraft
+    /usr/bin/python3 tools/real_cluster/migration --partitions 40 --lose-answers
+    /usr/bin/python3 tools/real_cluster/migration --compare data/kafka_migration.json
 
 The cluster is Kafka 3.9.1 with three brokers and three ZooKeeper servers; three controllers join it. Each trial begins with
 a new copy of it and goes through the procedure of Kafka's own documentation (3.9, "ZooKeeper to KRaft Migration") with
@@ -12,7 +12,7 @@ Kafka's own tools: controllers, a first roll of the brokers, the metadata, a sec
 Kafka's jars, 6 GB of memory, and a machine that does nothing else; how much else it did stands in the result. A trial with
 1,200 partitions takes some four minutes. Exit code 1: a trial failed, and its logs stay in the folder.
 
-What it writes has the form of tests/figures/data/kafka_migration.json, and trials are added to those that are there.
+What it writes has the form of data/kafka_migration.json, and trials are added to those that are there.
 """
 from __future__ import annotations
 
@@ -299,7 +299,7 @@ class Migration:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/migration", description=__doc__,
+    parser = argparse.ArgumentParser(prog="tools/real_cluster/migration", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--partitions", type=int, default=1200, help="a multiple of 4")
     parser.add_argument("--trials", type=int, default=1)

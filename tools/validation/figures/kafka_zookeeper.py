@@ -1,7 +1,7 @@
 """A real Kafka cluster on a real ZooKeeper ensemble, that ensemble alone, and the same simulated.
 
 Three brokers of Kafka 3.9.1, three servers of ZooKeeper 3.8 and 1,201 partitions on one 2-core machine. What was
-measured is in tests/figures/data, trial by trial (kafka_zookeeper.json, zookeeper.json). A number is a median, held to
+measured is in data, trial by trial (kafka_zookeeper.json, zookeeper.json). A number is a median, held to
 15 % or to the 95 % interval of the measured one where that is wider.
 
 One profile, loopback-kafka-3.9.1, serves all cases. Its service times come from what the ensemble alone does in a
@@ -23,8 +23,8 @@ NAME = "kafka_zookeeper"
 SEEDS = 300
 MEDIAN_PERCENT = 15
 NEVER_POINTS = 45  # what happened in none of five trials may still happen in so many of a hundred
-KAFKA = ROOT / "tests/figures/data/kafka_zookeeper.json"
-ALONE = ROOT / "tests/figures/data/zookeeper.json"
+KAFKA = ROOT / "data/kafka_zookeeper.json"
+ALONE = ROOT / "data/zookeeper.json"
 FAULTS = {
     "kill_controller": {"crash": {"node": "active_controller"}},
     "pause_broker_4s": {"pause": {"node": "broker:any", "for": "4s"}},

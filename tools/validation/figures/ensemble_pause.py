@@ -1,6 +1,6 @@
 """The leader of a real ZooKeeper ensemble is paused under three Kafka 3.9.1 brokers, and the same is simulated.
 
-tools/migration/ensemble_pause.py recorded the trials. The fraction of brokers that lose their session must agree within
+tools/real_cluster/migration/ensemble_pause.py recorded the trials. The fraction of brokers that lose their session must agree within
 25 points: the brokers of one trial mostly share their outcome, so 8 to 16 trials give a standard error of 10 to 13
 points. The two probabilities in Server::resume were chosen from an earlier series on the same machine.
 """
@@ -25,7 +25,7 @@ NAME = "ensemble_pause"
 SEEDS = 300
 MEDIAN_PERCENT = 15
 LOST_POINTS = 25
-MEASURED = ROOT / "tests/figures/data/kafka_ensemble_pause.json"
+MEASURED = ROOT / "data/kafka_ensemble_pause.json"
 CONNECTED = r"message (\d+)->{} ConnectResponse \w+ session=[1-9a-f]"
 
 

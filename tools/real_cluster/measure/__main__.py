@@ -1,13 +1,13 @@
 #!/usr/bin/python3
 """Measures a real Kafka cluster on this machine: a fault strikes its leader again and again, and the logs tell the rest.
 
-    sudo /usr/bin/python3 tools/measure pause_leader_10s --trials 10 --out trials.json
+    sudo /usr/bin/python3 tools/real_cluster/measure pause_leader_10s --trials 10 --out trials.json
 
-The cluster is the one that `tools/figures kafka_loopback` compares with: Kafka 4.1.1, or 3.9.1 where the case says so, two
+The cluster is the one that `tools/validation/figures kafka_loopback` compares with: Kafka 4.1.1, or 3.9.1 where the case says so, two
 brokers, every time-out at its default, all on the loopback, and a client that changes a topic every 50 ms. Cases of brokers have three of these, which
 all hold a topic, and producers and a consumer instead. It needs Java 17, Maven for Kafka's jars, iptables for the cuts,
 and a machine that does nothing else. A trial takes some 20 to 40 s. Exit code 1: nothing was measured.
-What it prints has the form of a case in tests/figures/data/kafka_loopback_more.json, or in kafka_data.json.
+What it prints has the form of a case in data/kafka_loopback_more.json, or in kafka_data.json.
 """
 from __future__ import annotations
 
@@ -234,7 +234,7 @@ def moment(line: str) -> float | None:
 
 
 def numbers(folder: Path, controllers: range, trials: list[dict]) -> dict[str, list]:
-    """What the logs say of each trial, ms after the fault, in the form of tests/figures/data/kafka_loopback.json."""
+    """What the logs say of each trial, ms after the fault, in the form of data/kafka_loopback.json."""
     logs = {node: [(at, line) for line in (folder / f"{node}.log").read_text(errors="replace").splitlines()
                    if (at := moment(line)) is not None] for node in (*controllers, *BROKERS[:2])}
     acknowledged = [int(line) for line in (folder / "acknowledged.txt").read_text().split()]
@@ -257,7 +257,7 @@ def numbers(folder: Path, controllers: range, trials: list[dict]) -> dict[str, l
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/measure", description=__doc__.splitlines()[0],
+    parser = argparse.ArgumentParser(prog="tools/real_cluster/measure", description=__doc__.splitlines()[0],
                                      formatter_class=argparse.RawDescriptionHelpFormatter,
                                      epilog="\n".join(f"{name}: {case.what}" for name, case in CASES.items()))
     parser.add_argument("case", choices=CASES, metavar="CASE", help="one of those below")

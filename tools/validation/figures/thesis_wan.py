@@ -1,7 +1,7 @@
 """Raft's election on a simulated WAN, as in Ongaro's thesis, by our KRaft replica under the Raft papers' time-outs.
 
 Six curves; the one metric is the start of the leadership that lasted. The scenario of a curve is
-scenarios/thesis_wan_<curve>.json; the published numbers are in tests/figures/data/thesis_wan.json.
+scenarios/thesis_wan_<curve>.json; the published numbers are in data/thesis_wan.json.
 """
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Curve:
 
 
 def published() -> dict:
-    return json.loads((ROOT / "tests/figures/data/thesis_wan.json").read_text())["curves"]
+    return json.loads((ROOT / "data/thesis_wan.json").read_text())["curves"]
 
 
 def run(judge: Judge, seeds: int, jobs: int) -> list[Curve]:

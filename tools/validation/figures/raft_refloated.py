@@ -41,7 +41,7 @@ class Curve:
 
 
 def published() -> dict:
-    return json.loads((ROOT / "tests/figures/data/raft_refloated.json").read_text())["variants"]
+    return json.loads((ROOT / "data/raft_refloated.json").read_text())["variants"]
 
 
 def run(judge: Judge, seeds: int, jobs: int) -> list[Curve]:

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Reproduces the figures and holds them to their bounds; exit code 1 if a bound is missed.
 
-    python3 tools/figures [figure ...] [--seeds N] [--jobs N] [--out DIR]
+    python3 tools/validation/figures [figure ...] [--seeds N] [--jobs N] [--out DIR]
 
 Without --seeds each figure takes as many as its bounds were set for; with fewer, the bounds are widened by the sampling
 error of the smaller sample (judge.py says how). The program is build/release/sim/cli/kraftsim or KRAFTSIM_BIN.
@@ -23,13 +23,13 @@ FIGURES = {figure.NAME: figure for figure in (thesis_wan, raft_paper_lan, raft_r
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/figures", description=__doc__.splitlines()[0])
+    parser = argparse.ArgumentParser(prog="tools/validation/figures", description=__doc__.splitlines()[0])
     parser.add_argument("figure", nargs="*", help=f"of {', '.join(FIGURES)}; all if none is named")
     parser.add_argument("--seeds", type=int, help="fewer than each figure's own number")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--out", type=Path, default=ROOT / "build/figures", help="where the PNG files go")
     parser.add_argument("--extract", type=Path, metavar="FILE",
-                        help="instead: make tests/figures/data/kafka_loopback.json anew from a file of measurements")
+                        help="instead: make data/kafka_loopback.json anew from a file of measurements")
     args = parser.parse_args()
     if args.extract:
         kafka_loopback.write_extract(args.extract)

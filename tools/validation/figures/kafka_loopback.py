@@ -1,8 +1,8 @@
 """A real Kafka cluster on the loopback of one machine, and the same configuration simulated.
 
 Three isolated controllers and two brokers of Kafka 4.1.1, every timing property at its default, a client that writes
-every 50 ms. What was measured is in tests/figures/data/kafka_loopback.json, trial by trial, and in
-kafka_loopback_more.json what tools/measure added to it. The simulated side declares
+every 50 ms. What was measured is in data/kafka_loopback.json, trial by trial, and in
+kafka_loopback_more.json what tools/real_cluster/measure added to it. The simulated side declares
 one profile of service times, and one background load for the trials that had one, and draws nothing from a result.
 
 A number is the median over trials and over seeds. It is held to 15 %, or to the 95 % interval of the measured median
@@ -32,8 +32,8 @@ SPLIT_POINTS = 12
 KS_AFTER_KILL = 0.25
 PAUSE_MS = 3_000
 
-MEASURED = ROOT / "tests/figures/data/kafka_loopback.json"
-MORE = ROOT / "tests/figures/data/kafka_loopback_more.json"  # by tools/measure
+MEASURED = ROOT / "data/kafka_loopback.json"
+MORE = ROOT / "data/kafka_loopback_more.json"  # by tools/real_cluster/measure
 SOURCE = ROOT.parent / "shared/data/kafka-4.1.1-kraft.json"  # where it came from; not part of the project
 
 # Our name of a number: theirs. What there is one of per broker has a field for each.
@@ -44,7 +44,7 @@ PER_RUN = {"heartbeats_found": 2}  # samples of ours in one failover: both broke
 GAP = {"write_gap": ["write_gap_through_brokers_ms"]}
 FAILOVER = {**RAFT, **GAP, **FOUND}
 
-AGAIN = dict.fromkeys(("active", "write_gap", "heartbeats_found"), [])  # tools/measure uses our names
+AGAIN = dict.fromkeys(("active", "write_gap", "heartbeats_found"), [])  # tools/real_cluster/measure uses our names
 
 
 def _strikes(fault: dict) -> dict:
