@@ -28,7 +28,7 @@ file(READ ${trials} KRAFTSIM_MIGRATION_TRIALS)
 set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${trials})
 # A report is one file, so that the scripts which the page names stand in it.
 file(READ ${PROJECT_SOURCE_DIR}/sim/report/html/page.html KRAFTSIM_PAGE)
-file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/report/*.js)
+file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/report/html/*.js)
 foreach(script IN LISTS scripts)
   file(READ ${script} text)
   get_filename_component(name ${script} NAME)

@@ -9,8 +9,8 @@ file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/python/bindings/*.cpp)
 if(sources)
   pybind11_add_module(_core MODULE NO_EXTRAS ${sources})
   kraftsim_together(_core 0)
-  target_link_libraries(_core PRIVATE kraftsim_sim_report)
-  # Nothing but the module's init function leaves the shared object, whatever the rooms' libraries export.
+  kraftsim_link(_core sim/report sim/output sim/ops/import sim/ops/migration sim/ops/calibrate)
+  # Nothing but the module's init function leaves the shared object, whatever the modules' libraries export.
   set_target_properties(_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
   include(CheckLinkerFlag)
   check_linker_flag(CXX -Wl,--exclude-libs,ALL KRAFTSIM_CAN_EXCLUDE_LIBS)

@@ -9,7 +9,7 @@ file(GLOB_RECURSE inputs ${watch} ${root}/core/*.?pp ${root}/sim/*.?pp ${root}/s
 set(simulator_sources)
 foreach(path IN LISTS inputs)
   file(RELATIVE_PATH name ${root} ${path})
-  if(NOT name MATCHES "^sim/(cli|report|tools|web)/")
+  if(NOT name MATCHES "^sim/(cli|experiment|explain|ops|output|report|web)/")
     list(APPEND simulator_sources ${path})
   endif()
 endforeach()

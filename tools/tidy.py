@@ -17,41 +17,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Callable, Iterable, Iterator, NamedTuple
 
-# ---- The architecture: room -> the rooms it may include, besides itself ----------------------------------------------
+# ---- The architecture: module -> the modules it may include, besides itself ------------------------------------------
 # sim/zookeeper is the control group of every comparison: it shares the world with KRaft and none of its code.
-_ALL = ("core/base", "core/protocol", "core/records", "core/raft", "core/metadata", "core/node",
-        "sim/engine", "sim/world", "sim/cluster", "sim/data", "sim/kraft", "sim/zookeeper",
-        "sim/migration", "sim/check", "sim/measure", "sim/scenario", "sim/ops", "sim/report", "sim/cli", "sim/web")
-
-
-def _above(room: str) -> tuple[str, ...]:
-    return _ALL[:_ALL.index(room)]
-
-
-MAY_INCLUDE: dict[str, tuple[str, ...]] = {
-    "core/base": (),
-    "core/protocol": ("core/base",),
-    "core/records": ("core/base", "core/protocol"),
-    "core/raft": ("core/base", "core/records"),
-    "core/metadata": ("core/base", "core/protocol", "core/records"),
-    "core/node": ("core/base", "core/protocol", "core/records", "core/raft", "core/metadata"),
-    "sim/engine": ("core/base",),
-    "sim/world": ("core/base", "sim/engine"),
-    "sim/cluster": ("core/base", "sim/engine", "sim/world"),
-    "sim/data": ("core/base", "sim/engine", "sim/world", "sim/cluster"),
-    "sim/kraft": ("core/base", "core/records", "core/raft", "core/metadata", "core/node", "sim/engine", "sim/world",
-                  "sim/cluster", "sim/data"),
-    "sim/zookeeper": ("core/base", "sim/engine", "sim/world", "sim/cluster", "sim/data"),
-    "sim/migration": _above("sim/migration"),
-    "sim/check": _above("sim/check"),
-    "sim/measure": _above("sim/measure"),
-    "sim/scenario": _above("sim/scenario"),
-    "sim/ops": ("core/base", "core/metadata", "core/node", "core/protocol", "core/records", "sim/engine",
-                  "sim/cluster", "sim/scenario"),
-    "sim/report": _above("sim/report"),
-    "sim/cli": _above("sim/cli"),
-    "sim/web": ("core/base", "sim/cluster", "sim/scenario", "sim/report"),
-}
+MODULE_TABLE = "cmake/modules.json"
+MAY_INCLUDE: dict[str, list[str]] = json.loads((Path(__file__).resolve().parent.parent / MODULE_TABLE).read_text())
+_ALL = tuple(MAY_INCLUDE)
 VERSION_HEADER = "kraftsim_version.hpp"
 MAY_INCLUDE_VERSION = ("sim/report",)
 
@@ -68,10 +38,10 @@ class Ban:
     reason: str
     instead: str
     rooms: tuple[str, ...] = _ALL
-    exceptions: dict[str, str] = field(default_factory=dict)  # room -> why it may
+    exceptions: dict[str, str] = field(default_factory=dict)  # file -> why it may
 
-    def applies_to(self, room: str) -> bool:
-        return room in self.rooms and room not in self.exceptions
+    def applies_to(self, file: str) -> bool:
+        return room_of(file) in self.rooms and file not in self.exceptions
 
 
 def _ban(rule: str, pattern: str, reason: str, instead: str, rooms: tuple[str, ...] = _ALL,
@@ -99,13 +69,23 @@ BANS: tuple[Ban, ...] = (
          r"\b(?:system_clock|steady_clock|high_resolution_clock|clock_gettime|gettimeofday|timespec_get)\b"
          r"|(?<![\w.>])time\s*\(\s*(?:nullptr|NULL|0|&)|\bstd::clock\s*\(|__(?:DATE|TIME|TIMESTAMP)__",
          "real time is not part of a run", "the `now` that is passed in",
-         exceptions={"sim/cli": "shows progress", "sim/scenario": "reports wall_ns and enforces time limits"}),
+         exceptions={"sim/cli/progress.hpp": "shows progress",
+                     "sim/cli/commands/shrink.cpp": "enforces a time limit",
+                     "sim/cli/commands/swarm.cpp": "enforces a time limit",
+                     "sim/cli/commands/storage.cpp": "dates the files of a real node",
+                     "sim/run/run.cpp": "reports wall_ns",
+                     "sim/run/simulation.cpp": "reports wall_ns"}),
     _ban("getenv", r"\b(?:secure_)?getenv\b", "the environment is not part of a run", "a flag or a scenario key",
-         exceptions={"sim/cli": "decides about colour and annotations"}),
+         exceptions={"sim/cli/common.cpp": "decides about colour",
+                     "sim/cli/commands/swarm.cpp": "decides about annotations"}),
     _ban("threads",
          r"\bstd::(?:jthread|thread|async|this_thread|(?:\w+_)?mutex|condition_variable\w*|future|promise)\b",
-         "one run is one thread", "parallel runs, which sim/scenario starts",
-         exceptions={"sim/cli": "starts sweeps and handles interrupts", "sim/scenario": "runs seeds in parallel"}),
+         "one run is one thread", "sim/support/threads.hpp",
+         exceptions={"sim/support/machine/threads.cpp": "runs seeds in parallel",
+                     "sim/support/machine/input_registry.cpp": "is called from parallel runs",
+                     "sim/output/output_file.cpp": "is called from parallel runs",
+                     "sim/cli/progress.hpp": "is updated by parallel runs",
+                     "sim/cli/many.cpp": "counts the progress of parallel runs"}),
     _ban("thread-local", r"\bthread_local\b", "state outside the copyable simulation", "a member"),
     _ban("pointer-cast", r"\breinterpret_cast\b|\bu?intptr_t\b", "addresses differ between runs; casts read padding",
          "std::bit_cast, std::byte spans, or an id"),
@@ -142,7 +122,7 @@ FILE_ACCESS: tuple[FileAccess, ...] = (
 OTHER_RULES: dict[str, str] = {
     "file-write": "only OutputFile refuses to replace an input, and writes atomically",
     "file-read": "only a file that is read through text_file.hpp is protected from being overwritten",
-    "layers": "a file may include its own room and those the table at the top of tidy.py lists",
+    "layers": f"a file may include its own module and those that {MODULE_TABLE} lists for it",
     "static": "a variable outside the copyable simulation survives a fork and leaks between runs; constexpr may stay",
     "header-comment": "every file opens with what it is, why it has this shape, and what it must not know",
     "pragma-once": "every header opens with it",
@@ -256,7 +236,8 @@ class Excuses:
 
 # ---- The checks ------------------------------------------------------------------------------------------------------
 def room_of(path: str) -> str:
-    return "/".join(path.split("/")[:2])
+    nested = "/".join(path.split("/")[:3])
+    return nested if nested in MAY_INCLUDE else "/".join(path.split("/")[:2])
 
 
 def _line_of(text: str, offset: int) -> int:
@@ -266,7 +247,7 @@ def _line_of(text: str, offset: int) -> int:
 def check_layers(file: str, text: str) -> Iterator[Finding]:
     room = room_of(file)
     if room not in MAY_INCLUDE:
-        yield Finding(file, 1, "layers", f"'{room}' is no room; the table is at the top of tools/tidy.py")
+        yield Finding(file, 1, "layers", f"'{room}' is not a module in {MODULE_TABLE}")
         return
     code = strip_comments(text)
     for match in re.finditer(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', code, re.M):
@@ -285,9 +266,9 @@ def check_layers(file: str, text: str) -> Iterator[Finding]:
 
 
 def check_bans(file: str, text: str) -> Iterator[Finding]:
-    room, code = room_of(file), strip_literals(text)
+    code = strip_literals(text)
     for ban in BANS:
-        if ban.applies_to(room):
+        if ban.applies_to(file):
             for line in sorted({_line_of(code, match.start()) for match in ban.pattern.finditer(code)}):
                 yield Finding(file, line, ban.rule, f"{ban.reason}; use {ban.instead}")
     for line in sorted({_line_of(code, offset) for offset in static_variables(code)}):

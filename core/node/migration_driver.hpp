@@ -9,10 +9,10 @@
 // listen to that side. Each write checks that /controller_epoch and /migration are as this driver left them, so that a
 // deposed one writes nothing.
 //
-// It has the weaknesses of Kafka's, which tools/real_cluster/migration shows on a real cluster. A write whose answer is lost ends
-// its work until there is another leader: it takes itself for a deposed one. Of a change that ZooKeeper refuses, or
-// that an expired session interrupts, the rest is left out, and no broker is told of any of it. A topic of which
-// ZooKeeper has only a part stops the next leader, and every other.
+// It has the weaknesses of Kafka's, which tools/real_cluster/migration shows on a real cluster. A write whose answer is
+// lost ends its work until there is another leader: it takes itself for a deposed one. Of a change that ZooKeeper
+// refuses, or that an expired session interrupts, the rest is left out, and no broker is told of any of it. A topic of
+// which ZooKeeper has only a part stops the next leader, and every other.
 //
 // Here it differs: a topic that was deleted and created anew is deleted first. Kafka's next controller creates it
 // first, and then deletes it by its name. Kafka's gives up a change that takes the last quota of a client id or an

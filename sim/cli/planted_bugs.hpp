@@ -1,5 +1,6 @@
 // Planted bugs that were caught: which patch of tests/mutants by what, when it was last hunted. The table in the .cpp
-// is written by `tools/validation/mutants --save` and committed with it, so that the program needs neither patches nor documents.
+// is written by `tools/validation/mutants --save` and committed with it, so that the program needs neither patches nor
+// documents.
 #pragma once
 
 #include <span>

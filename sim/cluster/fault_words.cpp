@@ -62,12 +62,6 @@ std::string about(kraft::Duration length) {
   return fmt::format("{} min {} s", seconds / 60, seconds % 60);
 }
 
-std::string grouped(std::int64_t count) {
-  std::string digits = fmt::format("{}", count);
-  for (std::size_t i = digits.size(); i > 3; i -= 3) digits.insert(i - 3, ",");
-  return digits;
-}
-
 Telling::Telling(const std::vector<NodeId>& nodes, Coordination coordination, const std::string& role)
     : coordination_(coordination),
       one_(nodes.size() == 1),

@@ -10,13 +10,13 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::cluster {
 
 /// Rounded for people: "250 ms", "3.2 s", "5 min 3 s".
 [[nodiscard]] std::string about(kraft::Duration length);
-/// "1,234,567".
-[[nodiscard]] std::string grouped(std::int64_t count);
+using support::grouped;
 
 class Telling {
  public:

@@ -9,7 +9,6 @@
 
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
-#include "sim/report/data/csv.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -210,23 +209,6 @@ Frame trace_frame(const RunResult& run) {
                       column("kind", Unit::kNone, "message, timer, disk, process, connection, fault, workload or note",
                              std::move(kinds)),
                       column("text", Unit::kNone, "what happened", std::move(texts))}};
-}
-
-std::string csv(const Frame& frame) {
-  std::string text;
-  const auto separate = [&](const Column& column) { return &column == &frame.columns.back() ? '\n' : ','; };
-  for (const Column& column : frame.columns) text += csv_field(column.name) + separate(column);
-  for (std::size_t row = 0; row < frame.rows(); ++row) {
-    for (const Column& column : frame.columns) {
-      if (column.has(row)) {
-        visit(overloaded{[&](const Column::Texts& texts) { text += csv_field(texts.at(row)); },
-                              [&](const auto& numbers) { text += fmt::to_string(numbers[row]); }},
-                   column.values);
-      }
-      text += separate(column);
-    }
-  }
-  return text;
 }
 
 }  // namespace kraftsim::report

@@ -57,7 +57,4 @@ struct Frame {
 /// Every event of a traced run.
 [[nodiscard]] Frame trace_frame(const scenario::RunResult& run);
 
-/// RFC 4180, with a header line; a missing number is an empty field.
-[[nodiscard]] std::string csv(const Frame& frame);
-
 }  // namespace kraftsim::report

@@ -577,7 +577,8 @@ ObjectType liveness() {
            .what = "Who is healed. auto: a random set that is enough to serve; majority: one no larger than needed; "
                    "all: everybody."},
           {.name = "bound", .kind = Kind::kDuration, .min = 1,
-           .what = "How long that may take; by default, a bound computed from the time-outs (sim/check/liveness/liveness.hpp)."},
+           .what = "How long that may take; by default, a bound computed from the time-outs "
+                   "(sim/check/liveness/liveness.hpp)."},
       }};
 }
 

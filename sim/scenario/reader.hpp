@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
+#include "sim/support/text_file.hpp"
 
 namespace kraftsim::scenario {
 
@@ -51,8 +52,6 @@ struct ReadOptions {
 /// time 0 is drawn. None where it is drawn already, and for studies that begin with fresh timers.
 [[nodiscard]] std::optional<Override> random_start(const Scenario& scenario);
 
-/// Files above this are refused unread.
-inline constexpr std::int64_t kMaxScenarioBytes = 4 << 20;
 
 /// Throws ScenarioError.
 [[nodiscard]] Scenario read_file(const std::filesystem::path& path, const ReadOptions& options = {});

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/measure/narrative/story.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -62,7 +62,7 @@ std::string mean_text(double mean) {
   return small ? fmt::format("{:.2g}", mean) : fmt::format("{:.1f}", mean == 0 ? 0.0 : mean);  // no "-0.0"
 }
 
-std::string count_text(std::uint64_t count) { return measure::grouped(static_cast<std::int64_t>(count)); }
+std::string count_text(std::uint64_t count) { return support::grouped(static_cast<std::int64_t>(count)); }
 
 std::string count_text(std::uint64_t count, std::string_view one, std::string_view many) {
   return fmt::format("{} {}", count_text(count), count == 1 ? one : many);

@@ -12,9 +12,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/reader.hpp"
-
 namespace kraftsim::scenario {
+
+/// Files above this are refused unread.
+inline constexpr std::int64_t kMaxScenarioBytes = 4 << 20;
 
 struct TextFile {
   std::string text;

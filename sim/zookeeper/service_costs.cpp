@@ -64,10 +64,10 @@ cluster::ServiceTimes default_service_times() {
       {"controller.log_partition", Quantiles(2900ns)},
       // Of those 30 s ZooKeeper takes 12. The rest are 60,000 requests, one for each partition and broker.
       {"controller.tell", Quantiles(300us)},
-      // What a broker does was measured on the cluster of 1,201 partitions (tools/validation/figures kafka_zookeeper), where other
-      // programs took a fifth of the machine. LeaderAndIsr without news took 45 ms; 233 new followers 65 ms; 233 new
-      // leaders 320 ms, since each syncs a file. UpdateMetadata took 10 to 20 ms. From the controller's consent to the
-      // end of the session it was 1.8 s, and 0.3 s from there to the end of the process.
+      // What a broker does was measured on the cluster of 1,201 partitions (tools/validation/figures kafka_zookeeper),
+      // where other programs took a fifth of the machine. LeaderAndIsr without news took 45 ms; 233 new followers 65
+      // ms; 233 new leaders 320 ms, since each syncs a file. UpdateMetadata took 10 to 20 ms. From the controller's
+      // consent to the end of the session it was 1.8 s, and 0.3 s from there to the end of the process.
       {"broker.partition", Quantiles(12us)},
       {"broker.replica", Quantiles(37us)},
       {"broker.follow", Quantiles(200us)},
@@ -75,8 +75,9 @@ cluster::ServiceTimes default_service_times() {
       {"broker.stop", Quantiles(90ms)},
       {"broker.close_log", Quantiles(1250us)},
       {"broker.exit", Quantiles(250ms)},
-      // Measured by tools/real_cluster/migration with 40 and with 1,200 partitions: taking /controller and nothing else took 0.15 s
-      // to 0.19 s. Copying took 4.1 ms for each further topic of four partitions, 1.7 ms of which are its requests.
+      // Measured by tools/real_cluster/migration with 40 and with 1,200 partitions: taking /controller and nothing else
+      // took 0.15 s to 0.19 s. Copying took 4.1 ms for each further topic of four partitions, 1.7 ms of which are its
+      // requests.
       {"driver.state", Quantiles(140ms)},
       {"driver.topic", Quantiles(2400us)},
   };

@@ -1,5 +1,6 @@
 // Same scenario and seed, same run, to the byte: twice in one process, through a fork, and against digests committed
-// from another build. tools/validation/determinism runs this very program built by each compiler and at each optimisation level.
+// from another build. tools/validation/determinism runs this very program built by each compiler and at each
+// optimisation level.
 //
 // The golden file changes only on purpose (KRAFTSIM_UPDATE_GOLDEN=1 rewrites it), with the reason in the commit
 // message: whoever replays an old seed on the new code gets another run.

@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/validation"))
 from figures import ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge, ks_distance, quantile  # noqa: E402
 

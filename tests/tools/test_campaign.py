@@ -5,7 +5,7 @@ import os
 import subprocess
 from pathlib import Path
 
-CAMPAIGN = Path(__file__).resolve().parents[2] / "tools" / "campaign"
+CAMPAIGN = Path(__file__).resolve().parents[2] / "tools/validation/campaign"
 
 # Stands in for kraftsim: prints what a sweep of one coordination would, with seed 2500 violated, and notes its seeds.
 FAKE = """#!/usr/bin/python3

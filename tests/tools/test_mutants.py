@@ -19,7 +19,7 @@ TABLE = ROOT / "docs" / "mutants.json"
 
 def tool():
     """tools/validation/mutants as a module."""
-    loader = importlib.machinery.SourceFileLoader("mutants", str(ROOT / "tools" / "mutants"))
+    loader = importlib.machinery.SourceFileLoader("mutants", str(ROOT / "tools/validation/mutants"))
     module = importlib.util.module_from_spec(importlib.util.spec_from_loader("mutants", loader))
     loader.exec_module(module)
     return module

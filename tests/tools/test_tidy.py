@@ -31,7 +31,7 @@ def rules(root: Path, files: dict[str, str]) -> list[str]:
 
 
 def cpp(code: str, room: str = "core/raft") -> dict[str, str]:
-    return {f"{room}/x.cpp": HEADER + code + "\n"}
+    return {room if room.endswith(".cpp") else f"{room}/x.cpp": HEADER + code + "\n"}
 
 
 def named(room: str, code: str) -> object:
@@ -63,7 +63,7 @@ FIRES: dict[str, list[tuple[str, str]]] = {
     "file-read": [("sim/ops", "void f() { std::ifstream in(path); }")],
     "getenv": [("sim/scenario", 'auto f() { return std::getenv("HOME"); }')],
     "threads": [("core/node", "std::mutex f();"), ("sim/engine", "void f() { std::thread t(g); }"),
-                ("sim/report", "auto f() { return std::async(g); }")],
+                ("sim/report", "auto f() { return std::async(g); }"), ("sim/run", "std::mutex f();")],
     "thread-local": [("sim/cli", "  thread_local int depth;")],
     "pointer-cast": [("core/records", "auto f(char* p) { return reinterpret_cast<int*>(p); }"),
                      ("sim/world", "std::uintptr_t f();")],
@@ -99,6 +99,9 @@ FIRES: dict[str, list[tuple[str, str]]] = {
         ("sim/zookeeper", '#include <sim/kraft/host.hpp>'),
         ("sim/kraft", '#include "sim/zookeeper/session.hpp"'),
         ("sim/measure", '#include "sim/run/run.hpp"'),
+        ("sim/measure", '#include "sim/kraft/host.hpp"'),
+        ("sim/swarm", '#include "sim/explain/explain.hpp"'),
+        ("sim/ops/config", '#include "sim/ops/quorum/quorum.hpp"'),
         ("core/raft", '#include "../metadata/image.hpp"'),
         ("core/raft", '#include "log.hpp"'),
         ("sim/cli", '#include "kraftsim_version.hpp"'),
@@ -128,13 +131,14 @@ SILENT: dict[str, list[tuple[str, str]]] = {
     "c-rand": [("core/raft", "int f() { return rng.rand() + operand(3); }")],
     "std-hash": [("core/base", "auto f() { return digest.hash(3); }")],
     "wall-clock": [("core/node", "Time time() const;"),
-                   ("sim/cli", "auto f() { return std::chrono::steady_clock::now(); }"),
-                   ("sim/scenario", "auto f() { return std::chrono::steady_clock::now(); }")],
+                   ("sim/cli/commands/swarm.cpp", "auto f() { return std::chrono::steady_clock::now(); }"),
+                   ("sim/run/run.cpp", "auto f() { return std::chrono::steady_clock::now(); }")],
     "file-write": [("sim/cli", "void f() { page.write(text); store.rename(a); }"),
                    ("sim/zookeeper", "void Sessions::open(Time now) {}")],
     "file-read": [("sim/ops", "auto f() { return read_text_file(path); }")],
-    "getenv": [("sim/cli", 'auto f() { return std::getenv("KRAFTSIM_JOBS"); }')],
-    "threads": [("sim/scenario", "void f() { std::thread t(g); }"), ("sim/cli", "std::mutex f();"),
+    "getenv": [("sim/cli/common.cpp", 'auto f() { return std::getenv("KRAFTSIM_JOBS"); }')],
+    "threads": [("sim/support/machine/threads.cpp", "void f() { std::thread t(g); }"),
+                ("sim/cli/many.cpp", "std::mutex f();"),
                 ("sim/world", "int thread(int x);")],
     "thread-local": [("core/raft", "int f();  // no thread_local")],
     "pointer-cast": [("core/records", "auto f(int x) { return std::bit_cast<unsigned>(static_cast<int>(x)); }")],

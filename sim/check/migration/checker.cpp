@@ -212,7 +212,8 @@ void MigrationChecker::note_interrupted_topics(const MigrationCluster& cluster,
   }
 }
 
-/// Kafka's driver leaves changes out, and gets stuck, for the same reasons (tools/real_cluster/migration --lose-answers).
+/// Kafka's driver leaves changes out, and gets stuck, for the same reasons (tools/real_cluster/migration
+/// --lose-answers).
 void MigrationChecker::note_excuses(const MigrationCluster& cluster) {
   const auto has_reason = [&](NodeId controller, const std::string& topic) {
     if (cluster.migration_drivers().at(controller).has_lost_answers()) return true;

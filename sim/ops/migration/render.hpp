@@ -1,5 +1,5 @@
-// A plan for a migration (sim/ops/migration/migration_plan.hpp) as text, Markdown and JSON. It must not know what a step means:
-// all words are the plan's.
+// A plan for a migration (sim/ops/migration/migration_plan.hpp) as text, Markdown and JSON. It must not know what a
+// step means: all words are the plan's.
 #pragma once
 
 #include <string>

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
-#include "sim/experiment/frame.hpp"
+#include "core/base/overloaded.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -122,6 +122,23 @@ std::string metrics_csv() {
                        csv_field(metric.kafka));
   }
   return csv;
+}
+
+std::string csv(const Frame& frame) {
+  std::string text;
+  const auto separate = [&](const Column& column) { return &column == &frame.columns.back() ? '\n' : ','; };
+  for (const Column& column : frame.columns) text += csv_field(column.name) + separate(column);
+  for (std::size_t row = 0; row < frame.rows(); ++row) {
+    for (const Column& column : frame.columns) {
+      if (column.has(row)) {
+        visit(overloaded{[&](const Column::Texts& texts) { text += csv_field(texts.at(row)); },
+                              [&](const auto& numbers) { text += fmt::to_string(numbers[row]); }},
+                   column.values);
+      }
+      text += separate(column);
+    }
+  }
+  return text;
 }
 
 }  // namespace kraftsim::report

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/experiment/frame.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/data/json.hpp"
 
@@ -22,5 +23,7 @@ namespace kraftsim::report {
 [[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, double error = 0.05);
 /// The table of metrics itself: name,unit,per,what,kafka.
 [[nodiscard]] std::string metrics_csv();
+/// RFC 4180, with a header line; a missing number is an empty field.
+[[nodiscard]] std::string csv(const Frame& frame);
 
 }  // namespace kraftsim::report

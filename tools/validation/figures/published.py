@@ -68,7 +68,7 @@ ROWS = [
     Row("failover, 275,000 partitions", LINKEDIN, 64.8, {}, CONTROLLER_DIES | topics((11_000, 25, 3))),
 ]
 GROWTH = (20_000, 200_000, 2_000_000)  # partitions
-CALIBRATED = json.loads((Path(__file__).parents[2] / "scenarios/kafka_published.json").read_text())
+CALIBRATED = json.loads((Path(__file__).parents[3] / "scenarios/kafka_published.json").read_text())
 LARGE = {"/duration": "25m", "/cluster/zookeeper/config": {"initLimit": 60},  # or no server could lead so many
          "/network": CALIBRATED["network"], "/disk": CALIBRATED["disk"],
          "/workload": [{"clients": {"producers": 1, "acks": "1", "partitions": 100}}]}
