@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import json
+import lzma
 import sys
 from pathlib import Path
 
@@ -103,9 +104,7 @@ def test_outcome_matrix(tmp_path):
 
 
 def test_the_project_carries_what_was_measured():
-    if not kafka_loopback.SOURCE.exists():
-        pytest.skip(f"the measurement itself is not here: {kafka_loopback.SOURCE}")
-    source = json.loads(kafka_loopback.SOURCE.read_text())
+    source = json.loads(lzma.decompress(kafka_loopback.SOURCE.read_bytes()))
     assert json.loads(kafka_loopback.MEASURED.read_text()) == kafka_loopback.extract(source)
 
 

@@ -34,7 +34,7 @@ PAUSE_MS = 3_000
 
 MEASURED = ROOT / "data/kafka_loopback.json"
 MORE = ROOT / "data/kafka_loopback_more.json"  # by tools/real_cluster/measure
-SOURCE = ROOT.parent / "shared/data/kafka-4.1.1-kraft.json"  # where it came from; not part of the project
+SOURCE = ROOT / "data/kafka_loopback_trials.json.xz"  # the full measurement, of which MEASURED is an extract
 
 # Our name of a number: theirs. What there is one of per broker has a field for each.
 RAFT = {"detected": ["first_prospective_ms"], "elected": ["leader_elected_ms"], "active": ["becoming_active_ms"]}

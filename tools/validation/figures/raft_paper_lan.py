@@ -27,7 +27,7 @@ MEAN_PERCENT = 10
 KS = 0.10
 HELD = ("50-100", "100-200", "150-175", "150-200", "150-300")
 SHOWN = ("12-24", "25-50", "150-151", "150-155")  # as they come
-TRIALS = ROOT.parent / "shared/data/ongaro-2014-fig16.csv"  # the paper's single trials; KS needs them
+TRIALS = ROOT / "data/raft_paper_lan_trials.csv"  # the paper's single trials; KS needs them
 PHASE_SEED = 16  # of the moment within the heartbeat interval at which the leader is lost
 
 
@@ -35,7 +35,7 @@ PHASE_SEED = 16  # of the moment within the heartbeat interval at which the lead
 class Curve:
     label: str  # "150-300"
     published: dict
-    trials: np.ndarray  # ms; empty where the file is not at hand
+    trials: np.ndarray  # ms
     ours: np.ndarray    # ms
     sweep: Sweep
 
@@ -46,10 +46,9 @@ def published() -> dict:
 
 def trials(path: Path = TRIALS) -> dict[str, np.ndarray]:
     found: dict[str, list[float]] = defaultdict(list)
-    if path.exists():
-        with path.open() as file:
-            for label, _, ms in list(csv.reader(file))[1:]:
-                found[label].append(float(ms))
+    with path.open() as file:
+        for label, _, ms in list(csv.reader(file))[1:]:
+            found[label].append(float(ms))
     return {label: np.array(ms) for label, ms in found.items()}
 
 
@@ -65,7 +64,7 @@ def run(judge: Judge, seeds: int, jobs: int) -> list[Curve]:
     for label in (*HELD, *SHOWN):
         low, high = (int(end) for end in label.split("-"))
         result = sweep("raft_paper_lan", seeds, jobs, {"/raft_paper/timeout": [f"{low}ms", f"{high}ms"]})
-        curve = Curve(label, numbers[label], theirs.get(label, np.array([])), since_the_loss(result, low), result)
+        curve = Curve(label, numbers[label], theirs[label], since_the_loss(result, low), result)
         curves.append(curve)
         judge.fact(NAME, f"{label} ms: elections", str(curve.published["n"]), f"{len(curve.ours)} of {result.runs}", "all",
                    ok=len(curve.ours) == result.runs)
@@ -76,9 +75,7 @@ def run(judge: Judge, seeds: int, jobs: int) -> list[Curve]:
         for share in (0.5, 0.99):
             key = f"p{100 * share:g}"
             shown(judge, f"{label} ms: {key}", curve.published[key], np.quantile(curve.ours, share))
-        if not curve.trials.size:
-            judge.fact(NAME, f"{label} ms: distribution", "no trials at hand", "not compared")
-        elif label in HELD:
+        if label in HELD:
             judge.distance(NAME, f"{label} ms: distribution", curve.trials, curve.ours, KS)
         else:
             judge.fact(NAME, f"{label} ms: distribution", f"n = {len(curve.trials)}", f"n = {len(curve.ours)}",
@@ -95,8 +92,7 @@ def plot(curves: list[Curve], path) -> None:
     for axis, group in zip(axes, (HELD, SHOWN[2:]), strict=True):
         for colour, curve in zip(plots.COLOURS * 2, (curve for curve in curves if curve.label in group)):
             plots.ecdf(axis, curve.ours, color=colour, label=f"{curve.label} ms")
-            if curve.trials.size:
-                plots.ecdf(axis, curve.trials, color=colour, linestyle=":")
+            plots.ecdf(axis, curve.trials, color=colour, linestyle=":")
         axis.set(xlabel="ms until the new leader was heard (dotted: the paper's trials)", xscale="log")
         axis.legend(loc="lower right")
     axes[0].set_ylabel("share of elections")
