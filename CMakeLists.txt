@@ -97,7 +97,7 @@ target_include_directories(kraftsim_headers SYSTEM INTERFACE ${XXHASH_INCLUDE_DI
 
 kraftsim_modules(protocol MODULES core/protocol LIBS kraftsim_messages kraftsim_core_base)
 kraftsim_modules(kraft MODULES core/base core/records core/raft core/metadata core/node sim/engine sim/world sim/cluster
-                 sim/data sim/kraft)
+                 sim/data sim/kraft LIBS kraftsim_crypto)
 kraftsim_modules(models MODULES sim/zookeeper sim/migration sim/check sim/stats sim/measure)
 kraftsim_modules(analysis COLD MODULES sim/support sim/scenario sim/run sim/swarm sim/explain sim/experiment sim/report
                  LIBS Threads::Threads kraftsim_built_in kraftsim_version kraftsim_simulator_id)

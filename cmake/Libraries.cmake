@@ -1,6 +1,6 @@
 # Where the libraries come from: the system's packages; or, for a wheel that others install, the folder that
-# KRAFTSIM_LIBRARIES names. tools/wheel makes it: headers in include/, and the sources of Boost.Program_options and
-# yaml-cpp, which are compiled here, so that no shared library is needed that a user may lack.
+# KRAFTSIM_LIBRARIES names. tools/wheel makes it: headers in include/, and the sources of Boost.Program_options,
+# yaml-cpp and Mbed TLS, which are compiled here, so that no shared library is needed that a user may lack.
 set(KRAFTSIM_LIBRARIES "" CACHE PATH "Headers and sources of the libraries (tools/wheel); empty: the system's")
 
 if(KRAFTSIM_WEB)
@@ -20,6 +20,11 @@ if(KRAFTSIM_LIBRARIES)
     target_link_libraries(${name} INTERFACE kraftsim_libraries)
   endforeach()
   set(XXHASH_INCLUDE_DIR ${KRAFTSIM_LIBRARIES}/include)
+  enable_language(C)
+  file(GLOB sources ${KRAFTSIM_LIBRARIES}/mbedtls/*.c)
+  add_library(kraftsim_crypto STATIC ${sources})
+  target_compile_options(kraftsim_crypto PRIVATE -w)
+  target_include_directories(kraftsim_crypto SYSTEM PUBLIC ${KRAFTSIM_LIBRARIES}/mbedtls/include)
 endif()
 if(KRAFTSIM_LIBRARIES AND NOT KRAFTSIM_WEB)
   foreach(name program_options yaml_cpp)
@@ -38,4 +43,9 @@ if(NOT KRAFTSIM_LIBRARIES)
   find_package(nlohmann_json 3.11 REQUIRED)
   find_package(yaml-cpp 0.7 REQUIRED)
   find_path(XXHASH_INCLUDE_DIR xxhash.h REQUIRED)  # used as a header only
+  find_path(MBEDTLS_INCLUDE_DIR mbedtls/pkcs5.h REQUIRED)
+  find_library(MBEDCRYPTO_LIBRARY mbedcrypto REQUIRED)
+  add_library(kraftsim_crypto INTERFACE)
+  target_include_directories(kraftsim_crypto SYSTEM INTERFACE ${MBEDTLS_INCLUDE_DIR})
+  target_link_libraries(kraftsim_crypto INTERFACE ${MBEDCRYPTO_LIBRARY})
 endif()

@@ -1,7 +1,5 @@
-// SHA-256 and SHA-512 (FIPS 180-4), and the proof of a secret that is made with them (HMAC, RFC 2104).
-//
-// Small and plain rather than fast: a controller needs them when somebody's password changes. Our own, since the
-// package for Python brings libraries as headers only, and Debian has none of these.
+// SHA-256 and SHA-512 (FIPS 180-4), HMAC (RFC 2104) and PBKDF2 (RFC 8018), as SCRAM credentials need them.
+// Mbed TLS computes them.
 #pragma once
 
 #include <cstddef>
@@ -18,5 +16,9 @@ enum class Sha2 : std::uint8_t { k256, k512 };
 
 /// Shows of `text` that whoever sends it knows `key`.
 [[nodiscard]] std::vector<std::byte> hmac(Sha2 kind, std::span<const std::byte> key, std::span<const std::byte> text);
+
+/// A key of the hash's length: Hi() of RFC 5802.
+[[nodiscard]] std::vector<std::byte> pbkdf2(Sha2 kind, std::span<const std::byte> password,
+                                            std::span<const std::byte> salt, std::uint32_t iterations);
 
 }  // namespace kraft

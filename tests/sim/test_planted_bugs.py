@@ -74,7 +74,7 @@ def test_the_property_finds(hunt, patch, tmp_path, libraries, compiled):
     # The libraries hold the room, too, without the bug: of two definitions the linker takes the first.
     run_compiler(libraries, [f"-I{tmp_path}", str(everything), str(compiled(hunt)), "-Wl,--allow-multiple-definition",
                              "-Wl,--start-group", *map(str, libraries.glob("libkraftsim_*.a")), "-Wl,--end-group",
-                             "-lfmt", "-o", str(program)])
+                             "-lfmt", "-lmbedcrypto", "-o", str(program)])
     done = subprocess.run([program, "-tc=property: whoever is elected*,property: whatever a controller decides*"],
                           capture_output=True, text=True)
     assert done.returncode == 1, done.stdout

@@ -11,7 +11,8 @@ simulate:
   script:
     - >-
       apt-get update && apt-get install -y
-      g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev libyaml-cpp-dev
+      g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
+      libyaml-cpp-dev libmbedtls-dev
     - pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
     # Hypothesis' own profile for CI would draw the same examples every time.
     - >-

@@ -2,7 +2,6 @@
 #include "sim/ops/storage/scram.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <iterator>
 #include <sstream>
 
@@ -25,18 +24,6 @@ Bytes as_bytes(std::string_view text) {
   Bytes bytes(text.size());
   std::ranges::transform(text, bytes.begin(), [](char c) { return static_cast<std::byte>(c); });
   return bytes;
-}
-
-/// Hi() of RFC 5802: as costly to guess as there are iterations.
-Bytes salted(Sha2 function, const Bytes& password, Bytes salt, std::int32_t iterations) {
-  salt.insert(salt.end(), {std::byte{0}, std::byte{0}, std::byte{0}, std::byte{1}});
-  Bytes last = hmac(function, password, salt);
-  Bytes all = last;
-  for (std::int32_t i = 1; i < iterations; ++i) {
-    last = hmac(function, password, last);
-    std::ranges::transform(all, last, all.begin(), std::bit_xor());
-  }
-  return all;
 }
 
 [[noreturn]] void refuse_credential(const std::string& why) {
@@ -94,7 +81,8 @@ kraft::protocol::UserScramCredentialRecord read_credential(const std::string& te
   const Sha2 function = mechanism == "SCRAM-SHA-256" ? Sha2::k256 : Sha2::k512;
   const Bytes salt_bytes = pairs.contains("salt") ? decoded(pairs, "salt") : as_bytes(salt);
   const Bytes key = pairs.contains("password")
-                        ? salted(function, as_bytes(pairs.value("password")), salt_bytes, iterations)
+                        ? pbkdf2(function, as_bytes(pairs.value("password")), salt_bytes,
+                                 static_cast<std::uint32_t>(iterations))
                         : decoded(pairs, "saltedpassword");
   return kraft::metadata::credential_of({.name = pairs.value("name"),
                                          .mechanism = static_cast<std::int8_t>(function == Sha2::k256 ? 1 : 2),

@@ -33,6 +33,12 @@ TEST_CASE("hashes and proofs are those of the standards") {
         "6b56d037e05f2598bd0fd2215d6a1e5295e64f73f63f0aec8b915a985d786598");
 }
 
+TEST_CASE("PBKDF2 gives the keys of Python's hashlib") {
+  CHECK(hex(pbkdf2(Sha2::k256, bytes("password"), bytes("salt"), 4096)) ==
+        "c5e478d59288c841aa530db6845c4c8d962893a001ce4e11a4963873aa98134a");
+  CHECK(hex(pbkdf2(Sha2::k512, bytes(""), bytes(""), 2)).starts_with("a422663fda8609a1e2fd53541260edf8"));
+}
+
 TEST_CASE("a text may end anywhere in a block") {
   std::string text;
   std::string all;

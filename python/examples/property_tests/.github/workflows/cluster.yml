@@ -21,7 +21,8 @@ jobs:
           python-version: "3.12"
       - run: >-
           sudo apt-get update && sudo apt-get install -y
-          g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev libyaml-cpp-dev
+          g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
+          libyaml-cpp-dev libmbedtls-dev
       - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
       - uses: actions/cache@v4  # with it, Hypothesis begins with what failed before
         with:
