@@ -131,7 +131,7 @@ std::string csv(const Frame& frame) {
   for (std::size_t row = 0; row < frame.rows(); ++row) {
     for (const Column& column : frame.columns) {
       if (column.has(row)) {
-        visit(overloaded{[&](const Column::Texts& texts) { text += csv_field(texts.at(row)); },
+        visit(kraft::overloaded{[&](const Column::Texts& texts) { text += csv_field(texts.at(row)); },
                               [&](const auto& numbers) { text += fmt::to_string(numbers[row]); }},
                    column.values);
       }
