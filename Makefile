@@ -1,6 +1,6 @@
 # The commands people run. Each does its own set-up, and each fits on one line: what is longer is a script in tools/.
 .DEFAULT_GOAL := help
-.PHONY: help demo test trained bench figures coverage fuzz campaign try mutants determinism web docs documents sanitize format clean
+.PHONY: help demo test test-all lint nightly trained bench figures coverage fuzz campaign try mutants determinism web docs documents sanitize format clean
 
 help: ## this list
 	@echo "kraftsim: a deterministic simulator of Kafka's control plane. Start with 'make demo', then 'make test'."
@@ -12,8 +12,19 @@ demo: ## build the command and compare KRaft with ZooKeeper over 200 seeds
 	@tools/build release kraftsim
 	@tools/demo
 
-test: ## everything that must hold before a change goes in: tidy, C++ tests, Python tests
+test: ## the quick tests, C++ and Python
 	@tools/test
+	@$(if $(filter 1,$(WHOLE)),tools/test long)
+
+test-all: ## the quick tests, then the long ones: real Kafka, linters, WebAssembly, figures, documents
+	@$(MAKE) --no-print-directory test WHOLE=1
+
+lint: ## clang-format, clang-tidy, ruff, shellcheck and mypy on the files that are not exempt
+	@tools/setup lint
+	@tools/python tools/lint
+
+nightly: ## sanitizers, fuzzers, all mutants, long swarms; PARTS="fuzzers swarms" selects some
+	@tools/nightly $(PARTS)
 
 trained: ## the fastest build of the command, build/trained/sim/cli/kraftsim: for long sweeps and swarms
 	@tools/setup build
@@ -72,9 +83,9 @@ sanitize: ## run the C++ tests under AddressSanitizer and UndefinedBehaviorSanit
 	@tools/build asan-ubsan
 	@ctest --preset asan-ubsan
 
-format: ## clang-format every C++ file
-	@tools/setup format
-	@git ls-files -co --exclude-standard '*.cpp' '*.hpp' | xargs -r clang-format-19 -i
+format: ## format the C++ and Python files that are not exempt from linting
+	@tools/setup lint
+	@tools/python tools/lint --format
 
 clean: ## remove every build
 	rm -rf build

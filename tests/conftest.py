@@ -1,25 +1,25 @@
-"""Tests that take long (`pytestmark = pytest.mark.long`) are sampled: every eighth, others for each commit.
+"""Selection of tests by tier, and no skipped tests in CI.
 
-WHOLE=1 runs them all, as continuous integration does; so does naming their file.
+`make test` runs the tests without a tier marker, `make test-all` also those marked `long`, and `make nightly` those marked
+`nightly`. With CI set in the environment, a test that would be skipped fails instead.
 """
-from __future__ import annotations
 
 import os
-import subprocess
-from pathlib import Path
 
 import pytest
 
-EVERY = 8
+
+def fail_if_skipped_in_ci(report):
+    if os.environ.get("CI") and report.skipped and not hasattr(report, "wasxfail"):
+        report.outcome = "failed"
+        report.longrepr = f"CI does not skip tests. {report.longrepr[2]}"
 
 
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    whole = os.environ.get("WHOLE") == "1" or any(Path(argument.split("::")[0]).is_file() for argument in config.args)
-    long = [item for item in items if item.get_closest_marker("long")]
-    if whole or not long:
-        return
-    commit = subprocess.run(["git", "rev-parse", "HEAD"], cwd=config.rootpath, capture_output=True, text=True).stdout
-    chosen = long[int(commit[:7] or "0", 16) % EVERY::EVERY]
-    left_out = [item for item in long if item not in chosen]
-    config.hook.pytest_deselected(items=left_out)
-    items[:] = [item for item in items if item not in left_out]
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport():
+    fail_if_skipped_in_ci((yield).get_result())
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_make_collect_report():
+    fail_if_skipped_in_ci((yield).get_result())

@@ -1,6 +1,7 @@
 """The documents: what they name exists, and the commands and the Python that they show run and print what they say."""
 from __future__ import annotations
 
+import json
 import os
 import re
 import shlex
@@ -92,12 +93,11 @@ def test_the_pages_build_without_a_warning(tmp_path):
 
 
 def test_every_invariant_is_in_the_changelog():
-    cards = {name for path in (ROOT / "sim/check").glob("*.hpp")
+    cards = {name for path in (ROOT / "sim/check").rglob("*.hpp")
              for name in re.findall(r'kCard\{\s*"(\w+)"', path.read_text())}
     assert cards and all(card in (ROOT / "CHANGELOG.md").read_text() for card in cards)
 
 
 def test_the_rooms_are_those_of_the_linter():
-    listed = re.findall(r"^\| `((?:core|sim)/\w+)` \|", (ROOT / "ARCHITECTURE.md").read_text(), re.M)
-    linter = re.search(r"_ALL = \((.*?)\)", (ROOT / "tools/tidy.py").read_text(), re.S)[1]
-    assert listed == re.findall(r'"([\w/]+)"', linter)
+    listed = re.findall(r"^\| `((?:core|sim)/[\w/]+)` \|", (ROOT / "ARCHITECTURE.md").read_text(), re.M)
+    assert listed == list(json.loads((ROOT / "cmake/modules.json").read_text()))

@@ -1,6 +1,7 @@
 """Real Kafka, 4.1.1 unless a pom.xml says otherwise, for tests with it: its tools, and nodes on ports of this machine."""
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 import sys
@@ -22,8 +23,8 @@ class Kafka:
     def __init__(self, folder: Path, controllers: tuple[int, ...], *pom: Path):
         fetched = subprocess.run([ROOT / "tools/real_cluster/kafka_jars", *pom], stdout=subprocess.PIPE, text=True)
         if fetched.returncode != 0 or not shutil.which("java"):
-            print("skipped: there is no real Kafka here. It takes Java, and Maven to fetch Kafka's jars")
-            sys.exit(SKIPPED)
+            print("there is no real Kafka here. It takes Java, and Maven to fetch Kafka's jars")
+            sys.exit(1 if os.environ.get("CI") else SKIPPED)
         self.folder = folder
         self.voters = ",".join(f"{node}@127.0.0.1:{port(node)}" for node in controllers)
         self.java = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx400m",

@@ -28,12 +28,9 @@ class Hunt:
 
 HUNTS = [Hunt("sim/data", "data", "replication_test.cpp", "trio.lost() == 0"),
          Hunt("core/metadata", "check", "metadata_promises_test.cpp", "")]
-BUGS = [pytest.param(hunt, path, id=path.stem)
-        for hunt in HUNTS for path in sorted((HERE / hunt.folder / "planted").glob("*.patch"))]
-pytestmark = pytest.mark.long  # each takes 20 s to compile
-if os.environ.get("CI"):  # a quarter of them, others for each commit
-    commit = subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True).stdout or "0"
-    BUGS = BUGS[int(commit[:7], 16) % 4::4]
+# Each takes 20 s to compile, so only the first of each hunt runs for every change.
+BUGS = [pytest.param(hunt, path, id=path.stem, marks=pytest.mark.nightly if index else pytest.mark.long)
+        for hunt in HUNTS for index, path in enumerate(sorted((HERE / hunt.folder / "planted").glob("*.patch")))]
 
 
 @pytest.fixture(scope="module")

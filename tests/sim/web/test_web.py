@@ -18,13 +18,15 @@ BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"
 SITE = ROOT / "build/web"
 ALL = os.environ.get("KRAFTSIM_WEB") == "all"
 SCENARIOS = sorted(path.stem for path in (ROOT / "scenarios").glob("*.json")) if ALL else [
-    "election_leader_killed", "disk_fsync_stall_leader", "mistake_each_votes_alone"]
-SEEDS = "1,2,3" if ALL else "1"
+    "election_leader_killed", "disk_fsync_stall_leader", "mistake_each_votes_alone", "demo", "clients_broker_paused",
+    "migration_broker_old_settings"]
+SEEDS = "1,2,3"
 
 pytestmark = [pytest.mark.skipif(not (SITE / "kraftsim.wasm").exists(), reason="there is no build/web: run tools/web"),
               pytest.mark.skipif(shutil.which("node") is None, reason="there is no Node")]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_digests_are_those_of_the_native_program(scenario):
     file = f"scenarios/{scenario}.json"
@@ -39,7 +41,8 @@ def test_digests_are_those_of_the_native_program(scenario):
     assert wasm.stdout.splitlines() == native
 
 
-@pytest.mark.parametrize("browser", ["chromium", "firefox-esr"])
+@pytest.mark.parametrize("browser", [pytest.param("chromium", marks=pytest.mark.long),
+                                     pytest.param("firefox-esr", marks=pytest.mark.nightly)])
 def test_the_page_in_a_browser(browser):
     path = shutil.which(browser)
     if path is None or not (ROOT / "build/web-tools/node_modules").exists():
