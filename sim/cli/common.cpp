@@ -15,6 +15,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/ops/config/deployment.hpp"
+#include "sim/report/data/csv.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
