@@ -1,7 +1,7 @@
 """Selection of tests by tier, and no skipped tests in CI.
 
-`make test` runs the tests without a tier marker, `make test-all` also those marked `long`, and `make nightly` those marked
-`nightly`. With CI set in the environment, a test that would be skipped fails instead.
+`make test` runs the tests without a tier marker, `make test-all` also those marked `long`, and `make nightly` those
+marked `nightly`. With CI set in the environment, a test that would be skipped fails instead.
 """
 
 import os

@@ -18,8 +18,7 @@ const unsigned char* octets(std::span<const std::byte> bytes) {
 }
 
 /// `compute(algorithm, output)` writes one digest and returns Mbed TLS's error code.
-template <typename Compute>
-std::vector<std::byte> computed_digest(Sha2 kind, const Compute& compute) {
+template <typename Compute> std::vector<std::byte> computed_digest(Sha2 kind, const Compute& compute) {
   const mbedtls_md_info_t* const algorithm = algorithm_of(kind);
   std::vector<std::byte> digest(mbedtls_md_get_size(algorithm));
   const int error = compute(algorithm, static_cast<unsigned char*>(static_cast<void*>(digest.data())));

@@ -202,7 +202,10 @@ CASES = (
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory() as folder, Kafka(Path(folder), (), ROOT / "tools/real_cluster/migration/pom.xml") as kafka:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        Kafka(Path(folder), (), ROOT / "tools/real_cluster/migration/pom.xml") as kafka,
+    ):
         try:
             migration = Migration(kafka)
             migration.host.check_key_table()

@@ -5,7 +5,8 @@
         --out data/kafka_ensemble_pause.json
 
 The ensemble has tickTime=2000 and syncLimit=5, so followers leave a silent leader after 10 s. It needs Java 17 and
-Maven. A trial takes the pause plus about 20 s. `tools/validation/figures ensemble_pause` compares the model with the trials.
+Maven. A trial takes the pause plus about 20 s. `tools/validation/figures ensemble_pause` compares the model
+with the trials.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ import tempfile
 import time
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Any
 
 from real_cluster import BROKERS, SERVERS, Cluster, broker_settings, machine, one_line_each, port, server_settings
 
@@ -72,11 +74,11 @@ def current_leader(cluster: Cluster) -> int:
     return max(SERVERS, key=lambda server: cluster.lines((server,), LEADS)[-1:])
 
 
-def trial(cluster: Cluster, pause_ms: int) -> dict:
+def trial(cluster: Cluster, pause_ms: int) -> dict[str, Any]:
     restart_followers(cluster, current_leader(cluster))
     time.sleep(random.uniform(4, 10))  # independent of the phases of ticks and pings
     leader = current_leader(cluster)
-    ports = {broker: int(re.search(r":(\d+),", cluster.lines((broker,), CONNECTED)[-1][1])[1]) for broker in BROKERS}
+    ports = {broker: int(re.findall(r":(\d+),", cluster.lines((broker,), CONNECTED)[-1][1])[0]) for broker in BROKERS}
     begin = now_ms()
     cluster.processes[leader].send_signal(signal.SIGSTOP)
     time.sleep(pause_ms / 1000)
@@ -110,7 +112,9 @@ def main() -> int:
     parser.add_argument("--out", type=Path, required=True, help="the trials are added to this file")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the nodes are stopped
-    kept = json.loads(args.out.read_text()) if args.out.exists() else {**ABOUT, "machine": machine(), "trials": []}
+    kept: dict[str, Any] = (
+        json.loads(args.out.read_text()) if args.out.exists() else {**ABOUT, "machine": machine(), "trials": []}
+    )
     with tempfile.TemporaryDirectory() as scratch, Cluster(args.folder or Path(scratch)) as cluster:
         start(cluster, args.session_ms)
         for pause_ms in args.pause_ms * args.trials:

@@ -1,8 +1,8 @@
 """The leader of a real ZooKeeper ensemble is paused under three Kafka 3.9.1 brokers, and the same is simulated.
 
-tools/real_cluster/migration/ensemble_pause.py recorded the trials. The fraction of brokers that lose their session must agree within
-25 points: the brokers of one trial mostly share their outcome, so 8 to 16 trials give a standard error of 10 to 13
-points. The two probabilities in Server::resume were chosen from an earlier series on the same machine.
+tools/real_cluster/migration/ensemble_pause.py recorded the trials. The fraction of brokers that lose their session must
+agree within 25 points: the brokers of one trial mostly share their outcome, so 8 to 16 trials give a standard error of
+10 to 13 points. The two probabilities in Server::resume were chosen from an earlier series on the same machine.
 """
 
 from __future__ import annotations
@@ -14,8 +14,10 @@ from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from . import plots
 from .judge import Judge
@@ -28,19 +30,32 @@ LOST_POINTS = 25
 MEASURED = ROOT / "data/kafka_ensemble_pause.json"
 CONNECTED = r"message (\d+)->{} ConnectResponse \w+ session=[1-9a-f]"
 
+Row = dict[str, Any]  # a trial, or one broker of a trial
+Times = NDArray[np.float64]
 
-def simulate(session_ms: int, pause_ms: int, seed: int) -> dict:
+
+def simulate(session_ms: int, pause_ms: int, seed: int) -> Row:
     """One run, in the form of a measured trial."""
     settings = {
         "/cluster/brokers/config/zookeeper.session.timeout.ms": session_ms,
         "/faults/0/pause/for": f"{pause_ms}ms",
         "/duration": f"{pause_ms + 25_000}ms",
     }
-    command = [kraftsim(), "run", ROOT / "scenarios/zookeeper_leader_paused.json", "--seed", str(seed), "--trace", "-"]
+    command: list[str | Path] = [
+        kraftsim(),
+        "run",
+        ROOT / "scenarios/zookeeper_leader_paused.json",
+        "--seed",
+        str(seed),
+        "--trace",
+        "-",
+    ]
     for pointer, value in settings.items():
         command += ["--set", f"{pointer}={json.dumps(value)}"]
     trace = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     pause = re.search(r"^([\d.]+)s .* note pause zookeeper:(\d+)", trace, re.MULTILINE)
+    if pause is None:
+        raise RuntimeError(f"seed {seed}: the trace has no pause")
     before, after = trace[: pause.start()], trace[pause.end() :]
 
     def first(pattern: str) -> float | None:
@@ -60,11 +75,11 @@ def simulate(session_ms: int, pause_ms: int, seed: int) -> dict:
     }
 
 
-def brokers_of(trials: list[dict]) -> list[dict]:
+def brokers_of(trials: list[Row]) -> list[Row]:
     return [broker for trial in trials for broker in trial["brokers"]]
 
 
-def placed_like(measured: list[dict], simulated: list[dict]) -> list[dict]:
+def placed_like(measured: list[Row], simulated: list[Row]) -> list[Row]:
     """The largest subset in which as many brokers use the paused server as in the measurement, proportionally."""
     groups = [
         ([each for each in simulated if each["on_leader"] == on], sum(each["on_leader"] == on for each in measured))
@@ -74,11 +89,11 @@ def placed_like(measured: list[dict], simulated: list[dict]) -> list[dict]:
     return [each for group, wanted in groups for each in group[: round(scale * wanted)]]
 
 
-def times(rows: list[dict], field: str) -> np.ndarray:
+def times(rows: list[Row], field: str) -> Times:
     return np.array([row[field] for row in rows if row[field] is not None], dtype=float)
 
 
-def run(judge: Judge, seeds: int, jobs: int) -> dict[str, tuple[np.ndarray, np.ndarray]]:
+def run(judge: Judge, seeds: int, jobs: int) -> dict[str, tuple[Times, Times]]:
     cases = defaultdict(list)
     for trial in json.loads(MEASURED.read_text())["trials"]:
         cases[trial["session_ms"], trial["pause_ms"]].append(trial)
@@ -101,7 +116,7 @@ def run(judge: Judge, seeds: int, jobs: int) -> dict[str, tuple[np.ndarray, np.n
     return connected
 
 
-def plot(connected: dict[str, tuple[np.ndarray, np.ndarray]], path: Path) -> None:
+def plot(connected: dict[str, tuple[Times, Times]], path: Path) -> None:
     figure, axes = plots.panels(
         len(connected), "The ZooKeeper leader is paused: time until a broker is connected again"
     )
