@@ -14,14 +14,15 @@ const mbedtls_md_info_t* algorithm_of(Sha2 kind) {
 }
 
 const unsigned char* octets(std::span<const std::byte> bytes) {
-  return static_cast<const unsigned char*>(static_cast<const void*>(bytes.data()));
+  return reinterpret_cast<const unsigned char*>(bytes.data());  // tidy: allow(pointer-cast) because it is a C API
 }
 
 /// `compute(algorithm, output)` writes one digest and returns Mbed TLS's error code.
 template <typename Compute> std::vector<std::byte> computed_digest(Sha2 kind, const Compute& compute) {
   const mbedtls_md_info_t* const algorithm = algorithm_of(kind);
   std::vector<std::byte> digest(mbedtls_md_get_size(algorithm));
-  const int error = compute(algorithm, static_cast<unsigned char*>(static_cast<void*>(digest.data())));
+  // tidy: allow(pointer-cast) because it is a C API
+  const int error = compute(algorithm, reinterpret_cast<unsigned char*>(digest.data()));
   ENSURE_EQ(error, 0);
   return digest;
 }

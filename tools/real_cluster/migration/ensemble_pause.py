@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Pauses the leader of a real ZooKeeper ensemble with SIGSTOP and records the effect on three Kafka 3.9.1 brokers.
 
-    /usr/bin/python3 tools/real_cluster/migration/ensemble_pause.py --session-ms 6000 --pause-ms 8500 15000 --trials 8 \\
-        --out data/kafka_ensemble_pause.json
+    /usr/bin/python3 tools/real_cluster/migration/ensemble_pause.py --session-ms 6000 --pause-ms 8500 15000 \\
+        --trials 8 --out data/kafka_ensemble_pause.json
 
 The ensemble has tickTime=2000 and syncLimit=5, so followers leave a silent leader after 10 s. It needs Java 17 and
 Maven. A trial takes the pause plus about 20 s. `tools/validation/figures ensemble_pause` compares the model
