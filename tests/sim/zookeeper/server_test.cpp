@@ -340,3 +340,21 @@ TEST_CASE("a learner that is ahead, or that accepted the epoch before, does not 
   CHECK(!establishes({.current_epoch = 1}));
   CHECK(!establishes({.repeated = true}));
 }
+
+// As in ZooKeeper 3.8.4 (Learner.registerWithLeader), the server stays outside the ensemble until the next election.
+TEST_CASE("a learner does not follow a leader whose epoch is below the one that it has accepted") {
+  const auto follows = [](std::int32_t leader_epoch) {
+    const NodeId leader(3);
+    ElectedServer learner(leader);
+    learner.receive_and_sync(leader, LeaderInfo{4});
+    learner.server.crash();
+    learner.server.start(learner.now, learner.fx);
+    learner.receive(NodeId(2), Notification{PeerState::kFollowing, {.leader = leader}, 1});
+    learner.receive(leader, Notification{PeerState::kLeading, {.leader = leader}, 1});
+    REQUIRE(learner.server.role() != "looking");
+    learner.receive(leader, LeaderInfo{leader_epoch});
+    return learner.server.role() != "looking";
+  };
+  CHECK(follows(5));
+  CHECK(!follows(3));
+}
