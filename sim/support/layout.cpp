@@ -65,7 +65,7 @@ std::string mean_text(double mean) {
 std::string count_text(std::uint64_t count) { return support::grouped(static_cast<std::int64_t>(count)); }
 
 std::string count_text(std::uint64_t count, std::string_view one, std::string_view many) {
-  return fmt::format("{} {}", count_text(count), count == 1 ? one : many);
+  return support::plural(static_cast<std::int64_t>(count), one, many);
 }
 
 std::string share_text(std::uint64_t part, std::uint64_t whole) {

@@ -3,18 +3,12 @@
 #include "sim/support/suggest.hpp"
 
 #include <algorithm>
-#include <cctype>
+
+#include "sim/support/text.hpp"
 
 namespace kraftsim::scenario {
-namespace {
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return result;
-}
-
-}  // namespace
+using support::lower;
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   // Optimal string alignment over three rows of the usual table.

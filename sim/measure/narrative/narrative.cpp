@@ -23,10 +23,6 @@ int nearness(const Entry& entry, const Narrative::Victims& victims) {
 
 }  // namespace
 
-std::string plural(std::int64_t count, std::string_view one, std::string_view many) {
-  return grouped(count) + " " + std::string(count == 1 ? one : many);
-}
-
 std::string topics_text(std::int64_t topics, std::int64_t partitions) {
   return plural(topics, "topic", "topics") + " with " + plural(partitions, "partition", "partitions");
 }

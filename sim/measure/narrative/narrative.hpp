@@ -10,11 +10,12 @@
 #include <vector>
 
 #include "sim/measure/narrative/chronicle.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::measure {
 
-/// "1 topic", "1,200 topics".
-[[nodiscard]] std::string plural(std::int64_t count, std::string_view one, std::string_view many);
+using support::plural;
+
 /// Sorted, without duplicates.
 [[nodiscard]] std::vector<NodeId> ascending(std::vector<NodeId> nodes);
 [[nodiscard]] bool share_a_node(const std::vector<NodeId>& a, const std::vector<NodeId>& b);

@@ -2,13 +2,13 @@
 #include "sim/ops/config/properties.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "sim/ops/log_file.hpp"
+#include "sim/support/text.hpp"
 #include "sim/support/text_file.hpp"
 
 namespace kraftsim::tools {
@@ -174,8 +174,7 @@ std::optional<std::int64_t> config_integer(std::string_view text) {
 }
 
 std::optional<bool> config_boolean(std::string_view text) {
-  std::string word = trimmed(text);
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string word = support::lower(trimmed(text));
   if (word != "true" && word != "false") return std::nullopt;
   return word == "true";
 }

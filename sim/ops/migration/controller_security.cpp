@@ -9,18 +9,14 @@
 
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/node_settings.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools {
 namespace {
 
-constexpr std::string_view kNotPrinted = "...";
+using support::lower;
 
-std::string lower(std::string text) {
-  for (char& letter : text) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return text;
-}
+constexpr std::string_view kNotPrinted = "...";
 
 bool begins_with_one_of(std::string_view key, std::initializer_list<std::string_view> beginnings) {
   return std::ranges::any_of(beginnings, [&](std::string_view begin) { return key.starts_with(begin); });
