@@ -1,0 +1,139 @@
+// Entries of the event narrative about brokers and their clients: fencing, lost records and metadata changes that
+// stall.
+#include "sim/measure/narrative/narrative_builder.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "sim/measure/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+
+using cluster::Coordination;
+
+/// Under ZooKeeper a broker leads again only when there is a controller that tells it to.
+std::string_view NarrativeBuilder::again(bool one) const {
+  if (seen_.coordination == Coordination::kKraft) return "may lead again";
+  return one ? "is registered again" : "are registered again";
+}
+
+/// `lost`: they run, and have yet to find the new controller.
+void NarrativeBuilder::tell_thrown_out(const std::vector<NodeId>& brokers, Time at, bool lost) {
+  const bool one = brokers.size() == 1;
+  const std::vector<Reason> reasons = expired_sessions(brokers, at);
+  Cause why = lost ? cause(at, {}, {Kind::kController, Kind::kControllerLost})
+                   : cause(at, with_controller(brokers, at), {Kind::kFault, Kind::kSessionsExpired});
+  if (!lost && why && entries_[*why].kind == Kind::kFault) {
+    const Cause earlier = cause(silent_by(facts_.reasons, brokers.front(), at), {.nodes = brokers}, {Kind::kFault});
+    if (earlier && share_a_node(entries_[*earlier].nodes, brokers)) why = earlier;
+  }
+  std::string text = names(brokers) + (one ? " is " : " are ") + std::string(out());
+  if (lost) {
+    text += one ? " although it is up: it has not found the new controller yet"
+                : " although they are up: they have not found the new controller yet";
+  } else if (why && entries_[*why].kind == Kind::kFault && share_a_node(entries_[*why].nodes, brokers)) {
+    text += fmt::format(", {} after the fault", about(at - entries_[*why].at));
+  }
+  add({.at = at,
+       .kind = Kind::kBrokersFenced,
+       .nodes = brokers,
+       .text = text + setting_of(reasons),
+       .cause = why,
+       .duration = {},
+       .reasons = reasons});
+}
+
+void NarrativeBuilder::tell_brokers() {
+  std::vector<Fencing> fencings = seen_.fencings;
+  std::erase_if(fencings, [](const Fencing& fencing) { return fencing.asked; });
+  const auto is_lost = [&](const Fencing& fencing) {
+    return seen_.coordination == Coordination::kKraft && fencing.could && !fencing.found &&
+           cause(fencing.at, {}, {Kind::kController});
+  };
+  for (const bool lost : {false, true}) {
+    std::vector<Fencing> alike;
+    std::ranges::copy_if(fencings, std::back_inserter(alike), [&](const Fencing& f) { return is_lost(f) == lost; });
+    for (std::size_t i = 0; i < alike.size();) {
+      const Time at = alike[i].at;
+      std::vector<NodeId> brokers;
+      for (; i < alike.size() && alike[i].at - at < kTogether; ++i) brokers.push_back(alike[i].broker);
+      tell_thrown_out(brokers, at, lost);
+    }
+  }
+
+  std::erase_if(fencings, [](const Fencing& fencing) { return !fencing.back; });
+  std::ranges::stable_sort(fencings, {}, &Fencing::back);
+  for (std::size_t i = 0; i < fencings.size();) {
+    const Time first = *fencings[i].back;
+    std::vector<NodeId> brokers;
+    Duration longest{};
+    Time last = first;
+    for (; i < fencings.size() && *fencings[i].back - first < kTogether; ++i) {
+      brokers.push_back(fencings[i].broker);
+      last = *fencings[i].back;
+      longest = std::max(longest, last - fencings[i].at);
+    }
+    add({.at = last,
+         .kind = Kind::kBrokersBack,
+         .nodes = brokers,
+         .text = fmt::format("{} {}, {}{} after {} {}", names(brokers), again(brokers.size() == 1),
+                             brokers.size() == 1 ? "" : "up to ", about(longest),
+                             brokers.size() == 1 ? "it was" : "they were", out()),
+         .cause = cause(last, {.nodes = brokers}, {Kind::kBrokersFenced}),
+         .duration = longest});
+  }
+}
+
+void NarrativeBuilder::tell_lost_records() {
+  for (const RecordsGone& gone : seen_.gone) {
+    add({.at = gone.at,
+         .kind = Kind::kRecordsLost,
+         .nodes = {},
+         .text = fmt::format("{} {} lost although acknowledged, with acks={}",
+                             plural(gone.records, "record", "records"), gone.records == 1 ? "is" : "are",
+                             line(gone.acks)),
+         .cause = cause(gone.at, partitions_at(gone.at),
+                        {Kind::kFault, Kind::kBrokersFenced, Kind::kUncleanElection}),
+         .duration = {},
+         .count = gone.records});
+  }
+}
+
+void NarrativeBuilder::tell_standstills() {
+  for (const Standstill& standstill : facts_.standstills) {
+    const Time at = after_its_cause(standstill.from);
+    std::string text = standstill.over
+                           ? "no metadata change succeeds for " + about(standstill.length())
+                           : "no metadata change succeeds any more, " + until_the_end(seen_, standstill.length());
+    if (standstill.failed > 0) {
+      text += fmt::format("; {} {}", grouped(standstill.failed), standstill.failed == 1 ? "fails" : "fail");
+    }
+    const std::vector<Reason> reasons = request_reasons(standstill.from, standstill.to);
+    add({.at = at,
+         .kind = Kind::kChangesStood,
+         .nodes = {},
+         .text = text + because(reasons, seen_.coordination),
+         .cause = cause(at, {}, {Kind::kControllerLost, Kind::kFault}),
+         .duration = standstill.length(),
+         .reasons = reasons,
+         .open = !standstill.over || standstill.provisional});
+  }
+  for (const Hang& hang : facts_.hangs) {
+    const std::vector<Reason> reasons = request_reasons(hang.from, hang.to);
+    add({.at = hang.from,
+         .kind = Kind::kChangesHung,
+         .nodes = {},
+         .text = fmt::format("{} {} for {}{}, while others succeed{}",
+                             plural(hang.changes, "metadata change", "metadata changes"),
+                             hang.changes == 1 ? "hangs" : "hang", hang.changes == 1 ? "" : "up to ",
+                             about(hang.longest), because(reasons, seen_.coordination)),
+         .cause = cause(hang.from, {}, {Kind::kControllerLost, Kind::kFault}),
+         .duration = hang.longest,
+         .reasons = reasons,
+         .count = hang.changes});
+  }
+}
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,179 @@
+// Entries of the event narrative about controllers: intervals without an active controller, failovers and changes
+// of the voter set.
+#include "sim/measure/narrative/narrative_builder.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/measure/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+constexpr std::int64_t kUsualAttempts = 10;                     // until somebody wins an election
+
+}  // namespace
+
+const Failover* NarrativeBuilder::failover_to(const Term& term) const {
+  for (const Failover& failover : measures_.failovers) {
+    const auto& active = failover.at(Phase::kActive);
+    if (active && failover.fault_at + *active == term.from) return &failover;
+  }
+  return nullptr;
+}
+
+/// For how long /controller still named one that the operator had taken away for good: ZooKeeper's side elects nobody
+/// before somebody deletes that. It was so if a broker is the next to be active.
+Duration NarrativeBuilder::named_in_vain(const Outage& outage) const {
+  if (!outage.before || cluster::is_broker(*outage.before)) return {};
+  const Time end = outage.to.value_or(facts_.end);
+  const auto takes_it = [&](const OperatorAct& act) {
+    return act.at < end && std::ranges::count(act.nodes, *outage.before) > 0;
+  };
+  const auto last = std::find_if(seen_.acts.rbegin(), seen_.acts.rend(), takes_it);
+  if (last == seen_.acts.rend()) return {};
+  const auto next = std::ranges::find_if(measures_.terms, [&](const Term& term) { return term.from > outage.from; });
+  const bool for_good = next == measures_.terms.end() ? last->nodes.size() > 1 : cluster::is_broker(next->controller);
+  if (!for_good) return {};
+  const Time deleted = last == seen_.acts.rbegin() ? end : std::min(end, std::prev(last)->at);
+  return deleted - std::max(outage.from, last->at);
+}
+
+/// From ZooKeeper's controller to KRaft's: the last thing that was done has led to it, to whichever broker.
+bool NarrativeBuilder::is_takeover(const Outage& outage) const {
+  const auto next = std::ranges::find_if(measures_.terms, [&](const Term& term) { return term.from >= outage.from; });
+  return outage.before && cluster::is_broker(*outage.before) && next != measures_.terms.end() &&
+         !cluster::is_broker(next->controller);
+}
+
+void NarrativeBuilder::tell_outages() {
+  for (const Outage& outage : facts_.outages) {
+    const Duration length = outage.to.value_or(facts_.end) - outage.from;
+    if (length < kNoticed) continue;
+    const bool never = !outage.to && !outage.before && outage.from == began_;
+    std::string text = "no controller can act";
+    if (outage.to) {
+      text += " for " + about(length);
+    } else if (never && !seen_.cut_short) {
+      text += fmt::format(", from the start to the end (at least {})", about(length));
+    } else {
+      text += fmt::format("{}, {}", never ? "" : " any more", until_the_end(seen_, length));
+    }
+    const std::vector<Reason> reasons = quorum_timeouts(outage.from, outage.from + length, outage.before);
+    std::pair<std::string, Duration> why{"/controller is not deleted yet", named_in_vain(outage)};
+    if (why.second < kNoticed && !outage.why.empty()) {
+      why = *std::ranges::max_element(outage.why, {}, [](const auto& reason) { return reason.second; });
+    }
+    if (why.second >= kNoticed) {
+      const bool nearly_all = 4 * why.second >= 3 * length;
+      text += nearly_all ? ": " + why.first : fmt::format("; for {} of it {}", about(why.second), why.first);
+    } else if (outage.attempts > kUsualAttempts) {
+      text += fmt::format(", although a majority is up and connected: {} attempts to win an election fail",
+                          grouped(outage.attempts));
+    } else {
+      text += setting_of(reasons);
+    }
+    std::vector<NodeId> nodes;
+    if (outage.before) nodes.push_back(*outage.before);
+    add({.at = outage.from,
+         .kind = Kind::kControllerLost,
+         .nodes = nodes,
+         .text = std::move(text),
+         .cause = is_takeover(outage) ? cause(outage.from, {}, {Kind::kMove})
+                                      : cause(outage.from, with_quorum(outage.before),
+                                              {Kind::kFault, Kind::kSessionsExpired, Kind::kGaveUp}),
+         .duration = length,
+         .reasons = reasons,
+         .open = !outage.to || outage.provisional});
+  }
+}
+
+/// ZooKeeper: what a new controller does before it can act.
+std::string NarrativeBuilder::steps_before(const Failover& failover) {
+  const auto& loaded = failover.at(Phase::kStateLoaded);
+  if (!loaded) return {};
+  std::string text;
+  const auto add = [&](Duration length, std::string_view what) {
+    if (length < kNoticed) return;
+    text += fmt::format("{} {} for {}", text.empty() ? ", after" : " and", what, about(length));
+  };
+  add(*loaded - failover.at(Phase::kElected).value_or(*loaded), "reading the metadata");
+  add(failover.at(Phase::kActive).value_or(*loaded) - *loaded, "writing the partitions' new leaders");
+  return text;
+}
+
+/// Brokers notice that there is a new controller at different times, and on each connection by itself.
+std::string NarrativeBuilder::found_late(const Term& term, const Failover& failover) const {
+  constexpr Duration kLate = std::chrono::seconds(1);
+  const Duration active = failover.at(Phase::kActive).value_or(Duration::max());
+  std::string text;
+  if (const auto& served = failover.at(Phase::kBrokersServed); served && *served - active >= kLate) {
+    text += fmt::format("; the last broker finds it {} later", about(*served - active));
+  }
+  // A broker with nothing to forward finds it late, too, and nobody minds.
+  const auto stood = std::ranges::find_if(facts_.standstills, [&](const Standstill& standstill) {
+    return standstill.from <= term.from && term.from < standstill.to;
+  });
+  const auto last = std::ranges::max_element(failover.brokers, {}, &Turned::forwarding);
+  if (stood == facts_.standstills.end() || last == failover.brokers.end() || !last->forwarding) return text;
+  const Duration late = std::min(stood->to - term.from, *last->forwarding - active);
+  if (late < kLate) return text;
+  return text + fmt::format("; some brokers send their clients' requests to the old one for up to {} more",
+                            about(late));
+}
+
+void NarrativeBuilder::tell_controllers() {
+  std::optional<NodeId> last;
+  for (const Term& term : measures_.terms) {
+    const std::optional<NodeId> before = std::exchange(last, term.controller);
+    if (term.from <= began_) continue;
+    std::string text = name(term.controller) + " becomes the active controller";
+    if (const Failover* failover = failover_to(term)) {
+      if (failover->elections > 1) text += fmt::format("; this took {} elections", failover->elections);
+      text += steps_before(*failover) + found_late(term, *failover);
+    }
+    add({.at = term.from,
+         .kind = Kind::kController,
+         .nodes = {term.controller},
+         .text = std::move(text),
+         .cause = cause(term.from, with_quorum(before), {Kind::kControllerLost, Kind::kFault}),
+         .duration = {}});
+  }
+}
+
+void NarrativeBuilder::tell_voters() {
+  for (const VotersChange& change : seen_.changes) {
+    std::optional<Duration> took;
+    if (change.ended) took = *change.ended - change.at;
+    const bool succeeded = took && change.error.empty();
+    std::string text = change.who + (succeeded ? " is " : " is to be ") + change.what;
+    if (!took) {
+      text += ": not done by the end";
+    } else if (succeeded) {
+      text += ": done after " + about(*took);
+    } else {
+      text += fmt::format(": not done; given up after {} ({})", about(*took), change.error);
+    }
+    add({.at = change.at,
+         .kind = Kind::kVotersChange,
+         .nodes = {change.controller},
+         .text = std::move(text),
+         .cause = {},
+         .duration = took,
+         .reasons =
+             succeeded ? std::vector<Reason>{} : request_reasons(change.at, change.ended.value_or(facts_.end))});
+  }
+  for (const NodeId voter : seen_.behind) {
+    add({.at = facts_.end,
+         .kind = Kind::kVoterBehind,
+         .nodes = {voter},
+         .text = name(voter) + " is up but has not caught up by the end",
+         .cause = cause(facts_.end, {.nodes = {voter}}, {Kind::kFault}),
+         .duration = {}});
+  }
+}
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,317 @@
+// Entries of the event narrative about a migration from ZooKeeper to KRaft: operator actions, driver states and
+// stalls. Also writes the part of the summary sentence that reports the migration.
+#include "sim/measure/narrative/narrative_builder.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/cluster/remedy.hpp"
+#include "sim/measure/narrative/reason_text.hpp"
+#include "sim/measure/narrative/replica_entries.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+constexpr Duration kStands = std::chrono::seconds(30);          // a move that does not go on for less is on its way
+
+/// It was not over when the run was.
+bool lasts(const DriverWait& wait) { return !wait.to; }
+
+/// "a change of 42 partitions", or several, of which this is the largest.
+std::string left_out_text(std::int64_t partitions) {
+  return partitions > 1 ? "a change of " + grouped(partitions) + " partitions" : "a change";
+}
+
+}  // namespace
+
+/// How the move went, and what made the run another than was planned; empty where there is nothing to say. Once the
+/// story is told.
+std::string NarrativeBuilder::headline() const {
+  std::string text;
+  const auto add = [&](const std::string& part) {
+    if (!part.empty()) text += (text.empty() ? "" : "; ") + part;
+  };
+  add(progress());
+  for (const DriverStuck& stuck : seen_.stuck) {
+    const Duration length = stuck.to.value_or(facts_.end) - stuck.from;
+    if (length < kNoticed) continue;
+    const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_, length);
+    if (const auto& partitions = stuck.what.left_out) {
+      add(fmt::format("{} gave up {}, which ZooKeeper and its brokers lacked {}", name(stuck.controller),
+                      left_out_text(*partitions), how_long));
+    } else {
+      add(fmt::format("{} could do nothing more in ZooKeeper {}{}", name(stuck.controller), how_long,
+                      stuck.to ? "" : ": what came after would be lost on a way back"));
+    }
+  }
+  for (const FaultWaiting& fault : seen_.waiting) {
+    if (fault.is_pending(facts_.end)) add(fault.fault + " never struck");
+  }
+  return text;
+}
+
+/// "the move is complete", or why it was not; empty where nobody moves the cluster.
+std::string NarrativeBuilder::progress() const {
+  if (seen_.acts.empty()) return {};
+  const std::string& last = seen_.acts.back().what;
+  const std::string done = seen_.moved ? last.substr(0, last.find(':')) : "";
+  if (seen_.moved) return done;
+  if (!seen_.ended_early.empty()) return ended_early(seen_.ended_early.back());
+  const std::string text = "the move was not complete when the run ended: ";
+  const std::string last_act = fmt::format("the last act was \"{}\"", last);
+  if (!stands_.empty()) return text + stands_ + "; " + last_act;
+  const auto wait = std::ranges::find_if(seen_.waits, lasts);
+  if (wait != seen_.waits.end()) return text + last_act + ", and " + waits(*wait);
+  const std::vector<Moving>& drivers = measures_.migration;
+  return text + last_act + (drivers.empty() ? "" : ", and the controllers came to " + drivers.back().state);
+}
+
+void NarrativeBuilder::tell_acts() {
+  for (const OperatorAct& act : seen_.acts) {
+    add({.at = act.at, .kind = Kind::kMove, .nodes = act.nodes, .text = act.what, .cause = {}, .duration = {}});
+  }
+}
+
+/// How far the drivers were, and which of them could not go on.
+void NarrativeBuilder::tell_drivers() {
+  for (const Moving& moving : measures_.migration) {
+    std::string text = name(moving.controller) + ": " + moving.state;
+    if (moving.to && *moving.to > moving.from) text += " for " + about(*moving.to - moving.from);
+    if (moving.records > 0) text += fmt::format(", {} records", grouped(moving.records));
+    if (moving.znodes > 0) text += fmt::format(", {} znodes", grouped(moving.znodes));
+    add({.at = moving.from,
+         .kind = Kind::kMoveState,
+         .nodes = {moving.controller},
+         .text = std::move(text),
+         .cause = {},
+         .duration = moving.to ? std::optional(*moving.to - moving.from) : std::nullopt});
+  }
+  for (const DriverStuck& stuck : seen_.stuck) {
+    const Duration length = stuck.to.value_or(facts_.end) - stuck.from;
+    if (length < kNoticed) continue;
+    const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_, length);
+    std::string text;
+    if (const auto& partitions = stuck.what.left_out) {
+      text = fmt::format(
+          "{} gives up {}: {}; brokers that run with ZooKeeper hear nothing of it {}, new leaders included",
+          name(stuck.controller), left_out_text(*partitions), stuck.what.why, how_long);
+    } else {
+      text =
+          fmt::format("{} can do nothing more in ZooKeeper {}: {}", name(stuck.controller), how_long, stuck.what.why);
+    }
+    const std::vector<std::string>& topics = stuck.what.topics;
+    if (!stuck.to && topics.empty()) text += "; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController));
+    if (!stuck.to && !topics.empty()) {
+      const cluster::Advice rewrite(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
+      text += fmt::format("; incomplete in ZooKeeper: {}; {}", fmt::join(topics, ", "), line(rewrite));
+    }
+    add({.at = stuck.from,
+         .kind = Kind::kMoveStuck,
+         .nodes = {stuck.controller},
+         .text = std::move(text),
+         .cause = cause(stuck.from, {.nodes = {stuck.controller}, .others = seen_.servers}, {Kind::kFault}),
+         .duration = length,
+         .open = !stuck.to});
+  }
+}
+
+/// The fault that restarted the node without the setting that lets it take part in the move, unless somebody has
+/// restarted it since.
+NarrativeBuilder::Cause NarrativeBuilder::without_flag(NodeId node, Time at) const {
+  Cause found;
+  const auto is_about = [&](const auto& what) { return what.at <= at && std::ranges::count(what.nodes, node) > 0; };
+  for (std::size_t i = 0; i < seen_.faults.size(); ++i) {
+    const FaultSeen& fault = seen_.faults[i];
+    const auto* const restart = fault.action ? get_if<cluster::RestartFault>(&*fault.action) : nullptr;
+    if (restart == nullptr || !is_about(fault)) continue;
+    const auto flag = restart->config.find(cluster::kMigrationEnable);
+    if (flag != restart->config.end()) found = flag->second == 0 ? faults_told_[i] : Cause();
+  }
+  const auto has_restarted_it = [&](const OperatorAct& act) { return is_about(act) && act.at > entries_[*found].at; };
+  if (found && std::ranges::any_of(seen_.acts, has_restarted_it)) found.reset();
+  return found;
+}
+
+std::string NarrativeBuilder::ended_early(const EndedEarly& ended) const {
+  const std::string text = fmt::format("{} becomes active without {} and ends the move", name(ended.controller),
+                                       cluster::kMigrationEnable);
+  if (ended.over) return text + ", while " + names(ended.left) + " still needed ZooKeeper";
+  const bool one = ended.waiting.size() == 1;
+  return text + fmt::format("; {} still {} ZooKeeper; {}", names(ended.waiting), one ? "needs" : "need",
+                            line(cluster::Advice(cluster::KafkaDocs::kMigration)));
+}
+
+void NarrativeBuilder::tell_early_end() {
+  for (const EndedEarly& ended : seen_.ended_early) {
+    std::vector<NodeId> nodes = ended.left;
+    nodes.push_back(ended.controller);
+    Cause why = without_flag(ended.controller, ended.at);
+    if (!why) why = cause(ended.at, {.nodes = {ended.controller}}, {Kind::kFault});
+    add({.at = ended.at,
+         .kind = Kind::kMoveEnded,
+         .nodes = std::move(nodes),
+         .text = ended_early(ended),
+         .cause = why,
+         .duration = ended.over.value_or(facts_.end) - ended.at,
+         .open = !ended.over});
+  }
+}
+
+std::vector<NodeId> NarrativeBuilder::down_at(Time at, std::vector<NodeId> nodes) const {
+  std::erase_if(nodes, [&](NodeId node) {
+    return std::ranges::none_of(measures_.processes, [&](const Stretch& stretch) {
+      return stretch.node == node && stretch.what == "down" && stretch.from < at && stretch.to.value_or(at) >= at;
+    });
+  });
+  return nodes;
+}
+
+/// "controller 3 waits for controller 2, which has not said that it can migrate"
+std::string NarrativeBuilder::waits(const DriverWait& wait) const {
+  const bool one = wait.nodes.size() == 1;
+  const bool brokers = cluster::is_broker(wait.nodes.front());
+  std::string text = fmt::format("{} waits for {}, which {} not {}", name(wait.controller), names(wait.nodes),
+                                 one ? "has" : "have",
+                                 brokers ? "registered as ready for the move"
+                                 : one   ? "said that it can migrate"
+                                         : "said that they can migrate");
+  const std::vector<NodeId> down = down_at(wait.to.value_or(facts_.end), wait.nodes);
+  if (!down.empty()) text += fmt::format("; {} {} down", names(down), down.size() == 1 ? "is" : "are");
+  return text + because(wait_reasons(wait), seen_.coordination);
+}
+
+std::vector<Reason> NarrativeBuilder::wait_reasons(const DriverWait& wait) const {
+  return registration_reasons(facts_, wait.nodes, wait.from, wait.to.value_or(facts_.end));
+}
+
+std::string NarrativeBuilder::with_flag(const std::vector<NodeId>& nodes) {
+  if (cluster::is_broker(nodes.front())) return "; " + line(cluster::Advice(cluster::KafkaDocs::kMigration));
+  return "; " + line(cluster::Advice(cluster::Remedy::kEnableMigration));
+}
+
+/// `help`: what to do about it, if it was not over when the run was.
+void NarrativeBuilder::add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why,
+                                 Cause caused_by, const std::string& help, std::vector<Reason> reasons) {
+  const Duration length = to.value_or(facts_.end) - from;
+  if (!to) stands_ = why;
+  add({.at = from,
+       .kind = Kind::kMoveStood,
+       .nodes = std::move(nodes),
+       .text = fmt::format("the move stands still {}: {}{}",
+                           to ? "for " + about(length) : until_the_end(seen_, length), why, to ? "" : help),
+       .cause = caused_by,
+       .duration = length,
+       .reasons = std::move(reasons),
+       .open = !to});
+}
+
+/// Of whoever had to wait for these: what struck them before, or else meanwhile.
+NarrativeBuilder::Cause NarrativeBuilder::cause_of_wait(Time from, Time to, const std::vector<NodeId>& nodes) const {
+  for (const NodeId node : nodes) {
+    if (const Cause why = without_flag(node, from)) return why;
+  }
+  const Cause before = cause(from, {.nodes = nodes}, {Kind::kFault});
+  if (before && share_a_node(entries_[*before].nodes, nodes)) return before;
+  for (const std::size_t i : made_[static_cast<std::size_t>(Kind::kFault)]) {
+    if (entries_[i].at >= from && entries_[i].at < to && share_a_node(entries_[i].nodes, nodes)) return i;
+  }
+  return before;
+}
+
+/// No migration driver has come to anything: there was no leader that has one.
+void NarrativeBuilder::tell_never_begun() {
+  if (seen_.acts.empty() || seen_.moved || !measures_.migration.empty() || !seen_.ended_early.empty()) return;
+  const Time from = seen_.acts.front().at;  // the controllers start
+  if (facts_.end - from < kStands) return;
+  const std::vector<NodeId> down = down_at(facts_.end, seen_.controllers);
+  if (seen_.without_flag.empty() && 2 * down.size() >= seen_.controllers.size()) {
+    const std::string why = fmt::format("{} of {} controllers {} down, and the others elect nobody", down.size(),
+                                        seen_.controllers.size(), down.size() == 1 ? "is" : "are");
+    add_stand(from, {}, down, why, cause_of_wait(from, facts_.end, down), "");
+  } else if (!seen_.without_flag.empty()) {
+    const std::string why = fmt::format("{} {} without {}, and their log keeps that", names(seen_.without_flag),
+                                        seen_.without_flag.size() == 1 ? "runs" : "run", cluster::kMigrationEnable);
+    add_stand(from, {}, seen_.without_flag, why, {},
+              "; " + line(cluster::Advice(cluster::Remedy::kReformatMigrationControllers)));
+  }
+}
+
+void NarrativeBuilder::tell_waits() {
+  for (const DriverWait& wait : seen_.waits) {
+    const Time to = wait.to.value_or(facts_.end);
+    Time from = wait.from;
+    for (const OperatorAct& act : seen_.acts) {
+      if (act.at < from || act.at >= to || !share_a_node(act.nodes, wait.nodes)) continue;
+      from = wait.to ? to : act.at;  // he is at it
+    }
+    if (to - from < kStands || (!wait.to && seen_.moved)) continue;  // or it is planned so
+    std::vector<NodeId> nodes = wait.nodes;
+    nodes.push_back(wait.controller);
+    const std::vector<Reason> reasons = wait_reasons(wait);  // a broker that tries to register has the setting
+    add_stand(from, wait.to, std::move(nodes), waits(wait), cause_of_wait(from, to, wait.nodes),
+              reasons.empty() && down_at(to, wait.nodes).empty() ? with_flag(wait.nodes) : "", reasons);
+  }
+}
+
+/// The operator restarts a broker only when the replicas of all others are in sync.
+void NarrativeBuilder::tell_operators_wait() {
+  if (seen_.acts.empty() || seen_.moved || !seen_.ended_early.empty()) return;
+  if (std::ranges::any_of(seen_.waits, lasts)) return;
+  std::map<NodeId, Time> out;  // of service at the end, and since when
+  for (const Stretch& stretch : measures_.processes) {
+    const bool down = stretch.what == "down" && !stretch.to;
+    if (down && cluster::is_broker(stretch.node)) out.emplace(stretch.node, stretch.from);
+  }
+  for (const Fencing& fencing : seen_.fencings) {
+    if (!fencing.back) out.emplace(fencing.broker, fencing.at);
+  }
+  const OperatorAct& last = seen_.acts.back();
+  for (const NodeId node : last.nodes) out.erase(node);
+  Time from = facts_.end;
+  std::vector<NodeId> nodes;
+  for (const auto& [broker, since] : out) {
+    from = std::min(from, since);
+    nodes.push_back(broker);
+  }
+  from = std::max(from, last.at);
+  if (nodes.empty() || facts_.end - from < kStands) return;
+  const bool down = down_at(facts_.end, nodes).size() == nodes.size();
+  const bool forgotten =
+      std::ranges::any_of(nodes, [&](NodeId node) { return without_flag(node, facts_.end).has_value(); });
+  add_stand(from, {}, nodes,
+            fmt::format("{} {} {}, and the operator restarts no other before all replicas are in sync", names(nodes),
+                        nodes.size() == 1 ? "is" : "are", down ? "down" : "out of service"),
+            cause_of_wait(from, facts_.end, nodes), forgotten ? with_flag(nodes) : "");
+}
+
+/// The driver reports no broker as missing until one has registered.
+void NarrativeBuilder::tell_blocked_registration() {
+  if (seen_.acts.empty() || seen_.moved || !stands_.empty()) return;
+  for (const std::size_t index : made_[static_cast<std::size_t>(Kind::kRegistrationFailed)]) {
+    const Entry failed = entries_[index];
+    if (!failed.open || facts_.end - failed.at < kStands) continue;
+    const std::string why = names(failed.nodes) + " cannot register with the KRaft controllers";
+    add_stand(failed.at, {}, failed.nodes, why + because(failed.reasons, seen_.coordination), index, "",
+              failed.reasons);
+    return;
+  }
+}
+
+void NarrativeBuilder::tell_vanished_topics() {
+  for (const TopicsGone& gone : seen_.vanished) {
+    add({.at = gone.at,
+         .kind = Kind::kTopicsDeleted,
+         .nodes = {gone.controller},
+         .text = fmt::format("{} deletes {} from ZooKeeper, which nobody has asked for: its own metadata lack {}",
+                             name(gone.controller), topics_text(gone.topics, gone.partitions),
+                             gone.topics == 1 ? "it" : "them"),
+         .cause = {},
+         .duration = gone.last - gone.at});
+  }
+}
+
+}  // namespace kraftsim::measure

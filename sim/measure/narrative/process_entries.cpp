@@ -1,0 +1,150 @@
+// Entries of the event narrative about processes and ZooKeeper: exits, controlled shutdowns, corruption found on
+// disk, session expiries and ensemble elections.
+#include "sim/measure/narrative/narrative_builder.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/measure/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+constexpr std::int64_t kManySessions = 10;                      // fewer are noticed by nobody but their owners
+constexpr Duration kSlowStop = std::chrono::seconds(5);         // a healthy broker needs up to two heartbeat intervals
+constexpr Duration kExitDelay = std::chrono::seconds(10);
+
+}  // namespace
+
+/// A process exits some time after it decides to, when its threads have stopped.
+std::vector<Reason> NarrativeBuilder::exit_reasons(NodeId node, Time at) const {
+  Time started = began_;
+  for (const Stretch& stretch : measures_.processes) {
+    if (stretch.node == node && stretch.what == "down" && stretch.to && *stretch.to < at) started = *stretch.to;
+  }
+  return facts_.reasons.distinct(std::max(started, at - kExitDelay), at, [&](NodeId each, const Reason& reason) {
+    return each == node && reason.kind == Reason::Kind::kExit;
+  });
+}
+
+void NarrativeBuilder::tell_clean_stop(const CleanStop& stop) {
+  const Time end = stop.ended.value_or(facts_.end);
+  const Duration took = end - stop.asked;
+  if (!stop.ended && took < kNoticed) return;
+  std::vector<Reason> reasons;
+  if (took >= kSlowStop) {
+    reasons = facts_.reasons.behind(stop.asked, end, [&](NodeId node, const Reason& reason) {
+      if (node != stop.node) return false;
+      if (!cluster::is_broker(node)) return reason.request == "EndQuorumEpoch";
+      return (reason.request == "BrokerHeartbeat" || reason.request == "ControlledShutdown") &&
+             !expired_unsent(reason);
+    });
+  }
+  std::string text = name(stop.node);
+  if (!stop.ended) {
+    text += " has not stopped " + until_the_end(seen_, took);
+  } else if (stop.killed) {
+    text += " has not stopped after " + about(took) + " and is killed";
+  } else {
+    text += took > Duration{} ? " has stopped after " + about(took) : " has stopped";
+  }
+  if (cluster::is_broker(stop.node) && !reasons.empty()) text += ", waiting for a controller to approve its shutdown";
+  add({.at = end,
+       .kind = Kind::kStopped,
+       .nodes = {stop.node},
+       .text = text + because(reasons, seen_.coordination),
+       .cause = cause(stop.asked, {.nodes = {stop.node}}, {Kind::kFault}),
+       .duration = took,
+       .reasons = reasons,
+       .open = !stop.ended});
+}
+
+void NarrativeBuilder::tell_ended_processes() {
+  for (const DamageFound& damage : seen_.damages) {
+    add({.at = damage.at,
+         .kind = Kind::kDamageFound,
+         .nodes = {damage.node},
+         .text = name(damage.node) + " " + damage.found,
+         .cause = cause(damage.at, {.nodes = {damage.node}}, {Kind::kFault}),
+         .duration = {}});
+  }
+  for (const Resignation& resigned : seen_.gave_up) {
+    add({.at = resigned.at,
+         .kind = Kind::kGaveUp,
+         .nodes = {resigned.node},
+         .text = name(resigned.node) + " gives up its leadership: " + resigned.why,
+         .cause = {},
+         .duration = {}});
+  }
+  for (const auto& [node, at] : seen_.ended) {
+    const std::vector<Reason> reasons = exit_reasons(node, at);
+    add({.at = at,
+         .kind = Kind::kProcessEnded,
+         .nodes = {node},
+         .text = "the process of " + name(node) + " ends by itself" + because(reasons, seen_.coordination),
+         .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound}),
+         .duration = {},
+         .reasons = reasons});
+  }
+  for (const CleanStop& stop : seen_.stops) tell_clean_stop(stop);
+}
+
+void NarrativeBuilder::tell_sessions() {
+  for (const Expiry& expiry : seen_.expiries) {
+    const cluster::SessionsExpired& what = expiry.what;
+    const std::vector<NodeId> brokers = ascending(what.brokers);
+    if (brokers.empty() && what.expired < kManySessions) continue;
+    const bool only_brokers = std::ssize(brokers) == what.expired;
+    std::string text = name(expiry.server) + " expires ";
+    if (only_brokers) {
+      text += (brokers.size() == 1 ? "the session of " : "the sessions of ") + names(brokers);
+    } else {
+      text += fmt::format("{} of {} sessions", grouped(what.expired), grouped(what.open));
+      if (!brokers.empty()) text += fmt::format(", those of {} among them", names(brokers));
+    }
+    text += fmt::format(", having heard nothing from {} for {}", what.expired == 1 ? "it" : "them",
+                        about(what.timeout));
+    const std::vector<Reason> reasons = expired_sessions(brokers, expiry.at);
+    if (!reasons.empty()) text += " (" + reasons.front().key + ")";
+    std::vector<NodeId> nodes = brokers;
+    nodes.push_back(expiry.server);
+    const Cause why = cause(expiry.at, {.nodes = nodes, .others = seen_.servers}, {Kind::kFault});
+    const std::size_t told = add({.at = expiry.at,
+                                  .kind = Kind::kSessionsExpired,
+                                  .nodes = nodes,
+                                  .text = std::move(text),
+                                  .cause = why,
+                                  .duration = {},
+                                  .reasons = reasons,
+                                  .count = what.expired,
+                                  .total = what.open});
+    if (!expiry.back || what.expired < kManySessions) continue;
+    add({.at = *expiry.back,
+         .kind = Kind::kSessionsBack,
+         .nodes = {},
+         .text = fmt::format("as many sessions are open again; up to {} came within a second",
+                             plural(expiry.connects_most, "connect", "connects")),
+         .cause = told,
+         .duration = {}});
+  }
+}
+
+void NarrativeBuilder::tell_ensemble() {
+  for (const Failover& failover : measures_.ensemble) {
+    const auto& established = failover.at(Phase::kEstablished);
+    if (!established || !failover.leader) continue;
+    const Time at = failover.fault_at + *established;
+    add({.at = at,
+         .kind = Kind::kEnsembleLeader,
+         .nodes = {*failover.leader},
+         .text = fmt::format("{} becomes the leader of the ZooKeeper ensemble, after {} without one",
+                             name(*failover.leader), about(*established)),
+         .cause = cause(failover.fault_at, {.nodes = {}, .others = seen_.servers}, {Kind::kFault}),
+         .duration = *established,
+         .reasons = quorum_timeouts(failover.fault_at, at, {})});
+  }
+}
+
+}  // namespace kraftsim::measure
