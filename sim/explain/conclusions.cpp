@@ -1,0 +1,185 @@
+// Evaluates the counterfactual runs: how much the effect depends on timing, a verdict for each candidate cause, the
+// answer in one sentence, and the chain of events.
+#include "sim/explain/explainer.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace kraftsim::scenario {
+namespace {
+
+using measure::about;
+using measure::Entry;
+
+std::int64_t median(std::vector<std::int64_t> values) {
+  if (values.empty()) return 0;
+  const auto middle = values.begin() + static_cast<std::ptrdiff_t>((values.size() - 1) / 2);
+  std::ranges::nth_element(values, middle);
+  return *middle;
+}
+
+}  // namespace
+
+/// At least half of what is usual; where most lucks have none of it, of what this run had.
+bool Explainer::is_there(std::int64_t size) const {
+  const std::int64_t usual = result_.luck.usual > 0 ? std::min(result_.luck.usual, result_.effect->size)
+                                                    : result_.effect->size;
+  return size > 0 && 2 * size >= usual;
+}
+
+void Explainer::judge_luck() {
+  Luck& luck = result_.luck;
+  std::vector<std::int64_t> sizes;
+  std::vector<std::int64_t> unsplit;
+  for (std::size_t i = 0; i < outcome_.as_it_was.size(); ++i) {
+    if (!outcome_.as_it_was[i]) continue;
+    sizes.push_back(*outcome_.as_it_was[i]);
+    if (outcome_.splits[i]) {
+      ++luck.splits;
+    } else {
+      unsplit.push_back(sizes.back());
+    }
+  }
+  luck.runs = sizes.size();
+  luck.usual = median(sizes);
+  luck.unsplit = median(unsplit);
+  luck.split_vote = split(result_.run, *result_.effect);
+  const std::int64_t size = result_.effect->size;
+  for (const std::int64_t each : sizes) {
+    luck.most = std::max(luck.most, each);
+    if (is_there(each)) ++luck.still;
+    if (each >= size - size / 10) ++luck.as_much;
+  }
+  if (luck.runs < kFewest) return;
+  const bool is_rare = 5 * luck.as_much <= luck.runs;
+  std::int64_t more = is_rare ? size - luck.usual : 0;
+  if (luck.split_vote && !unsplit.empty()) more = size - luck.unsplit;
+  if (5 * more >= size) luck.cost = more;
+}
+
+void Explainer::judge(Tried& tried, const Sizes& sizes) const {
+  std::vector<std::int64_t> left;
+  std::vector<std::int64_t> costs;
+  std::uint64_t before = 0;
+  std::uint64_t more = 0;
+  std::uint64_t less = 0;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    if (!sizes[i] || !outcome_.as_it_was[i]) continue;
+    left.push_back(*sizes[i]);
+    costs.push_back(*outcome_.as_it_was[i] - *sizes[i]);
+    if (is_there(*sizes[i])) ++tried.still;
+    if (is_there(*outcome_.as_it_was[i])) ++before;
+    if (costs.back() > 0) ++more;
+    if (costs.back() < 0) ++less;
+  }
+  tried.runs = left.size();
+  tried.usual = median(left);
+  tried.cost = median(costs);
+  if (tried.runs < kFewest || before < kFewest) {
+    tried.verdict = Tried::Verdict::kUnknown;
+  } else if (4 * tried.still <= before) {
+    tried.verdict = Tried::Verdict::kNeeded;
+  } else if (4 * more >= 3 * tried.runs && 10 * tried.cost >= result_.luck.usual) {
+    tried.verdict = Tried::Verdict::kAdds;
+  } else if (4 * less >= 3 * tried.runs && -10 * tried.cost >= result_.luck.usual) {
+    tried.verdict = Tried::Verdict::kReduces;
+  } else {
+    tried.verdict = Tried::Verdict::kIrrelevant;
+  }
+}
+
+std::string Explainer::amount(std::int64_t size) const {
+  return result_.effect->is_time ? about(Duration(size)) : measure::grouped(size);
+}
+
+void Explainer::answer() {
+  std::string text;
+  const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
+  std::vector<std::string> together;
+  for (const Tried& tried : result_.tried) {
+    const std::string what = tried.text.substr(0, tried.text.find(';'));
+    if (tried.verdict == Tried::Verdict::kNeeded) add(what);
+    if (tried.verdict == Tried::Verdict::kEnough) add(what + " (enough alone, as others were)");
+    if (tried.verdict == Tried::Verdict::kTogether) together.push_back(what);
+    if (tried.verdict == Tried::Verdict::kAdds) add(fmt::format("{} (adds {})", what, amount(tried.cost)));
+  }
+  if (!together.empty()) add(fmt::format("{} (together; one alone would not do)", fmt::join(together, ", and ")));
+  for (const Tried& setting : result_.defaults) {
+    if (!matters(setting)) continue;
+    const bool gone = setting.usual == 0 || !result_.effect->is_time;
+    add(fmt::format("{} ({} with {})", setting.text, gone ? "gone" : amount(setting.cost) + " less",
+                    setting.value.dump()));
+  }
+  const Luck& luck = result_.luck;
+  std::vector<std::string> untested;
+  for (const Tried& tried : result_.tried) {
+    if (tried.verdict == Tried::Verdict::kUnknown) untested.push_back(tried.text.substr(0, tried.text.find(';')));
+  }
+  const auto is_needed = [](const Tried& tried) { return tried.verdict == Tried::Verdict::kNeeded; };
+  if (luck.cost > 0 && !(whenever_ && std::ranges::any_of(result_.tried, is_needed))) {
+    const std::uint64_t others = luck.split_vote ? luck.splits : luck.as_much;
+    add(fmt::format("bad luck adds {}: {} {} of {} runs with other seeds", amount(luck.cost),
+                    luck.split_vote ? "the votes were split, as in" : "it is as much in", others, luck.runs));
+  }
+  if (!untested.empty() && luck.runs >= kFewest) {
+    const std::string rare = fmt::format("it recurs too rarely ({} of {} runs) to rule out: {}", luck.still,
+                                         luck.runs, fmt::join(untested, ", "));
+    if (text.empty()) {
+      result_.doubt = rare;
+      return;
+    }
+    add(rare);
+  }
+  result_.answer = std::move(text);
+  if (!result_.answer.empty()) return;
+  if (luck.runs < kFewest) {
+    result_.doubt = fmt::format("too few runs to tell: {}, and {} are needed", luck.runs, kFewest);
+  } else if (const std::string move = last_move(); !move.empty()) {
+    result_.doubt = "just before: " + move;
+  } else if (result_.effect->what == Effect::What::kPromise && !result_.effect->expectation &&
+             4 * luck.still >= 3 * luck.runs) {
+    result_.doubt = fmt::format("it breaks in {} of {} runs, whatever is left out: the cause is in the code",
+                                luck.still, luck.runs);
+  }
+}
+
+/// What the operator of a migration did last before the effect; empty if that was long ago.
+std::string Explainer::last_move() const {
+  constexpr Duration kLately = std::chrono::seconds(30);
+  std::string what;
+  if (!result_.effect->entry) return what;
+  const Time began = result_.effect->entry->at;
+  for (const measure::Entry& entry : result_.run.measures.story) {
+    const bool acted = entry.kind == measure::Kind::kMove;
+    if (acted && entry.at <= began && began - entry.at <= kLately) what = entry.text;
+  }
+  return what;
+}
+
+void Explainer::tell(RunResult traced) {
+  // It ends with the effect, and some things had not: how they ended the whole run tells.
+  for (Entry& entry : traced.measures.story) {
+    const auto same = std::ranges::find_if(result_.run.measures.story, [&](const Entry& whole) {
+      return whole.at == entry.at && whole.kind == entry.kind && whole.nodes == entry.nodes &&
+             whole.client == entry.client;
+    });
+    if (same != result_.run.measures.story.end()) entry.text = same->text;
+  }
+  std::vector<std::size_t> roots;
+  for (const Tried& tried : result_.tried) {
+    if (!matters(tried)) continue;
+    roots.insert(roots.end(), tried.faults.begin(), tried.faults.end());
+  }
+  std::ranges::sort(roots);
+  if (result_.effect->what == Effect::What::kPromise && !result_.effect->expectation) {
+    result_.steps = causes(traced, result_.faults, roots, *result_.effect->entry);
+  } else {
+    result_.steps = chain(traced, result_.faults, roots, *result_.effect->entry);
+  }
+}
+
+}  // namespace kraftsim::scenario
