@@ -1,0 +1,75 @@
+// Reads the input of a migration plan: the brokers' configuration files and ZooKeeper's data.
+// Rejects a cluster that already runs in KRaft mode.
+#include "sim/ops/migration/migration_plan.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "sim/ops/config/config_values.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/ops/migration/plan_context.hpp"
+#include "sim/ops/quorum/quorum.hpp"
+#include "sim/ops/storage/zookeeper_data.hpp"
+
+namespace kraftsim::tools {
+
+namespace fs = std::filesystem;
+
+std::vector<NodeId> gone_with_replicas(const ClusterState& state) {
+  std::set<NodeId> gone;
+  for (const auto& [id, topic] : state.topics) {
+    for (const auto& [index, partition] : topic.partitions) {
+      for (const NodeId replica : partition.replicas) {
+        if (!state.brokers.contains(replica)) gone.insert(replica);
+      }
+    }
+  }
+  return {gone.begin(), gone.end()};
+}
+
+std::optional<NodeId> configured_broker_id(const Deployment::Node& node) {
+  const auto id =
+      to_number<std::int32_t>(node.settings.value(node.settings.contains("broker.id") ? "broker.id" : "node.id"));
+  return id >= 0 ? std::optional(NodeId(*id)) : std::nullopt;
+}
+
+ClusterToMigrate read_cluster_to_migrate(const std::vector<fs::path>& given) {
+  ClusterToMigrate cluster;
+  std::vector<fs::path> paths;
+  for (const fs::path& path : given) std::ranges::move(look_into(path), std::back_inserter(paths));
+  std::vector<fs::path> settings;
+  std::ranges::copy_if(paths, std::back_inserter(settings), is_deployment);
+  Deployment deployment = read_deployment(settings);
+  add_settings_in_log_dirs(paths, deployment);
+  cluster.releases = std::move(deployment.releases);
+  for (Deployment::Node& node : deployment.nodes) {
+    if (node.settings.contains("process.roles")) {
+      throw FileError(node.from + ": process.roles is set, so this cluster runs with KRaft already");
+    }
+    if (const auto id = configured_broker_id(node)) {
+      const bool again = std::ranges::count(cluster.brokers, *id) > 0;
+      if (again && std::ranges::count(cluster.twice, *id) == 0) cluster.twice.emplace_back(*id);
+      cluster.brokers.emplace_back(*id);
+    }
+    cluster.settings.push_back(std::move(node));
+  }
+  const std::string connect =
+      cluster.settings.empty() ? "" : cluster.settings.front().settings.value("zookeeper.connect");
+  std::vector<fs::path> data;
+  std::ranges::copy_if(paths, std::back_inserter(data), is_zookeeper_data);
+  cluster.counts_all_brokers = deployment.has_all_nodes;
+  if (!data.empty()) {
+    cluster.zookeeper = read_zookeeper_cluster(data, connect);
+    const ClusterState& state = cluster.zookeeper->state;
+    cluster.counts_all_brokers = cluster.zookeeper->incomplete.empty() && !state.brokers.empty();
+    for (const auto& [id, broker] : state.brokers) cluster.brokers.push_back(id);
+    std::ranges::copy(gone_with_replicas(state), std::back_inserter(cluster.brokers));
+  }
+  std::ranges::sort(cluster.brokers);
+  const auto same = std::ranges::unique(cluster.brokers);
+  cluster.brokers.erase(same.begin(), same.end());
+  return cluster;
+}
+
+}  // namespace kraftsim::tools
