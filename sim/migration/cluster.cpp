@@ -1,4 +1,5 @@
-// Threads and channels say which part of a process something is for; the rest is who is told of what.
+// Builds a migrating cluster and routes events, operations and faults to its KRaft and ZooKeeper parts.
+// The thread or channel of an event identifies the part of a process that it is for.
 #include "sim/migration/cluster.hpp"
 
 #include <algorithm>
@@ -7,19 +8,15 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/migration/process_layout.hpp"
 
 namespace kraftsim::migration {
 
-namespace metadata = kraft::metadata;
 namespace node = kraft::node;
 using kraft::kNever;
 using kraft::overloaded;
 
 namespace {
-
-/// Above KRaft's threads and the data plane's, and on the first channel that is free.
-constexpr zookeeper::Berth kAbove{.first_thread = data::DataPlane::kThread + 1, .channel = 9};
-constexpr NodeId kShell{0};  // where the operator's zookeeper-shell runs
 
 constexpr std::uint32_t kDueLook = cluster::kFirstCoordinationDue + 20;     // of the operator
 constexpr std::uint32_t kDueRestart = cluster::kFirstCoordinationDue + 21;  // of a controller that has ended itself
@@ -40,14 +37,6 @@ world::WorldOptions prepare(const cluster::ClusterSpec& spec, const world::World
   return prepared;
 }
 
-std::vector<NodeId> ensemble_of(const cluster::ClusterSpec& spec) {
-  std::vector<NodeId> servers;
-  for (const cluster::NodeSpec& node : spec.coordinators) {
-    if (cluster::is_of_ensemble(node.id)) servers.push_back(node.id);
-  }
-  return servers;
-}
-
 std::vector<zookeeper::PartitionKey> in_use(const data::DataPlane& data) {
   std::vector<zookeeper::PartitionKey> keys;
   for (const data::DataPlane::Place& place : data.partitions()) {
@@ -59,8 +48,6 @@ std::vector<zookeeper::PartitionKey> in_use(const data::DataPlane& data) {
 zookeeper::BrokerConfig client_config(const cluster::ClusterSpec& spec) {
   return zookeeper::broker_config(spec.brokers.front().config);
 }
-
-bool is_controller(NodeId node) { return cluster::is_coordinator(node) && !cluster::is_of_ensemble(node); }
 
 std::string has_a_part_of(const std::string& topic) {
   return "of topic " + topic + " ZooKeeper has only a part, since its creation was interrupted";
@@ -387,256 +374,6 @@ void MigrationCluster::format_controllers() {
   for (const auto& [controller, driver] : drivers_) kraft_.format(controller);
 }
 
-// ---- the operator's shell ----
-
-void MigrationCluster::delete_controller() {
-  using Kind = zookeeper::Path::Kind;
-  const zookeeper::ZnodeTree& tree = zookeeper_.truth().tree();
-  const zookeeper::Znode* const epoch = tree.find(zookeeper::path(Kind::kControllerEpoch));
-  const zookeeper::Znode* const migration = tree.find(zookeeper::path(Kind::kMigration));
-  std::vector<zookeeper::Request> requests;
-  if (epoch != nullptr && migration != nullptr && !spec_->migration.forget_epoch) {
-    const std::int64_t krafts = zookeeper::as<zookeeper::MigrationData>(migration->data).controller_epoch;
-    if (zookeeper::as<zookeeper::ControllerEpochData>(epoch->data).epoch < krafts) {
-      const auto raised = kraft::share<zookeeper::Data>(zookeeper::ControllerEpochData{krafts});
-      requests.emplace_back(zookeeper::Write{{zookeeper::SetData{zookeeper::path(Kind::kControllerEpoch), raised}}});
-    }
-  }
-  requests.emplace_back(zookeeper::Write{{zookeeper::Delete{zookeeper::path(Kind::kController)}}});
-  if (!spec_->migration.forget_migration) {
-    requests.emplace_back(zookeeper::Write{{zookeeper::Delete{zookeeper::path(Kind::kMigration)}}});
-  }
-  shell_asks_ = true;
-  zookeeper::Effects fx;
-  shell_.ask(world_.local_now(kShell), std::move(requests), fx);
-  settle_shell(fx);
-}
-
-void MigrationCluster::at_shell(const world::Happening& happening) {
-  const Time now = world_.local_now(kShell);
-  zookeeper::Effects fx;
-  visit(overloaded{
-            [&](const world::Arrived& h) {
-              for (const auto& message : static_cast<const zookeeper::Segment&>(*h.payload).messages()) {
-                shell_.receive(now, message->packet, fx);
-              }
-            },
-            [&](const world::ConnectionLost& h) {
-              if (h.as_client) shell_.connection_lost(now, h.peer, fx);
-            },
-            [&](const world::TimerFired&) {
-              timers_[kShell] = kNever;
-              shell_.timer(now, fx);
-            },
-            [](const auto&) {},
-        },
-        happening.what);
-  settle_shell(fx);
-}
-
-void MigrationCluster::settle_shell(zookeeper::Effects& fx) {
-  zookeeper_.speak(kShell, fx);
-  if (shell_.take_answers() || shell_.take_loss()) shell_asks_ = false;
-  const Time wake = shell_.wake_at();
-  if (const auto timer = timers_.try_emplace(kShell, kNever).first; timer->second != wake) {
-    timer->second = wake;
-    world_.set_timer({kShell, kAbove.first_thread}, wake);
-  }
-}
-
-// ---- who is in command ----
-
-kraft::Ref<metadata::Image> MigrationCluster::latest_image() const {
-  const auto controller = kraft_.active_controller();
-  if (!controller) return {};
-  const auto host = std::ranges::find(kraft_.hosts(), *controller, &kraft_host::Host::id);
-  return host->controller() == nullptr ? kraft::Ref<metadata::Image>() : host->controller()->committed_image();
-}
-
-bool MigrationCluster::kraft_is_named() const {
-  const std::optional<NodeId> named = zookeeper_.truth().controller();
-  return named && !cluster::is_broker(*named);
-}
-
-/// Clients are served by ZooKeeper's controller until /controller names one of KRaft's, and by that one once it has all
-/// metadata and brokers have been told of it.
-void MigrationCluster::look_who_commands() {
-  const bool now_kraft = kraft_is_named();
-  brokers_know_ = now_kraft && (brokers_know_ || std::ranges::any_of(modes_, [&](const auto& each) {
-                    return each.second == Mode::kKraft || zookeeper_.broker(each.first).obeys_kraft();
-                  }));
-  if (std::exchange(kraft_commands_, now_kraft) != now_kraft) {
-    epochs_before_ = told_epoch_ - (now_kraft ? kraft_epoch_ : zookeeper_epoch_);
-    pass_on_operations();
-    if (!now_kraft) report_rollback();
-  }
-  std::optional<NodeId> now;
-  if (kraft_commands_) {
-    const kraft::Ref<metadata::Image> image = latest_image();
-    const bool has_all = image != nullptr && (image->migration == metadata::MigrationPhase::kUnderWay ||
-                                              image->migration == metadata::MigrationPhase::kDone);
-    if (has_all && brokers_know_) now = kraft_.active_controller();
-    const bool ends = has_all && image->migration == metadata::MigrationPhase::kDone;
-    if (ends && !std::exchange(has_ended_, true)) {
-      cluster::MigrationEnded ended;
-      for (const auto& [broker, mode] : modes_) {
-        if (mode != Mode::kKraft) ended.left.push_back(broker);
-      }
-      observe(*kraft_.active_controller(), std::move(ended));
-    }
-  } else {
-    now = zookeepers_;
-  }
-  if (now != active_) {
-    active_ = now;
-    observe(now.value_or(NodeId(-1)), cluster::ActiveControllerChanged{now});
-  }
-  if (!writes_to_both()) return;
-  last_image_ = latest_image();
-  const std::int64_t lag = last_image_->last_offset() - drivers_.at(*active_).driver()->written();
-  if (lag == behind_) return;
-  behind_ = lag;
-  observe(*active_, cluster::ZookeeperBehind{lag});
-}
-
-/// ZooKeeper owns the metadata again, without the changes that the KRaft controller did not write there.
-void MigrationCluster::report_rollback() {
-  const cluster::MetadataLost lost = only_in_kraft();
-  const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
-  if (lost.topics > 0 || lost.partitions > 0) observe(leader, lost);
-  observe(leader, zookeeper_.truth().counts());
-  last_image_ = {};
-}
-
-/// Clients that wait for an answer ask again, and are sent to the new kind of controller.
-void MigrationCluster::pass_on_operations() {
-  const auto waiting = asked_;
-  for (const auto& [id, asked] : waiting) {
-    kraft_commands_ ? zookeeper_.forget(id) : kraft_.forget(id);
-    if (kraft_commands_ || asked.first.kind != cluster::Operation::Kind::kAdminister) {
-      send_on(asked.first);
-      continue;
-    }
-    asked_.erase(id);
-    observe(cluster::kClientNode, cluster::OperationDone{id, asked.second, false, line(kraft::Error::kNotController)});
-  }
-}
-
-/// Of both parts, in the order in which things happened; of what both say, only the word of who is in command counts.
-void MigrationCluster::sort_observations() {
-  const auto take = [&](cluster::ControlPlane& part, bool commands) {
-    heard_.clear();
-    part.take_observations(heard_);
-    for (cluster::Observation& observation : heard_) {
-      if (const auto* changed = get_if<cluster::ActiveControllerChanged>(&observation.fact)) {
-        if (&part == &zookeeper_) zookeepers_ = changed->controller;
-        continue;
-      }
-      if (auto* reached = get_if<cluster::PhaseReached>(&observation.fact)) {
-        const bool elected = reached->phase == cluster::Phase::kElected;
-        if (elected) (&part == &kraft_ ? kraft_epoch_ : zookeeper_epoch_) = reached->epoch;
-        // When a KRaft controller takes over from ZooKeeper's, nobody has failed.
-        if (!commands || (&part == &zookeeper_ && kraft_is_named())) continue;
-        reached->epoch += epochs_before_;
-        if (elected) told_epoch_ = reached->epoch;
-      }
-      if (holds_alternative<cluster::VotersChanged>(observation.fact)) continue;
-      const bool of_command = visit(
-          []<class What>(const What&) {
-            return std::is_same_v<What, cluster::BrokerServed> ||
-                   std::is_same_v<What, cluster::BrokerFenceChanged> ||
-                   std::is_same_v<What, cluster::LeaderlessPartitions> ||
-                   std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
-                   std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
-                   std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
-                   std::is_same_v<What, cluster::LeadersMoved>;
-          },
-          observation.fact);
-      if (auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
-        if (const auto asked = asked_.extract(done->operation); !asked.empty()) done->submitted = asked.mapped().second;
-      }
-      if (!of_command || commands) observations_.push_back(std::move(observation));
-    }
-  };
-  take(kraft_, kraft_commands_);
-  take(zookeeper_, !kraft_commands_);
-}
-
-void MigrationCluster::observe(NodeId id, cluster::Fact fact) {
-  observations_.push_back({world_.now(), world_.current_event(), id, std::move(fact)});
-  if (world_.trace().enabled()) world_.note(id, line(observations_.back().fact));
-}
-
-void MigrationCluster::say(cluster::OperatorActed act) {
-  observe(cluster::kClientNode, std::move(act));
-}
-
-void MigrationCluster::take_observations(std::vector<cluster::Observation>& out) {
-  out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
-  observations_.clear();
-}
-
-// ---- what the operator looks at ----
-
-bool MigrationCluster::serves(NodeId broker) const {
-  if (world_.process(broker) != world::ProcessState::kUp) return false;
-  const bool registered = zookeeper_.broker(broker).is_registered();
-  if (modes_.at(broker) == Mode::kZookeeper) return registered;
-  const auto host = std::ranges::find(kraft_.hosts(), broker, &kraft_host::Host::id);
-  const bool runs = host->broker() != nullptr && host->broker()->state() == node::BrokerState::kRunning;
-  return runs && (modes_.at(broker) == Mode::kKraft || registered);
-}
-
-bool MigrationCluster::all_in_sync() const {
-  if (kraft_commands_) {
-    const kraft::Ref<metadata::Image> image = latest_image();
-    return image != nullptr && std::ranges::all_of(image->topics, [](const auto& topic) {
-             return std::ranges::all_of(topic.value.partitions, [](const auto& partition) {
-               return partition.value.isr.size() == partition.value.replicas.size();
-             });
-           });
-  }
-  const zookeeper::ZnodeTree& tree = zookeeper_.truth().tree();
-  for (const std::int32_t number : tree.children(zookeeper::path(zookeeper::Path::Kind::kTopics))) {
-    const zookeeper::TopicNumber topic(number);
-    const auto& assignment = zookeeper::as<zookeeper::AssignmentData>(tree.find(zookeeper::topic_path(topic))->data);
-    for (std::size_t i = 0; i < assignment.partitions.size(); ++i) {
-      const auto* state = tree.find(zookeeper::state_path({topic, static_cast<std::int32_t>(i)}));
-      if (state == nullptr || zookeeper::as<zookeeper::PartitionState>(state->data).isr.size() !=
-                                  assignment.partitions[i].size()) {
-        return false;
-      }
-    }
-  }
-  return true;
-}
-
-bool MigrationCluster::writes_to_both() const {
-  if (!active_ || !kraft_commands_ || !is_controller(*active_)) return false;
-  const node::MigrationDriver* const driver = drivers_.at(*active_).driver();
-  return driver != nullptr && driver->state() == node::MigrationState::kDualWrite && latest_image() != nullptr;
-}
-
-bool MigrationCluster::has_finalized() const {
-  const kraft::Ref<metadata::Image> image = latest_image();
-  return image != nullptr && image->migration == metadata::MigrationPhase::kDone;
-}
-
-cluster::MetadataLost MigrationCluster::only_in_kraft() const {
-  if (last_image_ == nullptr) return {};
-  const zookeeper::ZnodeTree& tree = zookeeper_.truth().tree();
-  cluster::MetadataLost lost{.records = behind_};
-  for (const auto& [id, topic] : last_image_->topics) {
-    const auto number = names_.find_topic(topic.name);
-    const zookeeper::Znode* const znode = number ? tree.find(zookeeper::topic_path(*number)) : nullptr;
-    if (znode == nullptr) ++lost.topics;
-    const std::int64_t kept =
-        znode == nullptr ? 0 : std::ssize(zookeeper::as<zookeeper::AssignmentData>(znode->data).partitions);
-    lost.partitions += std::max<std::int64_t>(0, std::ssize(topic.partitions) - kept);
-  }
-  return lost;
-}
-
 // ---- the port's other half ----
 
 void MigrationCluster::submit(const cluster::Operation& operation) {
@@ -679,50 +416,12 @@ void MigrationCluster::before_crash(NodeId id, const cluster::CrashFault& how) {
   if (!cluster::is_of_ensemble(id)) kraft_.before_crash(id, how);
 }
 
-cluster::ControlPlane::Progress MigrationCluster::progress() const {
-  return kraft_commands_ ? kraft_.progress() : zookeeper_.progress();
-}
-
-cluster::ControlPlane::MoveCounts MigrationCluster::move_counts(NodeId controller) const {
-  const metadata::Image& image = *std::ranges::find(kraft_.hosts(), controller, &kraft_host::Host::id)->image();
-  MoveCounts counts{.state = static_cast<std::int64_t>(image.migration)};
-  counts.brokers = std::ranges::count_if(image.brokers, [](const auto& each) { return each.value.is_migrating; });
-  const node::MigrationDriver* const driver = drivers_.at(controller).driver();
-  const bool reports = kraft_.active_controller() == controller && driver != nullptr && driver->reported();
-  if (reports) counts.write_lag = image.last_offset() - *driver->reported();
-  return counts;
-}
-
-std::vector<cluster::ControlPlane::NodeState> MigrationCluster::states() const {
-  std::vector<NodeState> states;
-  for (NodeState& state : kraft_.states()) {
-    const bool here = !cluster::is_broker(state.node) || modes_.at(state.node) == Mode::kKraft;
-    if (here) states.push_back(std::move(state));
-  }
-  for (NodeState& state : zookeeper_.states()) {
-    const bool here = !cluster::is_broker(state.node) || modes_.at(state.node) != Mode::kKraft;
-    if (here) states.push_back(std::move(state));
-  }
-  for (NodeState& state : states) {
-    state.is_active_controller = state.node == active_;
-    if (state.counts && is_controller(state.node)) state.move = move_counts(state.node);
-  }
-  std::ranges::sort(states, {}, &NodeState::node);
-  return states;
-}
-
 void MigrationCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
   if (!cluster::is_of_ensemble(id)) kraft_.configure(id, settings);
   if (!is_controller(id)) zookeeper_.configure(id, settings);
   const auto enabled = settings.find(cluster::kMigrationEnable);
   if (enabled == settings.end() || !cluster::is_broker(id) || next_modes_[id] == Mode::kKraft) return;
   next_modes_[id] = enabled->second != 0 ? Mode::kMigrating : Mode::kZookeeper;
-}
-
-std::vector<std::string> MigrationCluster::describe() const {
-  std::vector<std::string> lines = kraft_.describe();
-  for (std::string& line : zookeeper_.describe()) lines.push_back(std::move(line));
-  return lines;
 }
 
 }  // namespace kraftsim::migration
