@@ -26,16 +26,17 @@ kraftsim_texts(KRAFTSIM_FIRST_PROJECT ${first_project}/cluster.kraftsim.json ${f
 set(trials ${PROJECT_SOURCE_DIR}/data/kafka_migration.json)
 file(READ ${trials} KRAFTSIM_MIGRATION_TRIALS)
 set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${trials})
-# A report is one file, so that the scripts which the page names stand in it.
+# A report is one self-contained file, so the stylesheet and the scripts that the page references are inlined.
 file(READ ${PROJECT_SOURCE_DIR}/sim/report/html/page.html KRAFTSIM_PAGE)
-file(GLOB scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/report/html/*.js)
-foreach(script IN LISTS scripts)
-  file(READ ${script} text)
-  get_filename_component(name ${script} NAME)
+file(GLOB assets CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/report/html/*.js ${PROJECT_SOURCE_DIR}/sim/report/html/*.css)
+foreach(asset IN LISTS assets)
+  file(READ ${asset} text)
+  get_filename_component(name ${asset} NAME)
   string(REPLACE "<script src=\"${name}\"></script>" "<script>\n${text}</script>" KRAFTSIM_PAGE "${KRAFTSIM_PAGE}")
+  string(REPLACE "<link rel=\"stylesheet\" href=\"${name}\">" "<style>\n${text}</style>" KRAFTSIM_PAGE "${KRAFTSIM_PAGE}")
 endforeach()
 set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-             ${PROJECT_SOURCE_DIR}/sim/report/html/page.html ${scripts})
+             ${PROJECT_SOURCE_DIR}/sim/report/html/page.html ${assets})
 configure_file(${PROJECT_SOURCE_DIR}/cmake/built_in.cpp.in ${PROJECT_BINARY_DIR}/generated/built_in.cpp @ONLY)
 add_library(kraftsim_built_in STATIC ${PROJECT_BINARY_DIR}/generated/built_in.cpp)
 target_include_directories(kraftsim_built_in PRIVATE ${PROJECT_SOURCE_DIR})
