@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/assumptions.hpp"
 #include "sim/check/checker.hpp"
 #include "sim/check/data/data_promises.hpp"
 #include "sim/check/ensemble/checker.hpp"
 #include "sim/check/metadata/linearizability.hpp"
 #include "sim/check/migration/checker.hpp"
-#include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/migration/cluster.hpp"
 
@@ -21,46 +21,7 @@ bool of_one_process(std::string_view invariant) {
   return std::ranges::any_of(check::invariants(), is_it);
 }
 
-bool voters_may_change(const cluster::ClusterSpec& spec) {
-  return spec.kraft_version > 0 || !spec.workload.quorum_changes.empty();
-}
-
 }  // namespace
-
-std::optional<std::string> durability_lost(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  if (cluster::disagree_about_voters(spec)) {
-    std::string why;
-    for (const cluster::Problem& mistake : cluster::mistakes_in_files(spec)) {
-      why += (why.empty() ? "" : "; ") + line(mistake);
-    }
-    return why;
-  }
-  // Whoever begins a move anew with the /migration of the last one writes over what ZooKeeper has.
-  if (spec.coordination == cluster::Coordination::kMigration && spec.migration.forget_migration &&
-      static_cast<const migration::MigrationCluster&>(plane).quorums() > 1) {
-    return "unrecoverable by design: the roll-back left /migration behind, and the new quorum took it for its own";
-  }
-  if (const std::vector<cluster::NodeId> misled = plane.misled(); !misled.empty()) {
-    return "unrecoverable by design: " + cluster::names(misled, spec.coordination) +
-           " took for whole what was damaged on " + (misled.size() == 1 ? "its disk" : "their disks");
-  }
-  std::vector<cluster::NodeId> forgetful = plane.forgetful();
-  std::size_t voters = spec.coordinators.size();
-  std::size_t shared = 1;
-  if (voters_may_change(spec)) {
-    if (forgetful.empty()) return std::nullopt;
-  } else {
-    voters -= static_cast<std::size_t>(spec.observers);
-    std::erase_if(forgetful, [&](cluster::NodeId node) {
-      return node > cluster::coordinator_id(static_cast<std::int32_t>(voters));
-    });
-    shared = 2 * (voters / 2 + 1) - voters;
-  }
-  if (forgetful.size() < shared) return std::nullopt;
-  return "unrecoverable by design: of " + std::to_string(voters) + " voters, " +
-         cluster::names(forgetful, spec.coordination) + " lost what " +
-         (forgetful.size() == 1 ? "its disk" : "their disks") + " had called durable";
-}
 
 struct Judge::Promises {
   check::Checker kraft;
@@ -120,8 +81,8 @@ void Judge::end(Verdict verdict, std::string detail) {
 
 void Judge::violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane) {
   violated_at_ = plane.world().now();
-  if (const auto excuse = durability_lost(plane, *spec_); excuse && !of_one_process(invariant)) {
-    end(Verdict::kInconclusive, *excuse + "; then " + invariant + ": " + detail);
+  if (const auto excuse = check::broken_assumption(plane, *spec_); excuse && !of_one_process(invariant)) {
+    end(Verdict::kInconclusive, excuse->message + "; then " + invariant + ": " + detail);
     return;
   }
   invariant_ = std::move(invariant);

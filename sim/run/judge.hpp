@@ -15,13 +15,6 @@ class CommittedHistory;
 
 namespace kraftsim::scenario {
 
-/// Why no broken promise can be held against the code any more; none as long as one can. All of Raft's promises rest on
-/// disks that keep what they called durable. Any quorum that committed and any that elects share at least 2 * majority
-/// - voters voters, and of voter sets that may change at least one; once so many disks have forgotten something,
-/// promises may be gone by design. They rest on voters that agree about who votes, too.
-[[nodiscard]] std::optional<std::string> durability_lost(const cluster::ControlPlane& plane,
-                                                         const cluster::ClusterSpec& spec);
-
 class Judge {
  public:
   /// `spec` must outlive it.

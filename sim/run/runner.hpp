@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/assumptions.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/run/client_load.hpp"
@@ -77,9 +78,10 @@ class Run {
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return strokes_.executed(); }
   /// What the last fault to strike did; nullptr: none has.
   [[nodiscard]] const cluster::Injected* last_stroke() const { return strokes_.last(); }
-  /// See judge.hpp.
+  /// Why a violation would be inconclusive from now on.
   [[nodiscard]] std::optional<std::string> durability_lost() const {
-    return scenario::durability_lost(*plane_, *spec_);
+    const auto broken = check::broken_assumption(*plane_, *spec_);
+    return broken ? std::optional(broken->message) : std::nullopt;
   }
   /// When the scenario's time 0 was; none while the cluster is still starting.
   [[nodiscard]] std::optional<Time> began() const { return began_; }

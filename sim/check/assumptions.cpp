@@ -1,0 +1,59 @@
+// Checks the assumptions against the scenario's configuration and the disk faults that have taken effect.
+// The messages become part of the verdict of an inconclusive run.
+#include "sim/check/assumptions.hpp"
+
+#include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/migration/cluster.hpp"
+
+namespace kraftsim::check {
+namespace {
+
+bool voters_may_change(const cluster::ClusterSpec& spec) {
+  return spec.kraft_version > 0 || !spec.workload.quorum_changes.empty();
+}
+
+}  // namespace
+
+std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& plane,
+                                                  const cluster::ClusterSpec& spec) {
+  using Reason = BrokenAssumption::Reason;
+  if (cluster::disagree_about_voters(spec)) {
+    std::string why;
+    for (const cluster::Problem& mistake : cluster::mistakes_in_files(spec)) {
+      why += (why.empty() ? "" : "; ") + line(mistake);
+    }
+    return BrokenAssumption{Reason::kConflictingVoterSets, why};
+  }
+  // Whoever begins a move anew with the /migration of the last one writes over what ZooKeeper has.
+  if (spec.coordination == cluster::Coordination::kMigration && spec.migration.forget_migration &&
+      static_cast<const migration::MigrationCluster&>(plane).quorums() > 1) {
+    return BrokenAssumption{
+        Reason::kStaleMigrationZnode,
+        "unrecoverable by design: the roll-back left /migration behind, and the new quorum took it for its own"};
+  }
+  if (const std::vector<cluster::NodeId> misled = plane.misled(); !misled.empty()) {
+    return BrokenAssumption{Reason::kUndetectedCorruption,
+                            "unrecoverable by design: " + cluster::names(misled, spec.coordination) +
+                                " took for whole what was damaged on " +
+                                (misled.size() == 1 ? "its disk" : "their disks")};
+  }
+  std::vector<cluster::NodeId> forgetful = plane.forgetful();
+  std::size_t voters = spec.coordinators.size();
+  std::size_t shared = 1;
+  if (voters_may_change(spec)) {
+    if (forgetful.empty()) return std::nullopt;
+  } else {
+    voters -= static_cast<std::size_t>(spec.observers);
+    std::erase_if(forgetful, [&](cluster::NodeId node) {
+      return node > cluster::coordinator_id(static_cast<std::int32_t>(voters));
+    });
+    shared = 2 * (voters / 2 + 1) - voters;
+  }
+  if (forgetful.size() < shared) return std::nullopt;
+  return BrokenAssumption{Reason::kSyncedWritesLost,
+                          "unrecoverable by design: of " + std::to_string(voters) + " voters, " +
+                              cluster::names(forgetful, spec.coordination) + " lost what " +
+                              (forgetful.size() == 1 ? "its disk" : "their disks") + " had called durable"};
+}
+
+}  // namespace kraftsim::check
