@@ -618,21 +618,16 @@ void Recorder::on(const Observation& observation, const cluster::OperatorActed& 
 
 // ---- the end ----
 
-Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) const {
-  Measures measures = measures_;
-  measures.coordination = chronicle_.coordination;
-  measures.end = end - began_.time_since_epoch();
-  measures.cut_short = cut_short;
-  measures.failovers = failovers_.finish(end, chronicle_.faults, command_.lost_since());
-  measures.ensemble = ensemble_.decided();
-  Unavailable& unavailable = measures.unavailable;
+namespace {
 
-  Command command = command_;
+/// Returns the outages, without what precedes `began`.
+std::vector<Outage> measure_controller_outages(Command command, Time began, Time end, Measures& measures) {
+  Unavailable& unavailable = measures.unavailable;
   command.finish(end);
   std::vector<Outage> outages;
   for (Outage outage : command.outages()) {
     const Time to = outage.to.value_or(end);
-    outage.from = std::max(outage.from, began_);
+    outage.from = std::max(outage.from, began);
     if (to <= outage.from) continue;
     unavailable.controller += to - outage.from;
     unavailable.controller_longest = std::max(unavailable.controller_longest, to - outage.from);
@@ -643,9 +638,11 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
                                .longest = to - outage.from});
     outages.push_back(std::move(outage));
   }
+  return outages;
+}
 
-  Unserved unserved = unserved_;
-  unserved.finish(end);
+void measure_partition_outages(const Unserved& unserved, Measures& measures) {
+  Unavailable& unavailable = measures.unavailable;
   unavailable.partitions = unserved.sum();
   for (const UnservedStretch& stretch : unserved.stretches()) {
     unavailable.partitions_longest = std::max(unavailable.partitions_longest, stretch.longest);
@@ -656,15 +653,10 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
                                .partitions = stretch.most,
                                .longest = stretch.longest});
   }
+}
 
-  Changes changes = changes_;
-  changes.finish(end, floor_of(measures.operations), unanswered_);
-  for (const Time asked : unanswered_) {
-    if (end - asked < kNoticed) continue;  // as long as any may take
-    measures.operations.asked.push_back(
-        {.at = asked, .took = end - asked, .error = "no answer by the end", .answered = false});
-    ++measures.operations.unanswered;
-  }
+void measure_metadata_stalls(const Changes& changes, Measures& measures) {
+  Unavailable& unavailable = measures.unavailable;
   unavailable.write_gap = changes.gap();
   for (const Standstill& standstill : changes.standstills()) {
     unavailable.changes += standstill.length();
@@ -675,11 +667,11 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
                                .to = ended ? std::optional(standstill.to) : std::nullopt,
                                .longest = standstill.length()});
   }
+}
 
-  measures.data.clients = chronicle_.clients;
-  const std::vector<DataStandstill> data_standstills = data_flow_.standstills(began_, end);
+void measure_client_stalls(const std::vector<DataStandstill>& data_standstills, Measures& measures) {
   for (const DataStandstill& standstill : data_standstills) {
-    const bool reads = chronicle_.clients[static_cast<std::size_t>(standstill.client)].reads;
+    const bool reads = measures.data.clients[static_cast<std::size_t>(standstill.client)].reads;
     Duration& longest = reads ? measures.data.reading_longest : measures.data.writing_longest;
     longest = std::max(longest, standstill.longest);
     measures.missed.push_back({.what = reads ? Missed::What::kReading : Missed::What::kWriting,
@@ -688,6 +680,36 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
                                .partitions = standstill.partitions,
                                .longest = standstill.longest});
   }
+}
+
+}  // namespace
+
+Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) const {
+  Measures measures = measures_;
+  measures.coordination = chronicle_.coordination;
+  measures.end = end - began_.time_since_epoch();
+  measures.cut_short = cut_short;
+  measures.failovers = failovers_.finish(end, chronicle_.faults, command_.lost_since());
+  measures.ensemble = ensemble_.decided();
+  const std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
+
+  Unserved unserved = unserved_;
+  unserved.finish(end);
+  measure_partition_outages(unserved, measures);
+
+  Changes changes = changes_;
+  changes.finish(end, floor_of(measures.operations), unanswered_);
+  for (const Time asked : unanswered_) {
+    if (end - asked < kNoticed) continue;  // as long as any may take
+    measures.operations.asked.push_back(
+        {.at = asked, .took = end - asked, .error = "no answer by the end", .answered = false});
+    ++measures.operations.unanswered;
+  }
+  measure_metadata_stalls(changes, measures);
+
+  measures.data.clients = chronicle_.clients;
+  const std::vector<DataStandstill> data_standstills = data_flow_.standstills(began_, end);
+  measure_client_stalls(data_standstills, measures);
 
   for (const Term& term : command_.terms()) {
     if (term.to && *term.to <= began_) continue;

@@ -157,6 +157,34 @@ void DriverHost::send(NodeId broker, zookeeper::Channels::Body body, std::int32_
   for (auto& [to, request] : sends) out.fx.request(to, std::move(request));
 }
 
+namespace {
+
+using Scope = zookeeper::LeaderAndIsr::Scope;
+
+zookeeper::PartitionInUse describe_partition(const node::TellBrokers& what, const zookeeper::PartitionKey& key,
+                                             const metadata::Partition& partition) {
+  zookeeper::PartitionInUse told{.key = key, .replicas = {partition.replicas.begin(), partition.replicas.end()}};
+  std::ranges::copy_if(partition.replicas, std::back_inserter(told.active),
+                       [&](NodeId replica) { return what.image->can_serve(partition, replica); });
+  told.state = {.leader = partition.leader,
+                .leader_epoch = partition.leader_epoch.value(),
+                .controller_epoch = what.controller_epoch,
+                .isr = {partition.isr.begin(), partition.isr.end()}};
+  told.version = partition.partition_epoch.value();
+  return told;
+}
+
+}  // namespace
+
+/// The requests that one metadata change causes (Kafka's ControllerBrokerRequestBatch).
+struct DriverHost::RequestBatch {
+  std::set<NodeId> fresh;  // brokers that need the full state
+  std::map<std::pair<NodeId, Scope>, zookeeper::LeaderAndIsr> leaders;
+  std::map<NodeId, zookeeper::StopReplica> stops;
+  zookeeper::UpdateMetadata all;
+  zookeeper::UpdateMetadata some;
+};
+
 /// MigrationPropagator: everything to who is new among them, to the others what has changed.
 void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) {
   const metadata::Image& image = *what.image;
@@ -170,70 +198,62 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
   open_ = now;
   if (now.empty()) return;
 
-  std::set<NodeId> fresh;
-  for (const NodeId broker : now) {
-    if (what.before == nullptr || what.touched.brokers.contains(broker)) fresh.insert(broker);
+  RequestBatch batch;
+  for (const NodeId broker : open_) {
+    if (what.before == nullptr || what.touched.brokers.contains(broker)) batch.fresh.insert(broker);
   }
-  using Scope = zookeeper::LeaderAndIsr::Scope;
-  std::map<std::pair<NodeId, Scope>, zookeeper::LeaderAndIsr> leaders;
-  std::map<NodeId, zookeeper::StopReplica> stops;
-  zookeeper::UpdateMetadata all;
-  zookeeper::UpdateMetadata some;
-  const auto describe = [&](const zookeeper::PartitionKey& key, const metadata::Partition& partition) {
-    zookeeper::PartitionInUse told{.key = key, .replicas = {partition.replicas.begin(), partition.replicas.end()}};
-    std::ranges::copy_if(partition.replicas, std::back_inserter(told.active),
-                         [&](NodeId replica) { return image.can_serve(partition, replica); });
-    told.state = {.leader = partition.leader,
-                  .leader_epoch = partition.leader_epoch.value(),
-                  .controller_epoch = what.controller_epoch,
-                  .isr = {partition.isr.begin(), partition.isr.end()}};
-    told.version = partition.partition_epoch.value();
-    return told;
-  };
-  const auto look = [&](const metadata::TopicPartition& id, const std::string& topic,
-                        const metadata::Partition& partition, bool changed) {
-    const zookeeper::PartitionKey key{names.topic(topic), id.partition_id.value()};
-    std::optional<zookeeper::PartitionInUse> told;
-    if (std::ranges::binary_search(in_use_, key)) told = describe(key, partition);
-    ++all.partitions;
-    if (changed) ++some.partitions;
-    if (told) all.in_use.push_back(*told);
-    if (told && changed) some.in_use.push_back(*told);
-    if (told) told_[key] = *told;
-    const metadata::Partition* const before = what.before ? what.before->partition(id) : nullptr;
-    const bool new_epoch = before == nullptr ? what.before != nullptr : before->leader_epoch != partition.leader_epoch;
-    for (const NodeId replica : partition.replicas) {
-      if (!now.contains(replica) || (!changed && !fresh.contains(replica))) continue;
-      const bool had_it =
-          before != nullptr && std::ranges::find(before->replicas, replica) != before->replicas.end();
-      const Scope scope = fresh.contains(replica) ? Scope::kAll : had_it ? Scope::kSome : Scope::kNew;
-      zookeeper::LeaderAndIsr& request = leaders[{replica, scope}];
-      request.scope = scope;
-      ++request.partitions;
-      if (partition.leader != kraft::records::kNoLeader && (new_epoch || fresh.contains(replica)) && what.before) {
-        ++(partition.leader == replica ? request.led : request.followed);
-      }
-      if (told) request.in_use.push_back(*told);
-    }
-  };
-  if (!fresh.empty()) {
+  if (!batch.fresh.empty()) {
     for (const auto& [topic_id, topic] : image.topics) {
       for (const auto& [number, partition] : topic.partitions) {
         const metadata::TopicPartition id{topic_id, number};
-        look(id, topic.name, partition, what.before == nullptr || what.touched.partitions.contains(id));
+        const bool changed = what.before == nullptr || what.touched.partitions.contains(id);
+        add_partition(what, id, names.topic(topic.name), partition, changed, batch);
       }
     }
   } else {
     for (const metadata::TopicPartition& id : what.touched.partitions) {
       const metadata::Topic* topic = image.topics.find(id.topic_id);
       const metadata::Partition* partition = image.partition(id);
-      if (partition != nullptr) look(id, topic->name, *partition, true);
+      if (partition != nullptr) add_partition(what, id, names.topic(topic->name), *partition, true, batch);
     }
   }
-  // Who lives is news for the leaders of its partitions. Who leads is as it was told last, even if that has changed.
-  const bool lives_or_died = fresh.empty() && !what.touched.brokers.empty();
-  for (const zookeeper::PartitionKey& key : lives_or_died ? in_use_ : decltype(in_use_)()) {
-    const metadata::Topic* const topic = image.topic(names.topic(key.topic));
+  if (batch.fresh.empty() && !what.touched.brokers.empty()) add_liveness_changes(what, names, batch);
+  add_removed_replicas(what, batch);
+  send_batch(what, std::move(batch), out);
+}
+
+void DriverHost::add_partition(const node::TellBrokers& what, const metadata::TopicPartition& id,
+                               zookeeper::TopicNumber topic, const metadata::Partition& partition, bool changed,
+                               RequestBatch& batch) {
+  const zookeeper::PartitionKey key{topic, id.partition_id.value()};
+  std::optional<zookeeper::PartitionInUse> told;
+  if (std::ranges::binary_search(in_use_, key)) told = describe_partition(what, key, partition);
+  ++batch.all.partitions;
+  if (changed) ++batch.some.partitions;
+  if (told) batch.all.in_use.push_back(*told);
+  if (told && changed) batch.some.in_use.push_back(*told);
+  if (told) told_[key] = *told;
+  const metadata::Partition* const before = what.before ? what.before->partition(id) : nullptr;
+  const bool new_epoch = before == nullptr ? what.before != nullptr : before->leader_epoch != partition.leader_epoch;
+  for (const NodeId replica : partition.replicas) {
+    const bool fresh = batch.fresh.contains(replica);
+    if (!open_.contains(replica) || (!changed && !fresh)) continue;
+    const bool had_it = before != nullptr && std::ranges::find(before->replicas, replica) != before->replicas.end();
+    const Scope scope = fresh ? Scope::kAll : had_it ? Scope::kSome : Scope::kNew;
+    zookeeper::LeaderAndIsr& request = batch.leaders[{replica, scope}];
+    request.scope = scope;
+    ++request.partitions;
+    if (partition.leader != kraft::records::kNoLeader && (new_epoch || fresh) && what.before) {
+      ++(partition.leader == replica ? request.led : request.followed);
+    }
+    if (told) request.in_use.push_back(*told);
+  }
+}
+
+/// Who lives is news for the leaders of its partitions. Who leads is as it was told last, even if that has changed.
+void DriverHost::add_liveness_changes(const node::TellBrokers& what, Names& names, RequestBatch& batch) {
+  for (const zookeeper::PartitionKey& key : in_use_) {
+    const metadata::Topic* const topic = what.image->topic(names.topic(key.topic));
     const metadata::Partition* const partition =
         topic == nullptr ? nullptr : topic->partitions.find(kraft::PartitionId(key.partition));
     const bool concerned = partition != nullptr && std::ranges::any_of(partition->replicas, [&](NodeId replica) {
@@ -241,11 +261,15 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
     });
     const auto last = told_.find(key);
     if (!concerned || last == told_.end()) continue;
-    last->second.active = describe(key, *partition).active;
-    some.in_use.push_back(last->second);
+    last->second.active = describe_partition(what, key, *partition).active;
+    batch.some.in_use.push_back(last->second);
   }
+}
+
+void DriverHost::add_removed_replicas(const node::TellBrokers& what, RequestBatch& batch) {
+  const metadata::Image& image = *what.image;
   const auto remove_from = [&](NodeId replica) {
-    zookeeper::StopReplica& stop = stops[replica];
+    zookeeper::StopReplica& stop = batch.stops[replica];
     ++stop.partitions;
     stop.remove = true;
   };
@@ -263,21 +287,24 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
     for (const auto& [number, partition] : gone->partitions) {
       for (const NodeId replica : partition.replicas) remove_from(replica);
     }
-    some.partitions += static_cast<std::int64_t>(gone->partitions.size());
+    batch.some.partitions += static_cast<std::int64_t>(gone->partitions.size());
   }
-  for (const NodeId broker : now) {
+}
+
+void DriverHost::send_batch(const node::TellBrokers& what, RequestBatch&& batch, Output& out) {
+  for (const NodeId broker : open_) {
     // All get what one needs who has returned: they share a request (ControllerBrokerRequestBatch).
-    const bool everything = !fresh.empty();
-    if (everything || some.partitions > 0 || !what.touched.brokers.empty()) {
-      send(broker, everything ? all : some, what.controller_epoch, out);
+    const bool everything = !batch.fresh.empty();
+    if (everything || batch.some.partitions > 0 || !what.touched.brokers.empty()) {
+      send(broker, everything ? batch.all : batch.some, what.controller_epoch, out);
     }
     for (const Scope scope : {Scope::kSome, Scope::kNew, Scope::kAll}) {
-      const auto found = leaders.find({broker, scope});
-      if (found == leaders.end()) continue;
+      const auto found = batch.leaders.find({broker, scope});
+      if (found == batch.leaders.end()) continue;
       out.compute += costs_.take(zookeeper::Service::kControllerReplica, found->second.partitions);
       send(broker, std::move(found->second), what.controller_epoch, out);
     }
-    if (const auto found = stops.find(broker); found != stops.end() && !fresh.contains(broker)) {
+    if (const auto found = batch.stops.find(broker); found != batch.stops.end() && !batch.fresh.contains(broker)) {
       send(broker, found->second, what.controller_epoch, out);
     }
   }

@@ -59,9 +59,17 @@ class DriverHost {
   [[nodiscard]] const kraft::node::MigrationDriver* driver() const { return driver_ ? &*driver_ : nullptr; }
 
  private:
+  struct RequestBatch;
+
   void step(Time now, kraft::node::MigrationInput&& input, Output& out, Names& names);
   void settle(Time now, Output& out, Names& names);
   void tell(const kraft::node::TellBrokers& what, Output& out, Names& names);
+  void add_partition(const kraft::node::TellBrokers& what, const kraft::metadata::TopicPartition& id,
+                     zookeeper::TopicNumber topic, const kraft::metadata::Partition& partition, bool changed,
+                     RequestBatch& batch);
+  void add_liveness_changes(const kraft::node::TellBrokers& what, Names& names, RequestBatch& batch);
+  static void add_removed_replicas(const kraft::node::TellBrokers& what, RequestBatch& batch);
+  void send_batch(const kraft::node::TellBrokers& what, RequestBatch&& batch, Output& out);
   /// Those that are told, as the image has them: they run with ZooKeeper and live.
   [[nodiscard]] static std::set<NodeId> listeners(const kraft::metadata::Image& image);
   void send(NodeId broker, zookeeper::Channels::Body body, std::int32_t epoch, Output& out);

@@ -81,57 +81,41 @@ std::string gone_text(const std::vector<std::string>& topics) {
   return fmt::format("{} topics are gone from ZooKeeper, {} first", topics.size(), topics.front());
 }
 
-}  // namespace
-
-std::string MigrationChecker::difference(const MigrationCluster& cluster, const metadata::Image& image,
-                                         const Compared* last, const std::set<std::string>& excepted) {
-  const bool both_ways = last != nullptr;
-  const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
-  const migration::Names& names = cluster.known_names();
-  const auto counts_there = [&](std::int32_t topic) {
-    return !excepted.contains(names.topic(zookeeper::TopicNumber(topic)));
-  };
-  const auto counts_here = [&](const auto& each) { return !excepted.contains(each.value.name); };
-  const auto there = std::ranges::count_if(tree.children(zookeeper::path(PathKind::kTopics)), counts_there);
-  const auto here = std::ranges::count_if(image.topics, counts_here);
-  if (both_ways && there != here) return fmt::format("ZooKeeper has {} topics, KRaft {}", there, here);
-  const std::int32_t initial = zookeeper::count_topics(cluster.spec().topics);
-  std::int32_t found_initial = 0;
-  for (const auto& [id, topic] : image.topics) {
-    const auto number = names.find_topic(topic.name);
-    const bool was_there = number && number->value() <= initial;
-    found_initial += was_there ? 1 : 0;
-    if ((!both_ways && !was_there) || excepted.contains(topic.name)) continue;
-    const bool is_shared = both_ways && last->image && last->image->topics.find(id) == &topic;
-    const bool was_equal = is_shared && number && !last->excepted.contains(topic.name);
-    if (was_equal && !last->changed.contains(number->value())) continue;
-    const zookeeper::Znode* znode = number ? tree.find(zookeeper::topic_path(*number)) : nullptr;
-    if (znode == nullptr) return "ZooKeeper has no topic " + topic.name;
-    const auto& assignment = zookeeper::as<zookeeper::AssignmentData>(znode->data);
-    if (id_there(tree, number->value()) != id) return "topic " + topic.name + " has another id in ZooKeeper";
-    if (assignment.partitions.size() != topic.partitions.size()) {
-      return fmt::format("topic {} has {} partitions in ZooKeeper, {} in KRaft", topic.name,
-                         assignment.partitions.size(), topic.partitions.size());
+/// Without `both_ways`, leaders and ISRs are not compared.
+std::string topic_difference(const zookeeper::ZnodeTree& tree, const kraft::TopicId& id, const metadata::Topic& topic,
+                             std::optional<zookeeper::TopicNumber> number, bool both_ways) {
+  const zookeeper::Znode* znode = number ? tree.find(zookeeper::topic_path(*number)) : nullptr;
+  if (znode == nullptr) return "ZooKeeper has no topic " + topic.name;
+  const auto& assignment = zookeeper::as<zookeeper::AssignmentData>(znode->data);
+  if (id_there(tree, number->value()) != id) return "topic " + topic.name + " has another id in ZooKeeper";
+  if (assignment.partitions.size() != topic.partitions.size()) {
+    return fmt::format("topic {} has {} partitions in ZooKeeper, {} in KRaft", topic.name,
+                       assignment.partitions.size(), topic.partitions.size());
+  }
+  for (const auto& [partition_id, partition] : topic.partitions) {
+    const std::int32_t p = partition_id.value();
+    const std::string name = fmt::format("{}-{}", topic.name, p);
+    if (!same(assignment.partitions[static_cast<std::size_t>(p)], partition.replicas)) {
+      return "the replicas of " + name + " differ";
     }
-    for (const auto& [partition_id, partition] : topic.partitions) {
-      const std::int32_t p = partition_id.value();
-      const std::string name = fmt::format("{}-{}", topic.name, p);
-      if (!same(assignment.partitions[static_cast<std::size_t>(p)], partition.replicas)) {
-        return "the replicas of " + name + " differ";
-      }
-      if (!both_ways) continue;
-      const zookeeper::Znode* found = tree.find(zookeeper::state_path({*number, p}));
-      if (found == nullptr) return "ZooKeeper has no state of " + name;
-      const auto& state = zookeeper::as<zookeeper::PartitionState>(found->data);
-      if (state.leader != partition.leader || state.leader_epoch != partition.leader_epoch.value() ||
-          !same(state.isr, partition.isr)) {
-        return fmt::format("{} is led by n{} in epoch {} by ZooKeeper, by n{} in epoch {} by KRaft", name,
-                           state.leader.value(), state.leader_epoch, partition.leader.value(),
-                           partition.leader_epoch.value());
-      }
+    if (!both_ways) continue;
+    const zookeeper::Znode* found = tree.find(zookeeper::state_path({*number, p}));
+    if (found == nullptr) return "ZooKeeper has no state of " + name;
+    const auto& state = zookeeper::as<zookeeper::PartitionState>(found->data);
+    if (state.leader != partition.leader || state.leader_epoch != partition.leader_epoch.value() ||
+        !same(state.isr, partition.isr)) {
+      return fmt::format("{} is led by n{} in epoch {} by ZooKeeper, by n{} in epoch {} by KRaft", name,
+                         state.leader.value(), state.leader_epoch, partition.leader.value(),
+                         partition.leader_epoch.value());
     }
   }
-  if (found_initial < initial) return fmt::format("KRaft has {} of {} topics", found_initial, initial);
+  return {};
+}
+
+std::string settings_difference(const MigrationCluster& cluster, const metadata::Image& image, bool both_ways,
+                                const std::set<std::string>& excepted) {
+  const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
+  const migration::Names& names = cluster.known_names();
   for (const auto& [resource, values] : image.settings.configs) {
     if (resource.name == "<default>") return "what is set for all has become the setting of one named <default>";
   }
@@ -163,6 +147,36 @@ std::string MigrationChecker::difference(const MigrationCluster& cluster, const 
   }
   if (both_ways && !wanted.empty()) return "ZooKeeper has no /" + wanted.begin()->first;
   return {};
+}
+
+}  // namespace
+
+std::string MigrationChecker::difference(const MigrationCluster& cluster, const metadata::Image& image,
+                                         const Compared* last, const std::set<std::string>& excepted) {
+  const bool both_ways = last != nullptr;
+  const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
+  const migration::Names& names = cluster.known_names();
+  const auto counts_there = [&](std::int32_t topic) {
+    return !excepted.contains(names.topic(zookeeper::TopicNumber(topic)));
+  };
+  const auto counts_here = [&](const auto& each) { return !excepted.contains(each.value.name); };
+  const auto there = std::ranges::count_if(tree.children(zookeeper::path(PathKind::kTopics)), counts_there);
+  const auto here = std::ranges::count_if(image.topics, counts_here);
+  if (both_ways && there != here) return fmt::format("ZooKeeper has {} topics, KRaft {}", there, here);
+  const std::int32_t initial = zookeeper::count_topics(cluster.spec().topics);
+  std::int32_t found_initial = 0;
+  for (const auto& [id, topic] : image.topics) {
+    const auto number = names.find_topic(topic.name);
+    const bool was_there = number && number->value() <= initial;
+    found_initial += was_there ? 1 : 0;
+    if ((!both_ways && !was_there) || excepted.contains(topic.name)) continue;
+    const bool is_shared = both_ways && last->image && last->image->topics.find(id) == &topic;
+    const bool was_equal = is_shared && number && !last->excepted.contains(topic.name);
+    if (was_equal && !last->changed.contains(number->value())) continue;
+    if (std::string found = topic_difference(tree, id, topic, number, both_ways); !found.empty()) return found;
+  }
+  if (found_initial < initial) return fmt::format("KRaft has {} of {} topics", found_initial, initial);
+  return settings_difference(cluster, image, both_ways, excepted);
 }
 
 const std::vector<Card>& migration_invariants() {

@@ -144,20 +144,43 @@ std::string absence_of_impact(const Chronicle& seen, const Measures& measures, b
   return quiet ? "clients noticed nothing" : kinds_of(seen.clients) + " went on as usual";
 }
 
+std::string leaderless_partitions_text(const Chronicle& seen, const Facts& facts) {
+  // Most were without one at one time, and one of them for longest perhaps at another.
+  Wave all;
+  Wave::Peak most;
+  std::int64_t total = 0;
+  for (const UnservedStretch& stretch : facts.unserved) {
+    Wave noticed;
+    std::ranges::copy_if(stretch.waits, std::back_inserter(noticed.waits),
+                         [](const PartitionWait& wait) { return wait.length() >= kNoticed; });
+    if (const Wave::Peak peak = noticed.peak(); peak.partitions > most.partitions) {
+      most = peak;
+      total = stretch.total_at(peak.at);
+    }
+    std::ranges::copy(noticed.waits, std::back_inserter(all.waits));
+  }
+  const bool one = most.partitions == 1;
+  return fmt::format("{}{} of {}{} had no working leader, {}", one ? "" : "up to ", grouped(most.partitions),
+                     plural(total, "partition", "partitions"), one ? "" : " at a time", durations_text(seen, all));
+}
+
+/// The duration of the outages of one kind, given the longest and their sum.
+std::string outage_duration_text(const Chronicle& seen, const Measures& measures, Missed::What what, Duration longest,
+                                 Duration sum) {
+  const bool in_all = sum > longest + longest / 10;
+  const std::string ended = "for " + about(longest) + (in_all ? " at a time, " + about(sum) + " in all" : "");
+  const auto open =
+      std::ranges::find_if(measures.missed, [&](const Missed& outage) { return outage.what == what && !outage.to; });
+  if (open == measures.missed.end()) return ended;
+  const std::string until = until_the_end(seen, open->longest);
+  return sum > open->longest + open->longest / 10 ? until + ", " + about(sum) + " in all" : until;
+}
+
 /// What was unavailable or slow; empty if nothing was.
 std::string summary(const Chronicle& seen, const Facts& facts, const Measures& measures) {
   const Unavailable& unavailable = measures.unavailable;
   std::string text;
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
-  const auto how_long = [&](Missed::What what, Duration longest, Duration sum) {
-    const bool in_all = sum > longest + longest / 10;
-    const std::string ended = "for " + about(longest) + (in_all ? " at a time, " + about(sum) + " in all" : "");
-    const auto open =
-        std::ranges::find_if(measures.missed, [&](const Missed& outage) { return outage.what == what && !outage.to; });
-    if (open == measures.missed.end()) return ended;
-    const std::string until = until_the_end(seen, open->longest);
-    return sum > open->longest + open->longest / 10 ? until + ", " + about(sum) + " in all" : until;
-  };
 
   std::vector<NodeId> out;
   for (const Fencing& fencing : seen.fencings) {
@@ -167,33 +190,16 @@ std::string summary(const Chronicle& seen, const Facts& facts, const Measures& m
     add(fmt::format("{} of {} {} {}", out.size(), plural(std::ssize(seen.brokers), "broker", "brokers"),
                     out.size() == 1 ? "was" : "were", out_of_service(seen.coordination)));
   }
-  if (unavailable.partitions_longest >= kNoticed) {
-    // Most were without one at one time, and one of them for longest perhaps at another.
-    Wave all;
-    Wave::Peak most;
-    std::int64_t total = 0;
-    for (const UnservedStretch& stretch : facts.unserved) {
-      Wave noticed;
-      std::ranges::copy_if(stretch.waits, std::back_inserter(noticed.waits),
-                           [](const PartitionWait& wait) { return wait.length() >= kNoticed; });
-      if (const Wave::Peak peak = noticed.peak(); peak.partitions > most.partitions) {
-        most = peak;
-        total = stretch.total_at(peak.at);
-      }
-      std::ranges::copy(noticed.waits, std::back_inserter(all.waits));
-    }
-    const bool one = most.partitions == 1;
-    add(fmt::format("{}{} of {}{} had no working leader, {}", one ? "" : "up to ", grouped(most.partitions),
-                    plural(total, "partition", "partitions"), one ? "" : " at a time", durations_text(seen, all)));
-  }
+  if (unavailable.partitions_longest >= kNoticed) add(leaderless_partitions_text(seen, facts));
   for (const std::string& part : data_troubles(seen, facts, measures)) add(part);
   if (unavailable.controller_longest >= kNoticed) {
     add("no controller could act " +
-        how_long(Missed::What::kController, unavailable.controller_longest, unavailable.controller));
+        outage_duration_text(seen, measures, Missed::What::kController, unavailable.controller_longest,
+                             unavailable.controller));
   }
   if (unavailable.changes_longest >= kNoticed) {
     add("no metadata change succeeded " +
-        how_long(Missed::What::kChanges, unavailable.changes_longest, unavailable.changes));
+        outage_duration_text(seen, measures, Missed::What::kChanges, unavailable.changes_longest, unavailable.changes));
   }
   if (!facts.hangs.empty()) {
     std::int64_t changes = 0;
