@@ -1,0 +1,27 @@
+// The descriptors of the invariants and liveness checks:
+// each has a unique name, a description and a source.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "sim/check/checker.hpp"
+#include "sim/check/liveness/liveness.hpp"
+
+namespace kraftsim::check {
+
+TEST_CASE("every invariant has a card with a name of its own") {
+  std::vector<std::string> names;
+  for (const Card& card : invariants()) {
+    CHECK(std::string(card.promise).size() > 10);
+    CHECK(std::string(card.source).size() > 3);
+    names.emplace_back(card.name);
+  }
+  CHECK(names.size() >= 25);
+  for (const Card& card : liveness_demands()) names.emplace_back(card.name);
+  std::sort(names.begin(), names.end());
+  CHECK(std::adjacent_find(names.begin(), names.end()) == names.end());
+}
+
+}  // namespace kraftsim::check
