@@ -1,0 +1,23 @@
+"""`kraftsim explain`."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from cli_process import SMALL, kraftsim
+
+
+def test_an_explanation_depends_on_no_number_of_jobs():
+    told = [kraftsim("explain", SMALL, "--lucks", "6", "--jobs", jobs, "--format", "json").stdout for jobs in "13"]
+    assert told[0] == told[1]
+    found = json.loads(told[0])
+    assert [one["verdict"] for one in found["tried"]] == ["needed"] and found["luck"]["runs"] == 6
+    trace = kraftsim("run", SMALL, "--trace", "-", "--quiet").stdout
+    assert all(re.search(rf" #{step['event']}<-", trace) for step in found["steps"])
+
+
+def test_what_the_slowest_have_in_common():
+    found = json.loads(kraftsim("explain", "sweep", SMALL, "--seeds", "1-60", "--format", "json").stdout)
+    assert found["metric"] == "unavailable_controller_longest" and found["runs"] == 60 and len(found["worst_seeds"]) == 3
+    assert found["traits"][0]["worst"] == 3 > found["traits"][0]["others"] / 57 * 3

@@ -1,0 +1,50 @@
+"""`kraftsim list`, and the built-in scenarios and profiles."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+from cli_process import BIN, GOOD, ROOT, SMALL, kraftsim
+
+
+def test_lists():
+    for what in ("scenarios", "faults", "invariants", "targets", "config", "services", "metrics", "profiles"):
+        rows = json.loads(kraftsim("list", what, "--format", "json").stdout)
+        assert len(rows) >= 3, what
+        text = kraftsim("list", what).stdout
+        assert all(next(iter(row.values())) in text for row in rows)
+
+
+def test_the_list_of_invariants_shows_what_each_has_caught():
+    listed = {row["name"]: row["caught"] for row in json.loads(kraftsim("list", "invariants", "--format", "json").stdout)}
+    for bug in json.loads((ROOT / "docs/mutants.json").read_text()):
+        holders = {name for name, caught in listed.items() if bug["name"] in caught.split(", ")}
+        assert holders == ({bug["killed_by"]} if bug["killed_by"] else set()), bug["name"]
+
+
+def test_built_in_profiles_are_those_of_the_repository(tmp_path):
+    shipped = {path.stem for path in (ROOT / "scenarios/profiles").glob("*.json")}
+    elsewhere = json.loads(kraftsim("list", "profiles", tmp_path, "--format", "json").stdout)
+    assert {row["name"] for row in elsewhere} == shipped
+
+
+def test_built_in_scenarios_run_in_any_folder(tmp_path):
+    shipped = {path.stem for path in (ROOT / "scenarios").glob("*.json")}
+    listed = subprocess.run([BIN, "list", "scenarios", "--format", "json"], cwd=tmp_path, capture_output=True, text=True)
+    assert {row["name"] for row in json.loads(listed.stdout)} == shipped
+    here = kraftsim("run", SMALL)
+
+    def elsewhere(*arguments):
+        return subprocess.run([BIN, *arguments, "--quiet"], cwd=tmp_path, capture_output=True, text=True, timeout=300)
+
+    (tmp_path / "profiles").mkdir()
+    (tmp_path / "profiles/lan.json").write_text("{}")  # a built-in scenario does not look here
+    there = elsewhere("run", Path(SMALL).stem)
+    assert there.returncode == 0 and there.stdout == here.stdout.replace(SMALL, Path(SMALL).stem)
+    assert elsewhere("run", SMALL).stderr == (
+        f"{SMALL}: error: there is no such file or built-in scenario (did you mean '{Path(SMALL).stem}'?)\n")
+    (tmp_path / "profiles/lan.json").unlink()
+    (tmp_path / Path(SMALL).stem).write_text(json.dumps(GOOD))  # a person's own file comes first
+    assert "d" in elsewhere("run", Path(SMALL).stem).stdout.splitlines()

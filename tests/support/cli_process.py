@@ -1,0 +1,33 @@
+"""Starts the command as a process, and the scenarios that its tests share."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
+SMALL = "scenarios/crash_leader_60s_r3.json"
+BOTH = "scenarios/election_leader_stopped_cleanly.json"
+GOOD = {"version": 1, "description": "d", "duration": "10s", "cluster": {"brokers": {"count": 0}}}
+ENDLESS = GOOD | {"duration": "20000h"}
+FAILING = GOOD | {"cluster": {"brokers": {"count": 1}}, "replay": {"seed": "5"},
+                  "faults": [{"at": "1s", "pause": {"node": "broker:1", "for": "1s"}},
+                             {"at": "2s", "crash": {"node": "coordinator:leader"}}],
+                  "expect": [{"metric": "unavailable_controller", "max": {"below": "1500ms"}}]}
+
+
+def kraftsim(*arguments: str | Path, **environment: str) -> subprocess.CompletedProcess:
+    return subprocess.run([BIN, *map(str, arguments)], cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          env=os.environ | environment, timeout=300)
+
+
+def interrupt(arguments: list[str], after: float) -> tuple[int, str, str]:
+    process = subprocess.Popen([BIN, *arguments], cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    time.sleep(after)
+    process.send_signal(signal.SIGINT)
+    out, err = process.communicate(timeout=120)
+    return process.returncode, out, err
