@@ -37,7 +37,37 @@ struct Listing {
   std::vector<std::vector<std::string>> rows;
   std::size_t in_text = 0;  // so many columns are short enough for a line of text; 0: all
   bool complete = true;     // false: something that belongs in it could not be read, and the person has been told
+  bool by_area = false;     // the text groups the rows, which are scenarios
 };
+
+struct Area {
+  std::string_view title;
+  std::string_view prefixes;  // first words of scenario names, each between spaces
+};
+constexpr Area kAreas[] = {{"Demos", " demo "},
+                           {"Controller failover", " controller crash election "},
+                           {"Processes, pauses and clocks", " clock controllers gc process rack "},
+                           {"Brokers and clients", " broker clients "},
+                           {"Network faults", " link partition "},
+                           {"Disks and snapshots", " disk snapshot "},
+                           {"Load and monitoring", " alerts quiet write "},
+                           {"Quorum changes", " quorum "},
+                           {"Misconfigurations", " mistake "},
+                           {"ZooKeeper", " zookeeper "},
+                           {"ZooKeeper to KRaft migration", " migration "},
+                           {"Kafka upgrades", " upgrade "},
+                           {"Incident case studies", " incident "},
+                           {"Other", ""},
+                           {"Validation inputs", " kafka outcome raft thesis "}};
+
+std::string_view scenario_area(const std::string& name) {
+  if (name == "zookeeper_loopback") return "Validation inputs";
+  const std::string prefix = " " + name.substr(0, name.find('_')) + " ";
+  for (const Area& area : kAreas) {
+    if (area.prefixes.find(prefix) != std::string_view::npos) return area.title;
+  }
+  return "Other";
+}
 
 Listing scenarios(const std::optional<std::string>& folder) {
   std::vector<std::string> paths;
@@ -52,7 +82,7 @@ Listing scenarios(const std::optional<std::string>& folder) {
   } else {
     for (const scenario::BuiltIn& scenario : scenario::built_in_scenarios()) paths.emplace_back(scenario.name);
   }
-  Listing listing{{"name", "coordination", "description"}, {}};
+  Listing listing{.columns = {"name", "coordination", "description"}, .rows = {}, .by_area = true};
   for (const std::string& path : paths) {
     try {
       const scenario::Scenario scenario = scenario::read_file(path);
@@ -217,7 +247,22 @@ std::string as_text(const Listing& listing) {
   };
   report::Table table(std::vector(columns, report::Table::Align::kLeft));
   table.row(some(listing.columns));
-  for (const auto& row : listing.rows) table.row(some(row));
+  const auto is_other = [](const auto& row) { return scenario_area(row.front()) == "Other"; };
+  if (!listing.by_area || std::ranges::all_of(listing.rows, is_other)) {
+    for (const auto& row : listing.rows) table.row(some(row));
+    return table.text();
+  }
+  for (const Area& area : kAreas) {
+    bool first = true;
+    for (const auto& row : listing.rows) {
+      if (scenario_area(row.front()) != area.title) continue;
+      if (std::exchange(first, false)) {
+        table.row({});
+        table.row({fmt::format("{}:", area.title)});
+      }
+      table.row(some(row));
+    }
+  }
   return table.text();
 }
 
