@@ -56,7 +56,6 @@ enum class When : std::uint8_t {
   kDuring,  // a fault, or the time without a controller that it led to
   kAfter,
 };
-inline constexpr int kWhens = 3;
 [[nodiscard]] std::string line(When when);  // "before"
 
 /// One entry per batch, in the order in which they were committed.

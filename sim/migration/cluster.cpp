@@ -3,7 +3,6 @@
 #include "sim/migration/cluster.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"

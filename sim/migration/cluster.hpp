@@ -104,7 +104,6 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] bool all_in_sync() const;
   /// Everything is in both, and what changes is written to both.
   [[nodiscard]] bool writes_to_both() const;
-  [[nodiscard]] bool has_finalized() const;
   /// The metadata of the last KRaft controller that ZooKeeper lacks, and that a rollback loses.
   [[nodiscard]] cluster::MetadataLost only_in_kraft() const;
   /// The controllers, which are down, are formatted: what starts next is a new quorum.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/base/overloaded.hpp"
 #include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::migration {

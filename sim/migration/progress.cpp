@@ -51,11 +51,6 @@ bool MigrationCluster::writes_to_both() const {
   return driver != nullptr && driver->state() == node::MigrationState::kDualWrite && latest_image() != nullptr;
 }
 
-bool MigrationCluster::has_finalized() const {
-  const kraft::Ref<metadata::Image> image = latest_image();
-  return image != nullptr && image->migration == metadata::MigrationPhase::kDone;
-}
-
 cluster::MetadataLost MigrationCluster::only_in_kraft() const {
   if (last_image_ == nullptr) return {};
   const zookeeper::ZnodeTree& tree = zookeeper_.truth().tree();

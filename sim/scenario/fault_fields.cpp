@@ -1,8 +1,6 @@
 // From the keys that faults declare to the field table.
 #include "sim/scenario/fault_fields.hpp"
 
-#include <utility>
-
 #include "sim/cluster/fault.hpp"
 
 namespace kraftsim::scenario {

@@ -2,7 +2,6 @@
 // digit, since they are read so: no floats.
 #include "sim/scenario/fault_text.hpp"
 
-#include <utility>
 #include <vector>
 
 #include <fmt/format.h>

@@ -2,7 +2,6 @@
 // so.
 #include "sim/scenario/versions.hpp"
 
-#include <algorithm>
 #include <charconv>
 
 #include "core/base/check.hpp"

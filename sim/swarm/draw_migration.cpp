@@ -6,7 +6,6 @@
 
 #include <chrono>
 #include <string>
-#include <vector>
 
 #include "sim/cluster/observation.hpp"
 #include "sim/swarm/dice.hpp"

@@ -8,7 +8,6 @@
 #include <array>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sim/swarm/dice.hpp"
 #include "sim/swarm/drawn_faults.hpp"

@@ -65,18 +65,4 @@ std::optional<measure::Entry> symptom_of(std::string_view metric, const measure:
   return as_interval(*longest, measures);
 }
 
-bool concerns_partitions(measure::Kind kind) {
-  return kind == measure::Kind::kPartitionsUnserved || kind == measure::Kind::kWritingStood ||
-         kind == measure::Kind::kReadingStood || kind == measure::Kind::kRecordsLost;
-}
-
-bool concerns_admin_requests(measure::Kind kind) {
-  return kind == measure::Kind::kChangesStood || kind == measure::Kind::kChangesHung ||
-         kind == measure::Kind::kVotersChange;
-}
-
-bool blocks_migration(measure::Kind kind) {
-  return kind == measure::Kind::kMoveStood || kind == measure::Kind::kMoveStuck || kind == measure::Kind::kMoveEnded;
-}
-
 }  // namespace kraftsim::scenario

@@ -17,9 +17,4 @@ namespace kraftsim::scenario {
 /// The longest entry of the kind that the metric measures, as an interval. None if there is no such kind or entry.
 [[nodiscard]] std::optional<measure::Entry> symptom_of(std::string_view metric, const measure::Measures& measures);
 
-[[nodiscard]] bool concerns_partitions(measure::Kind kind);
-[[nodiscard]] bool concerns_admin_requests(measure::Kind kind);
-/// The migration cannot proceed.
-[[nodiscard]] bool blocks_migration(measure::Kind kind);
-
 }  // namespace kraftsim::scenario

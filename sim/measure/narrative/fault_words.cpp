@@ -1,7 +1,6 @@
 // What the measures add to a fault's own words: who held an office when it was struck, and who started as it ended.
 #include <algorithm>
 #include <array>
-#include <string_view>
 #include <utility>
 
 #include "sim/cluster/fault_words.hpp"

@@ -1,9 +1,6 @@
 // Output is that of Kafka 4.1.1's shell with a command as its arguments; what is wrong goes to `errors` here.
 #include "sim/ops/storage/metadata_shell.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <ostream>
 #include <regex>
 #include <sstream>
