@@ -119,8 +119,8 @@ class Line {
 
  private:
   bool go_on() {
-    constexpr std::uint32_t kAskEvery = 1U << 14U;
-    if (++steps_ % kAskEvery == 0 && options_->keep_going && !options_->keep_going()) stopped_ = true;
+    constexpr std::uint32_t kStepsPerPoll = 1U << 14U;
+    if (++steps_ % kStepsPerPoll == 0 && options_->keep_going && !options_->keep_going()) stopped_ = true;
     return !stopped_;
   }
 
