@@ -75,8 +75,8 @@ class NarrativeBuilder : Narrative {
   void tell_lost_records();
   void tell_standstills();
 
-  std::vector<Cause> faults_told_;                     // the entry of each fault, if it has one
-  std::string stands_;                                 // why the move stood still when the run ended
+  std::vector<Cause> faults_told_;  // the entry of each fault, if it has one
+  std::string stands_;              // why the move stood still when the run ended
 };
 
 }  // namespace kraftsim::measure
