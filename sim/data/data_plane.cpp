@@ -275,6 +275,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     };
     wanted.joined = lacking_in(wanted.isr, present);
     wanted.left = lacking_in(present, wanted.isr);
+    wanted.leader_epoch = replicas.leader_epoch(partition);
   }
   world.set_timer({node, kThread}, replicas.wake_at());
 }

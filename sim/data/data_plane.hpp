@@ -73,6 +73,7 @@ class DataPlane {
     std::vector<NodeId> isr;
     std::vector<NodeId> joined{};  // who is new in it
     std::vector<NodeId> left{};    // who is no longer
+    LeaderEpoch leader_epoch{-1};
   };
   [[nodiscard]] std::vector<WantedIsr> take_isrs() { return std::exchange(isrs_, {}); }
   [[nodiscard]] std::vector<cluster::Fact> take_facts() { return std::exchange(facts_, {}); }

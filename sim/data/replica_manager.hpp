@@ -77,6 +77,7 @@ class ReplicaManager {
   /// By the broker's own metadata.
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const { return at(partition).state.now; }
   [[nodiscard]] const std::vector<NodeId>& isr(PartitionIndex partition) const { return at(partition).state.isr; }
+  [[nodiscard]] LeaderEpoch leader_epoch(PartitionIndex partition) const { return at(partition).state.now.epoch; }
 
  private:
   static constexpr Time kLongAgo = Time(-std::chrono::hours(24));

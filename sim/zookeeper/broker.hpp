@@ -49,6 +49,8 @@ class Broker {
   /// The same, of a broker whose partitions another has already taken.
   void end(Time now, Effects& fx);
 
+  /// The ISR changes that follow belong to this leader epoch. Pending changes of an earlier one are dropped.
+  void note_leader_epoch(const PartitionKey& key, std::int32_t epoch);
   /// The broker, which leads the partition, wants the replica in its ISR, or out of it.
   void want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx);
 
@@ -169,6 +171,7 @@ class Broker {
   std::vector<std::pair<NodeId, ControllerRequest>> early_;    // arrived before it had started
   std::set<std::pair<PartitionKey, NodeId>> joined_;  // caught up, not yet in the ISR
   std::set<std::pair<PartitionKey, NodeId>> left_;    // fallen behind, and still in it
+  std::map<PartitionKey, std::int32_t> leader_epochs_;  // of these changes
   AlterPartition asked_;                              // the request in flight; empty: there is none
   Time isr_deadline_ = kraft::kNever;                 // of that request
   Time ask_again_at_ = kraft::kNever;

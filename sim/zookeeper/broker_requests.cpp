@@ -101,6 +101,13 @@ void Broker::finish_request(Effects& fx) {
 
 // ---- in-sync replicas ----
 
+void Broker::note_leader_epoch(const PartitionKey& key, std::int32_t epoch) {
+  if (std::exchange(leader_epochs_[key], epoch) == epoch) return;
+  const auto of_partition = [&](const auto& change) { return change.first == key; };
+  std::erase_if(joined_, of_partition);
+  std::erase_if(left_, of_partition);
+}
+
 void Broker::want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx) {
   (in ? left_ : joined_).erase({key, replica});
   (in ? joined_ : left_).emplace(key, replica);
@@ -114,7 +121,9 @@ void Broker::ask_for_isrs(Time now, Effects& fx) {
     left_.clear();
   }
   if (is_asking() || (joined_.empty() && left_.empty()) || known_controller_ == NodeId(-1)) return;
-  asked_ = {.joined = {joined_.begin(), joined_.end()}, .left = {left_.begin(), left_.end()}};
+  asked_ = {.joined = {joined_.begin(), joined_.end()},
+            .left = {left_.begin(), left_.end()},
+            .leader_epochs = leader_epochs_};
   isr_deadline_ = now + config_.controller_timeout;
   send(known_controller_, asked_, fx);
 }
@@ -123,8 +132,12 @@ void Broker::isrs_answered(Time now, bool accepted, Effects& fx) {
   const AlterPartition asked = std::exchange(asked_, {});
   isr_deadline_ = kNever;
   if (accepted) {
-    for (const auto& item : asked.joined) joined_.erase(item);
-    for (const auto& item : asked.left) left_.erase(item);
+    const auto complete = [&](auto& pending, const auto& change) {
+      const auto epoch = asked.leader_epochs.find(change.first);
+      if (epoch == asked.leader_epochs.end() || epoch->second == leader_epochs_[change.first]) pending.erase(change);
+    };
+    for (const auto& item : asked.joined) complete(joined_, item);
+    for (const auto& item : asked.left) complete(left_, item);
     ask_for_isrs(now, fx);
   } else {
     ask_again_at_ = now + kAlterPartitionBackoff;

@@ -408,8 +408,10 @@ void ZookeeperCluster::want_isr(const data::DataPlane::WantedIsr& wanted) {
   const PartitionKey key = key_of(data_->partitions()[static_cast<std::size_t>(wanted.partition.value())]);
   Effects fx;
   const Time now = world_->local_now(wanted.leader);
-  for (const NodeId replica : wanted.joined) brokers_.at(wanted.leader).want_member(now, key, replica, true, fx);
-  for (const NodeId replica : wanted.left) brokers_.at(wanted.leader).want_member(now, key, replica, false, fx);
+  Broker& leader = brokers_.at(wanted.leader);
+  leader.note_leader_epoch(key, static_cast<std::int32_t>(wanted.leader_epoch.value()));
+  for (const NodeId replica : wanted.joined) leader.want_member(now, key, replica, true, fx);
+  for (const NodeId replica : wanted.left) leader.want_member(now, key, replica, false, fx);
   carry_out(wanted.leader, fx);
 }
 

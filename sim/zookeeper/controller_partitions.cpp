@@ -273,10 +273,15 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
 }
 
 Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
+  // FENCED_LEADER_EPOCH: in its new epoch the leader no longer waits for a replica that it wanted to add.
+  const auto is_fenced = [&](const PartitionKey& key) {
+    const auto epoch = job.request.leader_epochs.find(key);
+    return epoch != job.request.leader_epochs.end() && epoch->second != at(key).state.leader_epoch;
+  };
   if (job.stage == Stage::kBegin) {
     for (const auto& [key, member] : job.request.joined) {
       const auto topic = topics_.find(key.topic);
-      if (topic == topics_.end()) continue;
+      if (topic == topics_.end() || is_fenced(key)) continue;
       const Partition& partition = at(key);
       if (partition.state.leader != job.leader || !may_lead(member) || contains(partition.state.isr, member)) continue;
       if (!wanted_.contains(key)) wanted_[key] = partition.state;
@@ -285,6 +290,7 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
     }
     for (const auto& [key, member] : job.request.left) {
       if (!topics_.contains(key.topic) || at(key).state.leader != job.leader || member == job.leader) continue;
+      if (is_fenced(key)) continue;
       Replicas& isr = wanted_.try_emplace(key, at(key).state).first->second.isr;
       std::erase(isr, member);
       if (std::ranges::find(job.partitions, key) == job.partitions.end()) job.partitions.push_back(key);

@@ -7,6 +7,12 @@
 
 #include "core/base/overloaded.hpp"
 
+// The leader epochs are in the digest already, with the LeaderAndIsr request that announced them.
+template <>
+struct kraftsim::engine::Essence<kraftsim::zookeeper::AlterPartition> {
+  static auto of(const zookeeper::AlterPartition& request) { return std::tie(request.joined, request.left); }
+};
+
 namespace kraftsim::zookeeper {
 
 using kraft::overloaded;

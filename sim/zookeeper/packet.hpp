@@ -8,6 +8,7 @@
 
 #include <boost/container/static_vector.hpp>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -199,6 +200,7 @@ struct CaughtUp {
 struct AlterPartition {
   std::vector<std::pair<PartitionKey, NodeId>> joined{};
   std::vector<std::pair<PartitionKey, NodeId>> left{};
+  std::map<PartitionKey, std::int32_t> leader_epochs{};  // in which the leader decided; only of partitions with records
 };
 struct AlterPartitionReply {
   bool accepted = false;  // else: not the controller

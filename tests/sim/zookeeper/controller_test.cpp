@@ -219,14 +219,18 @@ TEST_CASE("a leader's request puts a caught-up follower back, and nobody else's 
   PartitionKey key{TopicNumber(1), 0};
   for (std::int32_t p = 0; p < kPartitions && played.state(1, p).isr.size() == 3; ++p) key.partition = p + 1;
   const NodeId leader = played.state(1, key.partition).leader;
-  const auto ask = [&](NodeId from) {
+  const std::int32_t epoch = played.state(1, key.partition).leader_epoch;
+  const auto ask = [&](NodeId from, std::int32_t leader_epoch) {
     Controller::Output out;
-    played.controller.alter_partition(played.now, from, AlterPartition{{{key, gone}}}, out);
+    const AlterPartition request{.joined = {{key, gone}}, .leader_epochs = {{key, leader_epoch}}};
+    played.controller.alter_partition(played.now, from, request, out);
     played.settle(out);
   };
-  ask(gone);
+  ask(gone, epoch);
   CHECK(played.state(1, key.partition).isr.size() == 2);
-  ask(leader);
+  ask(leader, epoch - 1);
+  CHECK(played.state(1, key.partition).isr.size() == 2);
+  ask(leader, epoch);
   CHECK(played.state(1, key.partition).isr.size() == 3);
   CHECK(played.state(1, key.partition).isr.back() == gone);
 }
