@@ -31,6 +31,13 @@ struct Column {
 [[nodiscard]] std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
                                                        const std::vector<scenario::RunResult>& runs);
 
+/// report::run_values() as text, which a table can store (comparison.cpp).
+[[nodiscard]] std::string encode_run_values(const scenario::RunResult& run);
+/// Throws KeyError.
+[[nodiscard]] const measure::Metric& metric_named(const std::string& name);
+
+void bind_comparison(pybind11::module_& module);
+void bind_statistics(pybind11::module_& module);
 void bind_column(pybind11::module_& module);
 void bind_details(pybind11::module_& module);
 void bind_files(pybind11::module_& module);

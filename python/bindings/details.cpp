@@ -102,7 +102,9 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
   DetailTable caveats("_caveats", {"_name", "_text"}, {"_is_loss", "_amount"});
   DetailTable roles("_roles", {}, {"_fault", "_times", "_broker", "_dedicated_controller", "_active_controller"});
   DetailTable samples("_expectation_samples", {}, {"_expectation", "_value", "_open"});
+  DetailTable values("_run_values", {"_values"}, {});
   for (const scenario::RunResult& run : runs) {
+    values.add(run, {encode_run_values(run)});
     for (const report::Caveat& caveat : report::caveats_of(run.measures, run.seed)) {
       caveats.add(run, {caveat.name, caveat.text}, caveat.is_loss, caveat.amount.value_or(0));
     }
@@ -116,7 +118,7 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
       }
     }
   }
-  return {caveats.take(), roles.take(), samples.take()};
+  return {caveats.take(), roles.take(), samples.take(), values.take()};
 }
 
 void bind_details(py::module_& module) {

@@ -3,13 +3,11 @@ from __future__ import annotations
 
 import html
 import json
-from bisect import bisect_right
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, sides
-from .bounds import Observed, observed
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
 from .sweeps import Sweep
@@ -17,8 +15,6 @@ from .tables import Table
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
-
-_FIRST_LOOK, _MOST = 50, 1000  # seeds, as `kraftsim compare` has them
 
 
 class Difference(NamedTuple):
@@ -49,16 +45,6 @@ class _InexactDifference(Difference):
         return f"{Difference(*self)!r}, not exact: some values are only lower bounds"
 
 
-class _Pairs(NamedTuple):
-    """As `_core.judge` takes them."""
-
-    metric: str
-    baseline: list[float]
-    design: list[float]
-    baseline_open: int  # how many of the values are lower bounds
-    design_open: int
-
-
 class Comparison:
     """Sweeps of several designs, by name, and how they differ from the first.
 
@@ -75,41 +61,32 @@ class Comparison:
         self.designs = dict(designs)
         self.a, self.b = [*self.designs.values()][:2]  #: the first two
         self.matters = matters
-        family = [(metric, name) for metric in _core.felt() for name in [*self.designs][1:]]
-        pairs = [self._pairs(*which) for which in family]
-        kept = [i for i, one in enumerate(pairs) if any([*one.baseline, *one.design, one.baseline_open, one.design_open])]
-        self._family = [family[i] for i in kept]
-        self._open = [(pairs[i].baseline_open, pairs[i].design_open) for i in kept]
-        seeds = len({*self.a.runs["seed"]})
+        self._analysis = (matters, [*looks], last)
         #: `looks`: after how many seeds it was looked at, and which share of what was wanted was known then
-        self._judged, self.looks, self.enough = _core.judge(
-            [pairs[i] for i in kept], [*looks], seeds, matters, last)
+        self._findings, self._outcomes, self.looks, self.enough, self._error = _core.compare(
+            [*map(self._data, self.designs)], self._analysis)
+        self._differences: dict[str, dict[str, tuple[int, float | None, float | None, float | None, int]]] = {}
 
-    def _pairs(self, metric: str, name: str, lower_bounds: bool = True) -> _Pairs:
-        first, other = (_means(side, metric, lower_bounds) for side in (self.a, self.designs[name]))
-        seeds = [seed for seed in first if seed in other]
-        return _Pairs(metric, [first[seed][0] for seed in seeds], [other[seed][0] for seed in seeds],
-                      sum(first[seed][1] for seed in seeds), sum(other[seed][1] for seed in seeds))
+    def _data(self, name: str | None = None) -> _core.SideData:
+        name = [*self.designs][0] if name is None else name
+        return sides.sides_of(self.designs[name])[0].data(name)
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, [*self.designs][1])
-        pairs = self._pairs(metric, name, lower_bounds=False)
-        differences = [after - before for before, after in zip(pairs.baseline, pairs.design)]
-        a, b = (sorted(side.timeline.table_of(metric)[metric].drop_missing()) for side in (self.a, self.designs[name]))
-        apart = max((abs(bisect_right(a, value) / len(a) - bisect_right(b, value) / len(b)) for value in {*a, *b}),
-                    default=None) if a and b else None
+        a, b = (side.timeline.table_of(metric)[metric].drop_missing() for side in (self.a, self.designs[name]))
+        if name not in self._differences:
+            self._differences[name] = _core.mean_differences(self._data(), self._data(name), self._error)
+        pairs, mean, low, high, bounded = self._differences[name][metric]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        error = _core.error_of_last(self.looks, 0.05)
-        bounded = self._pairs(metric, name)
-        kind = _InexactDifference if bounded.baseline_open or bounded.design_open else Difference
-        return kind(metric, unit, len(differences), *(_core.estimate(differences, error) or (None, None, None)), apart)
+        kind = _InexactDifference if bounded else Difference
+        return kind(metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
 
     def within(self, metric: str, share: float, design: str | None = None) -> bool | None:
         """Whether a design (None: the second) is worse than the first by at most this share of the first one's mean, as
         `kraftsim compare --limit` judges it. None: the 95 % interval allows both, or so far it is with fewer than 20 seeds,
         and more would tell; or a value is only a lower bound. Raises KeyError if there is no such metric or design."""
         name = design if design is not None else [*self.designs][1]
-        return _core.held(self._pairs(metric, name), share, _core.error_of_last(self.looks, 0.05))
+        return _core.within_limit(self._data(), self._data(name), metric, share, self._error)
 
     def _sides(self) -> list[tuple[str, sides.Side]]:
         return [(name, sides.sides_of(sweep)[0]) for name, sweep in self.designs.items()]
@@ -129,15 +106,9 @@ class Comparison:
     @cached_property
     def outcomes(self) -> Table:
         """A row for each design: its runs by how they ended for the controller. A run without a failover is none of 0 s."""
-        rows = []
-        for side in self.designs.values():
-            last = dict(zip(side.failovers["seed"], side.failovers["active"]))
-            seeds = [*side.runs["seed"]]
-            over = [seed for seed in seeds if last.get(seed) is not None]
-            rows.append((len(over), sum(seed not in last for seed in seeds), len(last) - len(over)))
         return Table("outcomes", "how the runs of each design ended for the controller", [
             _core.column("design", "", "its name", [*self.designs]),
-            *(_core.column(column, "", what, [row[i] for row in rows])
+            *(_core.column(column, "", what, [row[i] for row in self._outcomes])
               for i, column, what in ((0, "failovers", "runs with a failover, and it was over"),
                                       (1, "none", "runs in which nobody had to take over"),
                                       (2, "unfinished", "runs at whose end no controller could act")))])
@@ -147,7 +118,7 @@ class Comparison:
         """A row for each design and each metric that clients feel: whether it is better than the first design. All rows
         together are wrong in at most 5 % of comparisons (Holm 1979)."""
         units = {name: unit for name, unit, *_ in _core.metrics()}
-        rows = [*zip(self._family, self._judged)]
+        rows = [((metric, [*self.designs][side]), judged) for metric, side, judged, *_ in self._findings]
         return Table("findings", "what is shown of each design against the first", [
             _core.column("design", "", "its name", [name for (_, name), _ in rows]),
             _core.column("metric", "", "what is compared", [metric for (metric, _), _ in rows]),
@@ -163,7 +134,7 @@ class Comparison:
             _core.column("pairs_wanted", "", "after which a difference that matters is found in four of five comparisons",
                          [judged[6] for _, judged in rows]),
             *(_core.column(f"{side}_open", "", f"pairs in which the {side} has only a lower bound",
-                           [counts[i] for counts in self._open]) for i, side in enumerate(("baseline", "design")))])
+                           [row[i] for row in self._findings]) for i, side in ((3, "baseline"), (4, "design")))])
 
     @cached_property
     def differences(self) -> Table:
@@ -196,19 +167,6 @@ class Comparison:
     def _repr_html_(self) -> str:
         notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in [*self.caveats, *self.different_roles])
         return notes + self.findings._repr_html_()
-
-
-def _means(side: Sweep, metric: str, lower_bounds: bool) -> dict[int, tuple[float, bool]]:
-    """What each seed's run counts with, and whether that is a lower bound. Of failovers only the `compared` ones count.
-    Without `lower_bounds`, the metric's own column is taken as it is."""
-    table = side.timeline.table_of(metric)
-    samples = observed(table if lower_bounds else {metric: table[metric]}, metric)
-    runs: dict[int, list[Observed]] = {}
-    for seed, counts, sample in zip(table["seed"], table.get("compared", [1] * table.rows), samples):
-        if counts and sample is not None:
-            runs.setdefault(seed, []).append(sample)
-    return {seed: (sum(sample.value for sample in run) / len(run), any(sample.open for sample in run))
-            for seed, run in runs.items()}
 
 
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
@@ -252,13 +210,12 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
 
     if stated is not None:
         return Comparison(more(stated, None), find)
-    comparison, count = None, _FIRST_LOOK
-    while True:
+    comparison, count, most = None, 0, _core.MOST_COMPARED_SEEDS
+    while comparison is None or not (comparison.enough or count == most):
+        count = _core.next_look(count, most)
         comparison = Comparison(more(f"1-{count}", comparison), find, comparison.looks if comparison else (),
-                                last=count == _MOST)
-        if comparison.enough or count == _MOST:
-            return comparison
-        count = min(2 * count, _MOST)
+                                last=count == most)
+    return comparison
 
 
 def random_start(scenario: Scenario) -> Scenario:

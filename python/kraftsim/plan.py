@@ -1,7 +1,6 @@
 """What a sweep consists of: points of a grid, and the seeds with which each is run."""
 from __future__ import annotations
 
-import itertools
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -49,7 +48,8 @@ class Plan:
             raise ValueError("no seeds")
         names = _core.column_names(list(self.grid))
         self.points = []
-        for choice in itertools.product(*self.grid.values()):
+        for indices in _core.grid_indices([len(values) for values in self.grid.values()]):
+            choice = [values[index] for values, index in zip(self.grid.values(), indices)]
             settings = dict(zip(self.grid, choice))
             self.points.append(Point(scenario.with_(settings) if settings else scenario, settings,
                                      dict(zip(names, choice))))
@@ -66,10 +66,7 @@ class Plan:
         """One of so many parts that are as equal as can be."""
         if not 1 <= number <= of:
             raise ValueError(f"shard {number}/{of}: the first is 1/{of}, the last {of}/{of}")
-        runs = self.seeds * len(self.points)
-        begin, end = runs * (number - 1) // of, runs * number // of
-        return [Gap(point, max(0, begin - point * self.seeds), min(self.seeds, end - point * self.seeds))
-                for point in range(len(self.points)) if begin < (point + 1) * self.seeds and end > point * self.seeds]
+        return [Gap(*gap) for gap in _core.shard(len(self.points), self.seeds, number, of)]
 
     def upto(self, seeds: int) -> Plan:
         """The same with the first so many seeds."""

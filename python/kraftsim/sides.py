@@ -37,8 +37,10 @@ class Side:
         self.scenario: Scenario = sweep.plan.points[point].scenario
         self._settings = sweep.plan.points[point].settings
         self._tables: list[Table] = [table for part in sweep.parts if part.gap.point == point for table in part.tables]
-        self._runs = len(self.rows("runs"))
-        self._complete = self._runs == sweep.plan.seeds
+        self.runs = len(self.rows("runs"))
+        earlier = [table for part in sweep.parts if part.gap.point < point for table in part.tables]
+        self.first_row = sum(table.rows for table in earlier if table.name == "runs")  # of its point, in Sweep.runs
+        self._complete = self.runs == sweep.plan.seeds
 
     def rows(self, name: str) -> list[tuple[Any, ...]]:
         """This side's rows of a table: the seed, then the private columns (python/bindings/details.cpp)."""
@@ -50,9 +52,16 @@ class Side:
             if row[0] == self.coordination
         ]
 
+    def data(self, label: str) -> _core.SideData:
+        """The side as the comparison and the HTML report take it."""
+        values = [encoded for _, encoded in self.rows("_run_values")]
+        if len(values) != self.runs:
+            raise ValueError("this sweep was saved by an earlier version of kraftsim; run it again")
+        return self.scenario._checked, self.coordination, label, values
+
     def caveats(self, label: str) -> list[tuple[bool, str]]:
         """Whether it is a loss, and a sentence."""
-        return _core.caveats(self.rows("_caveats"), label, self._runs)
+        return _core.caveats(self.rows("_caveats"), label, self.runs)
 
     def different_roles(self, name: str, other: Side, other_name: str) -> list[str]:
         """A sentence for each fault that hits different roles on the other side."""

@@ -9,7 +9,6 @@ from typing import Any, NamedTuple
 
 from . import _core, deprecated, grid, precision, sides
 from .bounds import Observed, observed
-from .crowd import page_of
 from .plan import Gap, Plan
 from .precision import Interval
 from .results import Shown
@@ -176,7 +175,7 @@ class Sweep:
         runs = self.observed_by_run(metric, where)
         if precision.observed_interval(list(runs.values()), quantile).lower_bound:
             return None
-        needed = precision.runs_for(precision.values_of(list(runs.values())), quantile, within)
+        needed = _core.runs_for_precision(list(runs.values()), quantile, within, 0.05)
         return None if needed is None else math.ceil(needed / len({key[:-1] for key in runs}))
 
     def by_side(self, metric: str) -> list[list[list[int]]]:
@@ -233,7 +232,11 @@ class Sweep:
         ValueError if there is no run."""
         if not self.runs.rows:
             raise ValueError("this sweep has no runs")
-        return page_of(self)
+        found = [side for side in sides.sides_of(self) if side.runs]
+        code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}).show()"
+                for side in found]
+        notes = [*self.caveats, *(result.text for result in self.expectations), *self.different_roles]
+        return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
 
     def show(self, height: int = 700) -> Shown:
         """The page in a notebook's cell, so many pixels high."""

@@ -1,9 +1,7 @@
-// Runs stand at their point by seed and coordination, whoever made them and when.
+// Parses --grid, and renders the report that the options select.
 #include "sim/cli/sweep_options.hpp"
 
 #include <algorithm>
-#include <iterator>
-#include <map>
 
 #include <fmt/format.h>
 
@@ -19,8 +17,6 @@ namespace kraftsim::cli {
 namespace {
 
 namespace po = boost::program_options;
-using scenario::RunResult;
-using scenario::SeedRange;
 
 Axis axis_of(const std::string& text) {
   const std::size_t equals = text.find('=');
@@ -30,11 +26,6 @@ Axis axis_of(const std::string& text) {
     throw UsageError(fmt::format("--grid {}: write a JSON pointer and values, /cluster/controllers/count=3,5", text));
   }
   return axis;
-}
-
-std::size_t place_of(const scenario::Scenario& scenario, const RunResult& run) {
-  return static_cast<std::size_t>(std::ranges::find(scenario.coordination, run.coordination) -
-                                  scenario.coordination.begin());
 }
 
 }  // namespace
@@ -87,31 +78,6 @@ Plan plan_of(const Arguments& arguments) {
   return plan;
 }
 
-std::vector<Point> points_of(const Plan& plan, bool side_files) {
-  std::vector<std::string> pointers;
-  for (const Axis& axis : plan.grid) pointers.push_back(axis.pointer);
-  const std::vector<std::string> names = report::names_of(pointers);
-  std::vector<std::vector<report::PointValue>> choices(1);
-  for (std::size_t i = 0; i < plan.grid.size(); ++i) {
-    std::vector<std::vector<report::PointValue>> more;
-    for (const auto& choice : choices) {
-      for (const std::string& value : plan.grid[i].values) {
-        more.push_back(choice);
-        more.back().push_back({names[i], pointers[i], value});
-      }
-    }
-    choices = std::move(more);
-  }
-  std::vector<Point> points;
-  for (const auto& choice : choices) {
-    scenario::ReadOptions options{.overrides = plan.settings, .only = plan.coordination, .side_files = side_files};
-    for (const report::PointValue& value : choice) options.overrides.push_back({value.pointer, value.value});
-    points.push_back({.values = choice, .scenario = scenario::read_text(plan.text, plan.path, options)});
-    if (plan.shuffle_ties) points.back().scenario.arguments += " --shuffle-ties";
-  }
-  return points;
-}
-
 void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved) {
   if (!wants_jmx_table(arguments)) return;
   if (!runs_are_saved) {
@@ -121,51 +87,6 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
                "with --set /jmx=1s and a new --keep file\n",
                stderr);
   }
-}
-
-std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of) {
-  std::uint64_t points = 1;
-  for (const Axis& axis : plan.grid) points *= axis.values.size();
-  const std::uint64_t seeds = plan.seeds.count();
-  const std::uint64_t begin = seeds * points * (number - 1) / of;
-  const std::uint64_t end = seeds * points * number / of;
-  std::vector<Piece> pieces;
-  for (std::uint64_t point = 0; point < points; ++point) {
-    const std::uint64_t from = std::max(begin, point * seeds);
-    const std::uint64_t to = std::min(end, (point + 1) * seeds);
-    if (from >= to) continue;
-    const std::uint64_t first = plan.seeds.first + (from - point * seeds);
-    pieces.push_back({static_cast<std::size_t>(point), {first, first + (to - from) - 1}});
-  }
-  return pieces;
-}
-
-std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points) {
-  std::vector<Piece> missing;
-  for (const Piece& piece : pieces) {
-    const Point& point = points[piece.point];
-    std::map<std::uint64_t, std::size_t> there;  // runs by seed
-    for (const RunResult& run : point.result.runs) ++there[run.seed];
-    std::uint64_t next = piece.seeds.first;
-    bool over = false;
-    for (const auto& [seed, runs] : there) {
-      if (over || seed < next || seed > piece.seeds.last || runs < point.scenario.coordination.size()) continue;
-      if (seed > next) missing.push_back({piece.point, {next, seed - 1}});
-      over = seed == piece.seeds.last;
-      next = seed + 1;
-    }
-    if (!over) missing.push_back({piece.point, {next, piece.seeds.last}});
-  }
-  return missing;
-}
-
-void add_runs(Point& point, std::vector<RunResult> runs) {
-  const auto key = [&](const RunResult& run) { return std::pair(run.seed, place_of(point.scenario, run)); };
-  std::vector<RunResult>& all = point.result.runs;
-  std::ranges::move(runs, std::back_inserter(all));
-  std::ranges::stable_sort(all, {}, key);
-  all.erase(std::unique(all.begin(), all.end(), [&](const auto& a, const auto& b) { return key(a) == key(b); }),
-            all.end());
 }
 
 void add_report_options(Options& options) {

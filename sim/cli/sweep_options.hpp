@@ -1,5 +1,5 @@
-// Plan: everything that decides what a sweep runs, as the options say it and as the first line of a file of kept runs
-// has it: `kraftsim merge` knows nothing else.
+// The command-line options of a sweep: they make its plan (sim/experiment/sweep_plan.hpp) and select its report.
+// `sweep` and `merge` share them.
 #pragma once
 
 #include <cstddef>
@@ -11,26 +11,16 @@
 
 #include "sim/cli/common.hpp"
 #include "sim/experiment/summary.hpp"
+#include "sim/experiment/sweep_plan.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {
 
-/// Values to try in one place of the scenario.
-struct Axis {
-  std::string pointer;
-  std::vector<std::string> values;  // as --set takes them
-};
-
-struct Plan {
-  std::string path;
-  std::string text;
-  std::vector<scenario::Override> settings;
-  std::vector<Axis> grid;
-  std::optional<scenario::Coordination> coordination;
-  bool shuffle_ties = false;
-  scenario::SeedRange seeds;
-};
+using report::Axis;
+using report::Piece;
+using report::Plan;
+using report::Point;
 
 /// At the commas outside of lists, objects and quotes.
 [[nodiscard]] std::vector<std::string> divided(const std::string& text);
@@ -39,30 +29,9 @@ void add_grid_option(Options& options);
 /// Throws UsageError or ScenarioError.
 [[nodiscard]] Plan plan_of(const Arguments& arguments);
 
-/// One choice of values, and what came of its runs.
-struct Point {
-  std::vector<report::PointValue> values;
-  scenario::Scenario scenario;
-  scenario::SweepResult result{};
-};
-/// Every combination of the grid's values; without a grid one. `side_files` as in ReadOptions. Throws ScenarioError.
-[[nodiscard]] std::vector<Point> points_of(const Plan& plan, bool side_files = true);
 /// For --table jmx: turns sampling on, unless the runs are saved. Those have only the samples that their scenario asks
 /// for, and a note says so.
 void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved);
-
-/// Some seeds of one point.
-struct Piece {
-  std::size_t point = 0;
-  scenario::SeedRange seeds;
-};
-/// Part `number` of `of`, from 1, of all points' seeds one after the other.
-[[nodiscard]] std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of);
-/// What is missing among the points' results, of these pieces.
-[[nodiscard]] std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points);
-
-/// In their places; what is there already stays.
-void add_runs(Point& point, std::vector<scenario::RunResult> runs);
 
 /// --table and --metric, which sweep and merge share.
 void add_report_options(Options& options);

@@ -65,6 +65,7 @@ struct LimitKept {
   bool has_lower_bounds = false;
 };
 
+[[nodiscard]] measure::Pairs pairs_of(const Summary& a, const Summary& b, const measure::Metric& metric);
 /// Whether the design is within the limit. The whole interval, which misses with `error`, decides; none: it is on both
 /// sides, there are too few pairs to say that a limit is kept, or lower bounds leave it undecided.
 [[nodiscard]] std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error);
@@ -79,20 +80,20 @@ struct Comparison {
   bool enough = false;
 };
 
+/// The default limit of a sequential comparison.
+inline constexpr std::uint64_t kMostComparedSeeds = 1000;
+/// The number of seeds at the next interim analysis, after `done` seeds. The caller stops at Comparison::enough.
+[[nodiscard]] std::uint64_t next_look(std::uint64_t done, std::uint64_t most);
+
 /// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
+/// Of the runs it reads only Summary::values.
 [[nodiscard]] Comparison compare(const std::vector<Summary>& sides, const Question& question,
                                  std::vector<measure::Look> before = {}, bool last = true);
 /// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
 [[nodiscard]] double error_of(const Comparison& comparison);
 
-/// What speaks for or against designs and is no matter of what clients felt in these runs: how many voters they can do
-/// without, how patient they are, and whom they replaced although it lived. Sentences; `names` has each side's.
-[[nodiscard]] std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides,
-                                                     const std::vector<std::string>& names);
 /// One for each side that has runs, by what is judged first. Its command has the random start that `compare` adds.
 [[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
-/// The first of them, as sentences call it.
-[[nodiscard]] std::string baseline_of(const std::vector<std::string>& names);
 
 /// The samples of all runs of a side that it is compared by. An operation that timed out is a lower bound, too.
 [[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric);

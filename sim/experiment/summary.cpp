@@ -13,7 +13,6 @@
 #include "core/base/digest.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/sweep_expect.hpp"
-#include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
@@ -23,13 +22,6 @@ using cluster::Coordination;
 using cluster::Phase;
 
 constexpr std::array kEnsemblePhases{Phase::kDetected, Phase::kElected, Phase::kEstablished};
-
-std::optional<double> mean_of(std::span<const std::int64_t> samples) {
-  if (samples.empty()) return std::nullopt;
-  double sum = 0;
-  for (const std::int64_t sample : samples) sum += static_cast<double>(sample);
-  return sum / static_cast<double>(samples.size());
-}
 
 }  // namespace
 
@@ -67,23 +59,6 @@ std::string mean_data(double mean) {
   return fmt::format("{}", rounded == 0 ? 0.0 : rounded);  // no "-0"
 }
 
-std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit) {
-  if (!value) return "-";
-  switch (unit) {
-    case measure::Unit::kNanoseconds:
-    case measure::Unit::kPartitionNanoseconds: return duration_text(*value);
-    case measure::Unit::kNone:
-    case measure::Unit::kCount: return fmt::format("{}", *value);
-  }
-  return {};
-}
-
-std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit) {
-  if (!sample) return value_text(std::nullopt, unit);
-  // A count that is still open need not grow.
-  return (!sample->open ? "" : unit == measure::Unit::kCount ? ">= " : "> ") + value_text(sample->value, unit);
-}
-
 std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed) {
   const auto quantile = [&](std::uint32_t millionths) {
     const auto sample = observed.quantile(millionths);
@@ -94,16 +69,6 @@ std::vector<AtLeast> lower_bounds_of(const measure::Censored& observed) {
           {"p90", quantile(900'000)},
           {"p99", quantile(990'000)},
           {"max", quantile(1'000'000)}};
-}
-
-std::string markers_text(const check::MarkerCounts& counts, std::size_t indent, const std::string& label) {
-  std::string text;
-  for (std::size_t i = 0; i < check::kMarkers; ++i) {
-    if (counts[i] == 0) continue;
-    text += fmt::format("{}{} {}", text.empty() ? "markers met: " : ", ", check::marker_names()[i].name,
-                        count_text(counts[i]));
-  }
-  return text.empty() ? text : paragraph(label.empty() ? text : label + ", " + text, indent);
 }
 
 std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run) {
@@ -159,14 +124,13 @@ std::vector<Happened> happened_on(const Side& side) {
 }
 
 Samples samples_on(const Side& side, const measure::Metric& metric) {
-  Samples samples{.metric = &metric, .means = {}, .all = {}, .observed = {}};
+  Samples samples{.metric = &metric, .all = {}, .observed = {}};
   std::vector<std::int64_t> all;
   std::vector<measure::Sample> observed;
   for (const scenario::RunResult* run : side.runs) {
     samples.recorded = samples.recorded && metric.recorded(run->measures);
     std::ranges::copy(metric.samples(run->measures), std::back_inserter(all));
     const std::vector<measure::Sample> of_run = metric.observed(run->measures);
-    samples.means.push_back(measure::run_value(of_run));
     observed.insert(observed.end(), of_run.begin(), of_run.end());
   }
   samples.all = measure::Sorted(std::move(all));
@@ -198,6 +162,7 @@ Summary summarise(const Side& side) {
   for (const scenario::RunResult* run : side.runs) {
     std::ranges::move(caveats_of(run->measures, run->seed), std::back_inserter(caveats));
     std::ranges::copy(roles_hit(*side.scenario, *run), std::back_inserter(summary.roles));
+    summary.values.push_back(run_values(*run));
     digests.push_back(run->digest);
     summary.events += run->events;
     for (std::size_t i = 0; i < check::kMarkers; ++i) summary.markers[i] += run->markers[i];
@@ -230,38 +195,22 @@ std::uint64_t digest_of(const std::vector<Summary>& sides) {
   return digest_of(digests);
 }
 
-std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric) {
-  if (metric.per != "failover") return metric.observed(measures);
-  std::vector<measure::Sample> samples;
-  for (std::size_t which = 0; which < measures.failovers.size(); ++which) {
-    if (!is_compared(measures, measures.failovers[which])) continue;
-    if (const auto sample = metric.sample(measures, which)) samples.push_back(*sample);
-  }
-  return samples;
+Difference mean_difference(const Summary& a, const Summary& b, const measure::Metric& metric, double error) {
+  std::vector<double> differences;
+  std::uint64_t open = 0;
+  for_each_pair(a.values, b.values, [&](const RunValues& first, const RunValues& second) {
+    const MetricMeans& from = first.of(metric);
+    const MetricMeans& to = second.of(metric);
+    if (from.recorded && to.recorded) differences.push_back(*to.recorded - *from.recorded);
+    if ((from.compared && from.compared->open) || (to.compared && to.compared->open)) ++open;
+  });
+  return {.pairs = differences.size(), .mean = measure::estimate(differences, error), .ks = {}, .open = open};
 }
 
 Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric, double error) {
-  const Samples& of_a = a.of(metric.name);
-  const Samples& of_b = b.of(metric.name);
-  std::vector<double> differences;
-  const auto is_open = [&](const scenario::RunResult* run) {
-    return std::ranges::any_of(compared_samples(run->measures, metric), &measure::Sample::open);
-  };
-  std::uint64_t open = 0;
-  std::size_t j = 0;
-  for (std::size_t i = 0; i < a.side->runs.size(); ++i) {
-    const std::uint64_t seed = a.side->runs[i]->seed;
-    while (j < b.side->runs.size() && b.side->runs[j]->seed < seed) ++j;
-    if (j == b.side->runs.size() || b.side->runs[j]->seed != seed) continue;
-    const auto from = mean_of(metric.compared(a.side->runs[i]->measures));
-    const auto to = mean_of(metric.compared(b.side->runs[j]->measures));
-    if (from && to) differences.push_back(*to - *from);
-    if (is_open(a.side->runs[i]) || is_open(b.side->runs[j])) ++open;
-  }
-  return {.pairs = differences.size(),
-          .mean = measure::estimate(differences, error),
-          .ks = measure::ks_distance(of_a.all, of_b.all),
-          .open = open};
+  Difference found = mean_difference(a, b, metric, error);
+  found.ks = measure::ks_distance(a[metric.name], b[metric.name]);
+  return found;
 }
 
 std::string title(Coordination coordination) {

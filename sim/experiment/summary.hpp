@@ -14,6 +14,7 @@
 
 #include "sim/experiment/caveats.hpp"
 #include "sim/experiment/fault_roles.hpp"
+#include "sim/experiment/run_values.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
@@ -47,17 +48,9 @@ struct Side {
 [[nodiscard]] std::string title_of(const Side& side);
 /// The title with the values of the grid: "KRaft, count 5".
 [[nodiscard]] std::string label_of(const Side& side);
-/// As people read it; "-" for none.
-[[nodiscard]] std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit);
-/// The same, or "> 49.930 s" for a lower bound.
-[[nodiscard]] std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit);
 
 /// A mean as files have it: whole from 1,000 on, else with up to six decimals.
 [[nodiscard]] std::string mean_data(double mean);
-
-/// "markers met: split_vote 2, truncation 1", as a paragraph; empty if none was met. `label`: of the side.
-[[nodiscard]] std::string markers_text(const check::MarkerCounts& counts, std::size_t indent,
-                                       const std::string& label = {});
 
 /// The one command that does this run again.
 [[nodiscard]] std::string reproduce_line(const scenario::Scenario& scenario, const scenario::RunResult& run);
@@ -71,7 +64,6 @@ struct Verdicts {
 /// The samples of one metric on one side.
 struct Samples {
   const measure::Metric* metric = nullptr;
-  std::vector<std::optional<measure::RunValue>> means;  // one per run of the side; none where a run has no sample
   measure::Sorted all;         // Metric::samples, which the released JSON keys and CSV columns describe
   measure::Censored observed;  // Metric::observed: with the waits that had not ended, as lower bounds
   bool recorded = true;        // false: saved results lack this metric
@@ -103,6 +95,7 @@ struct Summary {
   std::uint64_t digest = 0;      // over the digests of all runs, in order
   std::vector<Happened> happened;  // what did, in the order of the kinds
   std::vector<Samples> metrics;  // one per row of measure::metrics()
+  std::vector<RunValues> values;  // one per run, ascending by seed
   std::vector<Caveat> caveats;
   std::vector<RolesHit> roles;                     // of all runs
   std::vector<scenario::ExpectationResult> expect;  // those over the whole sweep
@@ -117,10 +110,6 @@ struct Summary {
 /// The one digest of a sweep, however its runs were divided.
 [[nodiscard]] std::uint64_t digest_of(const std::vector<Summary>& sides);
 
-/// The samples of a run that variants are compared by: Metric::compared, with lower bounds.
-[[nodiscard]] std::vector<measure::Sample> compared_samples(const measure::Measures& measures,
-                                                            const measure::Metric& metric);
-
 struct Difference {
   std::uint64_t pairs = 0;
   std::optional<measure::Estimate> mean;  // of b - a
@@ -130,6 +119,9 @@ struct Difference {
 /// `error`: how often the interval may miss.
 [[nodiscard]] Difference difference(const Summary& a, const Summary& b, const measure::Metric& metric,
                                     double error = 0.05);
+/// The same without `ks`. It reads only Summary::values.
+[[nodiscard]] Difference mean_difference(const Summary& a, const Summary& b, const measure::Metric& metric,
+                                         double error);
 
 /// "KRaft", "ZooKeeper".
 [[nodiscard]] std::string title(cluster::Coordination coordination);

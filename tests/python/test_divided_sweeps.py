@@ -146,13 +146,13 @@ def test_until_it_is_known_well_enough(scenario):
 
 
 def test_bounds_of_a_quantile_are_those_of_the_binomial_distribution():
-    runs = [[value] for value in range(1, 101)]
-    assert precision.interval(runs, 0.5) == (50, 40, 61)  # as in any table of order statistics
-    assert precision.interval(runs, 0.99) == (99, 97, None)
-    assert precision.interval(runs[:5], 0.5) == (3, None, None)
-    alike = [[value] * 10 for value in range(1, 101)]  # ten times the samples, and no more is known
-    assert precision.interval(alike, 0.5) == (50, 41, 61)  # and one run less, since that had to be estimated
-    assert 0.8 < precision.runs_for(runs, 0.5, 0.22) / 100 < 1.2
+    runs = [[(value, False)] for value in range(1, 101)]
+    assert precision.observed_interval(runs, 0.5) == (50, 40, 61)  # as in any table of order statistics
+    assert precision.observed_interval(runs, 0.99) == (99, 97, None)
+    assert precision.observed_interval(runs[:5], 0.5) == (3, None, None)
+    alike = [[(value, False)] * 10 for value in range(1, 101)]  # ten times the samples, and no more is known
+    assert precision.observed_interval(alike, 0.5) == (50, 41, 61)  # and one run less, since that had to be estimated
+    assert 0.8 < kraftsim._core.runs_for_precision(runs, 0.5, 0.22, 0.05) / 100 < 1.2
 
 
 def test_xarray(whole):

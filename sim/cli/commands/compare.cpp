@@ -29,8 +29,7 @@ using scenario::Override;
 using scenario::Scenario;
 using scenario::SweepResult;
 
-constexpr std::uint64_t kFirstLook = 50;  // seeds; the next looks are at twice as many as the one before
-constexpr std::uint64_t kTurn = 10;       // seeds for each job, before the next design has its turn
+constexpr std::uint64_t kTurn = 10;  // seeds for each job, before the next design has its turn
 
 /// A scenario with settings of its own.
 struct Design {
@@ -137,7 +136,7 @@ void compare_options(Options& options) {
        "exit with 1 if a design is worse than the first by more than this, with 4 if that is open, as it is after "
        "fewer than 20 seeds; may be repeated");
   add_metric_option(options, "judge this metric instead of what clients feel; may be repeated");
-  add_sweep_options(options, {{1, 1000}}, "1-1000, as many as it takes");
+  add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, as many as it takes");
 }
 
 // ---- designs ----
@@ -320,7 +319,7 @@ int compare_main(const Arguments& arguments) {
   bool interrupted = false;
   std::uint64_t done = 0;
   while (done < range.count() && !interrupted) {
-    const std::uint64_t next = growing ? std::min(range.count(), std::max(kFirstLook, 2 * done)) : range.count();
+    const std::uint64_t next = growing ? report::next_look(done, range.count()) : range.count();
     Tally tally((next - done) * question.named.size(), arguments);
     while (done < next && !interrupted) {  // by turns, so that an interrupted comparison has runs of every design
       const std::uint64_t upto = std::min(next, done + kTurn * static_cast<std::uint64_t>(jobs(arguments)));

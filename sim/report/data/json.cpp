@@ -10,6 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/sweep_notes.hpp"
+#include "sim/report/text/trade_offs.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -39,46 +39,48 @@ std::string compact(const Document& document) {
 /// A run that people want to see: its place on its side, and why.
 using Notable = std::pair<std::size_t, std::string>;
 
-std::vector<Notable> notable(const Side& side) {
-  std::vector<std::size_t> order(side.runs.size());
+std::vector<Notable> notable(const std::vector<RunValues>& runs) {
+  std::vector<std::size_t> order(runs.size());
   std::iota(order.begin(), order.end(), 0U);
-  const auto longest = [&](std::size_t i) { return side.runs[i]->measures.unavailable.controller_longest; };
+  const measure::Metric& outage = *measure::find_metric("unavailable_controller_longest");
+  const auto longest = [&](std::size_t i) { return runs[i].of(outage).observed.value_or(measure::RunValue{}).mean; };
   std::ranges::stable_sort(order, {}, longest);
   if (order.empty()) return {};
   std::vector<Notable> found{{order[(order.size() - 1) / 2], "in the middle"},
                              {order.back(), "longest without a controller"}};
-  const auto failed = std::ranges::find_if(
-      side.runs, [](const RunResult* run) { return run->verdict != scenario::Verdict::kHeld; });
-  if (failed != side.runs.end()) {
-    found.emplace_back(static_cast<std::size_t>(failed - side.runs.begin()), "the first that did not hold");
+  const auto failed = std::ranges::find_if(runs, [](const RunValues& run) { return run.failure.has_value(); });
+  if (failed != runs.end()) {
+    found.emplace_back(static_cast<std::size_t>(failed - runs.begin()), "the first that did not hold");
   }
   return found;
 }
 
-Document side_for_page(const Summary& summary, Document& examples) {
+Document side_for_page(const Summary& summary, const RunLookup& run_at, Document& examples) {
   const Side& side = *summary.side;
   Document seeds = Document::array(), broken = Document::object(), values = Document::object();
   Document open = Document::object();
-  for (const RunResult* run : side.runs) {
-    seeds.push_back(std::to_string(run->seed));
-    if (run->verdict == scenario::Verdict::kHeld) continue;
-    broken[std::to_string(run->seed)] = run->invariant.value_or(line(run->verdict)) + ": " + run->detail;
+  for (const RunValues& run : summary.values) {
+    seeds.push_back(std::to_string(run.seed));
+    if (run.failure) broken[std::to_string(run.seed)] = *run.failure;
   }
-  for (const Samples& samples : summary.metrics) {
-    if (!exists(*samples.metric, side) || samples.observed.count() == 0) continue;
-    Document& list = values[samples.metric->name] = Document::array();
-    for (const auto& mean : samples.means) list.push_back(mean ? Document::parse(mean_data(mean->mean)) : Document());
-    if (samples.observed.open() == 0) continue;
-    for (const auto& mean : samples.means) open[samples.metric->name].push_back(mean && mean->open);
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (!exists(metric, side)) continue;
+    Document means = Document::array(), bounds = Document::array();
+    for (const RunValues& run : summary.values) {
+      const auto& mean = run.of(metric).observed;
+      means.push_back(mean ? Document::parse(mean_data(mean->mean)) : Document());
+      bounds.push_back(mean && mean->open);
+    }
+    if (!std::ranges::all_of(means, &Document::is_null)) values[metric.name] = std::move(means);
+    if (std::ranges::count(bounds, Document(true)) > 0) open[metric.name] = std::move(bounds);
   }
   const std::string label = label_of(side);
-  for (const auto& [place, why] : notable(side)) {
-    const RunResult& run = *side.runs[place];
+  for (const auto& [place, why] : notable(summary.values)) {
     examples.push_back({{"side", label},
-                        {"seed", std::to_string(run.seed)},
+                        {"seed", seeds[place]},
                         {"why", why},
                         {"duration_ns", side.scenario->duration.count()},
-                        {"result", Document::parse(run_json(this_build(), *side.scenario, {run}))}});
+                        {"result", Document::parse(run_json(this_build(), *side.scenario, {run_at(summary, place)}))}});
   }
   return {{"label", label},
           {"command", fmt::format("kraftsim run {} --coordination {}{}", scenario::shell_word(side.scenario->path),
@@ -106,18 +108,26 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
 }
 
 std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison) {
+  PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
+                    .notes = caveat_sentences(sides)};
+  for (const Summary& side : sides) {
+    for (const auto& result : side.expect) source.notes.push_back(expectation_sentence(side, result));
+  }
+  for (const std::string& sentence : role_sentences(sides)) source.notes.push_back(sentence);
+  return page(sides, command, comparison, source);
+}
+
+std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
+                 const PageSource& source) {
   ENSURE(!sides.empty());
   Document examples = Document::array(), list = Document::array();
-  for (const Summary& side : sides) list.push_back(side_for_page(side, examples));
+  for (const Summary& side : sides) list.push_back(side_for_page(side, source.run_at, examples));
+  for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   const Document about{{"name", scenario.name}, {"description", scenario.description}, {"command", command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
-  Document& notes = many["notes"] = caveat_sentences(sides);
-  for (const Summary& side : sides) {
-    for (const scenario::ExpectationResult& result : side.expect) notes.push_back(expectation_sentence(side, result));
-  }
-  for (const std::string& sentence : role_sentences(sides)) notes.push_back(sentence);
+  many["notes"] = source.notes;
   if (comparison != nullptr) many["comparison"] = comparison_json(sides, *comparison);
   std::string page(scenario::report_page());
   put(page, "about", compact(about));

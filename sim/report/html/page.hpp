@@ -4,6 +4,7 @@
 // shows what run_json says, and of many runs a number per run and metric.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,17 @@ namespace kraftsim::report {
 /// With a comparison, what was found of each side.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
                                const Comparison* comparison = nullptr);
+
+/// Returns the run of one entry of Summary::values.
+using RunLookup = std::function<scenario::RunResult(const Summary& side, std::size_t place)>;
+struct PageSource {
+  RunLookup run_at;
+  std::vector<std::string> notes;
+  std::vector<std::string> code{};  // by side: shows the run of "{seed}"; empty: the page names a shell command
+};
+/// The same for a caller that has kept only Summary::values of the runs.
+[[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
+                               const Comparison* comparison, const PageSource& source);
 
 /// [{"name", "what", "unit", "per"}], in the order of `list metrics`.
 [[nodiscard]] scenario::Document metrics_for_page();

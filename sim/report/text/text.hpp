@@ -11,6 +11,8 @@
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/text/trade_offs.hpp"
+#include "sim/report/text/values.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {

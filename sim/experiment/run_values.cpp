@@ -1,0 +1,61 @@
+// Computes the values of a run from its measures.
+// Only the metrics of failovers have samples that a comparison leaves out.
+#include "sim/experiment/run_values.hpp"
+
+#include <algorithm>
+
+namespace kraftsim::report {
+namespace {
+
+std::optional<double> mean_of(std::span<const std::int64_t> samples) {
+  if (samples.empty()) return std::nullopt;
+  double sum = 0;
+  for (const std::int64_t sample : samples) sum += static_cast<double>(sample);
+  return sum / static_cast<double>(samples.size());
+}
+
+std::int64_t count_live_fencings(const measure::Measures& measures) {
+  return std::ranges::count_if(measures.fencings, [&](const measure::Fenced& fenced) {
+    return !fenced.asked && std::ranges::none_of(measures.processes, [&](const measure::Stretch& stretch) {
+      return stretch.node == fenced.broker && stretch.what == "down" && stretch.from <= fenced.from &&
+             stretch.to.value_or(fenced.from) >= fenced.from;
+    });
+  });
+}
+
+}  // namespace
+
+const MetricMeans& RunValues::of(const measure::Metric& metric) const {
+  return metrics.at(static_cast<std::size_t>(&metric - measure::metrics().data()));
+}
+
+RunValues run_values(const scenario::RunResult& run) {
+  const measure::Measures& measures = run.measures;
+  RunValues values;
+  values.seed = run.seed;
+  if (run.verdict != scenario::Verdict::kHeld) {
+    values.failure = run.invariant.value_or(line(run.verdict)) + ": " + run.detail;
+  }
+  values.failovers = std::ssize(measures.failovers);
+  values.ends_in_failover = !measures.failovers.empty() && !measures.failovers.back().at(cluster::Phase::kActive);
+  values.live_brokers_fenced = count_live_fencings(measures);
+  values.metrics.reserve(measure::metrics().size());
+  for (const measure::Metric& metric : measure::metrics()) {
+    values.metrics.push_back({.observed = measure::run_value(metric.observed(measures)),
+                              .compared = measure::run_value(compared_samples(measures, metric)),
+                              .recorded = mean_of(metric.compared(measures))});
+  }
+  return values;
+}
+
+std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric) {
+  if (metric.per != "failover") return metric.observed(measures);
+  std::vector<measure::Sample> samples;
+  for (std::size_t which = 0; which < measures.failovers.size(); ++which) {
+    if (!is_compared(measures, measures.failovers[which])) continue;
+    if (const auto sample = metric.sample(measures, which)) samples.push_back(*sample);
+  }
+  return samples;
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,62 @@
+// One run, reduced to the values that comparisons and the HTML report of a sweep use.
+// Python keeps these with the tables of a sweep, so both front ends compute their results from the same input.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/measure/metrics.hpp"
+#include "sim/run/run.hpp"
+#include "sim/stats/paired.hpp"
+
+namespace kraftsim::report {
+
+/// The means of one metric's samples in one run. A mean is absent if it has no sample.
+struct MetricMeans {
+  std::optional<measure::RunValue> observed;  // Metric::observed
+  std::optional<measure::RunValue> compared;  // compared_samples()
+  std::optional<double> recorded;             // Metric::compared, which has no lower bounds
+};
+
+struct RunValues {
+  std::uint64_t seed = 0;
+  std::optional<std::string> failure;  // the invariant or verdict and its detail, unless the run passed
+  std::int64_t failovers = 0;
+  bool ends_in_failover = false;
+  std::int64_t live_brokers_fenced = 0;  // they were paused, isolated or slow
+  std::vector<MetricMeans> metrics;      // in the order of measure::metrics()
+
+  [[nodiscard]] const MetricMeans& of(const measure::Metric& metric) const;
+};
+
+[[nodiscard]] RunValues run_values(const scenario::RunResult& run);
+
+/// The samples of a run that variants are compared by: Metric::compared, with lower bounds.
+[[nodiscard]] std::vector<measure::Sample> compared_samples(const measure::Measures& measures,
+                                                            const measure::Metric& metric);
+
+/// Calls `each(a, b)` for the two runs of every seed that both lists have. Both are sorted by seed.
+template <class Each> void for_each_pair(std::span<const RunValues> a, std::span<const RunValues> b, Each each) {
+  auto other = b.begin();
+  for (const RunValues& run : a) {
+    while (other != b.end() && other->seed < run.seed) ++other;
+    if (other != b.end() && other->seed == run.seed) each(run, *other);
+  }
+}
+
+/// Pairs `value(run)` for the seeds in which both runs have one.
+template <class Value>
+[[nodiscard]] measure::Pairs pairs_by(std::span<const RunValues> a, std::span<const RunValues> b, Value value) {
+  measure::Pairs pairs;
+  for_each_pair(a, b, [&](const RunValues& first, const RunValues& second) {
+    const std::optional<measure::RunValue> of_first = value(first);
+    const std::optional<measure::RunValue> of_second = value(second);
+    if (of_first && of_second) pairs.add(*of_first, *of_second);
+  });
+  return pairs;
+}
+
+}  // namespace kraftsim::report

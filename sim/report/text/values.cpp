@@ -1,0 +1,38 @@
+// Values, samples and coverage markers as text.
+// The unit of a metric decides how its value is written.
+#include "sim/report/text/values.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report {
+
+std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit) {
+  if (!value) return "-";
+  switch (unit) {
+    case measure::Unit::kNanoseconds:
+    case measure::Unit::kPartitionNanoseconds: return duration_text(*value);
+    case measure::Unit::kNone:
+    case measure::Unit::kCount: return fmt::format("{}", *value);
+  }
+  return {};
+}
+
+std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit) {
+  if (!sample) return value_text(std::nullopt, unit);
+  // A count that is still open need not grow.
+  return (!sample->open ? "" : unit == measure::Unit::kCount ? ">= " : "> ") + value_text(sample->value, unit);
+}
+
+std::string markers_text(const check::MarkerCounts& counts, std::size_t indent, const std::string& label) {
+  std::string text;
+  for (std::size_t i = 0; i < check::kMarkers; ++i) {
+    if (counts[i] == 0) continue;
+    text += fmt::format("{}{} {}", text.empty() ? "markers met: " : ", ", check::marker_names()[i].name,
+                        count_text(counts[i]));
+  }
+  return text.empty() ? text : paragraph(label.empty() ? text : label + ", " + text, indent);
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,23 @@
+// Values, samples and coverage markers as text.
+// All text reports use these functions, so that they write a value in the same way.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "sim/measure/metrics.hpp"
+#include "sim/run/run.hpp"
+
+namespace kraftsim::report {
+
+/// As people read it; "-" for none.
+[[nodiscard]] std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit);
+/// The same, or "> 49.930 s" for a lower bound.
+[[nodiscard]] std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit);
+
+/// "markers met: split_vote 2, truncation 1", as a paragraph; empty if none was met. `label`: of the side.
+[[nodiscard]] std::string markers_text(const check::MarkerCounts& counts, std::size_t indent,
+                                       const std::string& label = {});
+
+}  // namespace kraftsim::report
