@@ -141,6 +141,12 @@ py::object to_masked(const Column& column) {
   return numpy.attr("ma").attr("array")(values, py::arg("mask") = missing);
 }
 
+/// NumPy calls this for text only, because it prefers a buffer. Type checkers need it for numbers too.
+py::object to_array(const py::object& self, const py::object& type, const py::object& copy) {
+  const py::object values = py::isinstance<Numbers>(self) ? py::object(py::memoryview(self)) : py::list(self);
+  return py::module_::import("numpy").attr(py::bool_(copy) ? "array" : "asarray")(values, type);
+}
+
 const char* dtype(const Column& column) {
   return visit(
       overloaded{[](const Data::Numbers&) { return "int64"; }, [](const Data::Seeds&) { return "uint64"; },
@@ -283,6 +289,7 @@ void bind_column(py::module_& module) {
           },
           py::is_operator())
       .def("__repr__", &repr)
+      .def("__array__", &to_array, py::arg("dtype") = py::none(), py::arg("copy") = py::none())
       .def(py::pickle(&state, &restored<Column>))
       .def(
           "__arrow_c_array__", [](const Column& column, const py::object&) { return arrow_array(column.data); },

@@ -34,6 +34,23 @@ void raise(const scenario::ScenarioError& error) {
   PyErr_SetObject(type.ptr(), type(error.what(), errors).ptr());
 }
 
+scenario::Document document_with(const std::string& text, const Settings& settings) {
+  scenario::Document document = scenario::Document::parse(text);
+  for (const auto& [pointer, value] : settings) {
+    document[scenario::Document::json_pointer(pointer)] = scenario::Document::parse(value);
+  }
+  return document;
+}
+
+std::optional<std::size_t> list_length(const std::string& text, const Settings& settings, const std::string& pointer) {
+  try {
+    const scenario::Document list = document_with(text, settings)[scenario::Document::json_pointer(pointer)];
+    if (list.is_array() || list.is_null()) return list.size();
+  } catch (const scenario::Document::exception&) {  // the reader reports an invalid pointer
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void bind_scenario(py::module_& module) {
@@ -76,13 +93,11 @@ void bind_scenario(py::module_& module) {
   module.def(
       "document",
       [](const std::string& text, const Settings& settings) {
-        scenario::Document document = scenario::Document::parse(text);
-        for (const auto& [pointer, value] : settings) {
-          document[scenario::Document::json_pointer(pointer)] = scenario::Document::parse(value);
-        }
-        return scenario::text_of(document);
+        return scenario::text_of(document_with(text, settings));
       },
       py::arg("text"), py::arg("settings"), "A scenario that was read, as one text.");
+  module.def("list_length", &list_length, py::arg("text"), py::arg("settings"), py::arg("pointer"),
+             "The length of a list in a scenario: 0 if it is absent, None if the value is not a list.");
   module.def(
       "random_start",
       [](const ScenarioPtr& scenario) -> std::optional<std::pair<std::string, std::string>> {

@@ -2,7 +2,9 @@
 from __future__ import annotations
 
 import math
+import warnings
 from collections.abc import Iterator
+from itertools import combinations, zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
@@ -26,6 +28,7 @@ class Line(NamedTuple):
     values: numpy.ndarray  #: ascending; infinite where it never got there
     runs: int              #: that have any
     bounds: tuple[float, ...] = ()  #: lower bounds of some of the infinite values: they had not ended with their runs
+    style: int = 0         #: the position of its side in the sweep, so that every plot gives it the same colour
 
     def quantile(self, share: float) -> float:
         """Nearest rank, as in the reports."""
@@ -84,7 +87,7 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
         if varied:
             axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)
         axes.spines[["top", "right"]].set_visible(False)
-        for line, (colour, dashes) in zip(lines, STYLES):
+        for line, (colour, dashes) in zip(lines, styles_of(lines)):
             draw_line(axes, line, colour, dashes)
         axes.figure.draw_without_rendering()  # only now is known how large the axes are
         never = "failed" if per == "operation" else "never"
@@ -113,9 +116,22 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any], scale: float) -> 
     kept = [side for side, some in values.items() if min(some) < math.inf or side in bounds]
     varied = [i for i in range(len(sides)) if len({side[i] for side in kept}) > 1]
     names = [", ".join(str(SPELLED.get(side[i], side[i])) for i in varied) for side in kept]
-    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())))
+    digests: dict[tuple[Any, ...], list[str]] = {}
+    for side, digest in zip_longest(zip(*(sweep.runs[name] for name in sides)), sweep.runs.get("digest", ())):
+        digests.setdefault(side, []).append(digest)
+    for (name, side), (other_name, other) in combinations(zip(names, kept), 2):
+        if all(digests[side]) and digests[side] == digests[other]:
+            warnings.warn(f"'{name}' and '{other_name}' have identical runs: the setting that distinguishes them has no "
+                          "effect there", stacklevel=4)
+    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())), [*digests].index(side))
              for name, side in zip(names, kept)]
     return lines, [sides[i] for i in varied if sides[i] != "coordination"]
+
+
+def styles_of(lines: list[Line]) -> list[Any]:
+    """Each line's own style. If two would share one, because the sweep has more sides than styles, they are taken in turn."""
+    own = [STYLES[line.style % len(STYLES)] for line in lines]
+    return own if len(set(own)) == len(own) else list(STYLES)
 
 
 def example(sweep: Sweep) -> str:
@@ -182,7 +198,7 @@ def place_names(axes: Any, lines: list[Line], texts: list[list[str]]) -> None:
                     yield Box(left, low, left + across, low + up)
 
     taken: list[Box] = []
-    for line, (colour, _), forms in zip(lines, STYLES, texts):
+    for line, (colour, _), forms in zip(lines, styles_of(lines), texts):
         def cost(place: tuple[Box, str]) -> float:
             box, text = place
             crossed = sum(at(other, box.low) < box.right and at(other, box.high) > box.left for other in lines)

@@ -5,8 +5,9 @@ import json
 from typing import Any
 
 from . import _core
+from .arguments import SECOND_NS, Duration, nanoseconds
 from .results import Interrupted
-from .scenarios import Source, load
+from .scenarios import Source, load_for
 from .simulate import checked_jobs
 
 
@@ -32,7 +33,7 @@ class Explanation:
         return f"<explanation: {self.answer or 'no cause found'}>"
 
 
-def explain(scenario: Source, seed: int = 1, *, what: str | None = None, at: float | None = None,
+def explain(scenario: Source, seed: int = 1, *, what: str | None = None, at: Duration | None = None,
             metric: str | None = None, coordination: str | None = None, lucks: int = 20,
             jobs: int | None = None) -> Explanation:
     """Tells why something happened in a run, and shows it by running the scenario again without each fault.
@@ -41,16 +42,16 @@ def explain(scenario: Source, seed: int = 1, *, what: str | None = None, at: flo
 
     scenario: what `load` accepts. seed: of the run. coordination: "kraft" or "zookeeper"; None: the first that the
     scenario names. What is explained: the broken promise, or what was missing for longest; with `at` what was going on
-    then (in seconds), with `what` an entry of the story of that kind ("controller_lost"), with `metric` its worst value.
-    lucks: with so many other seeds everything is tried. jobs: threads; None: one for each CPU.
+    then ("11s", a timedelta or seconds), with `what` an entry of the story of that kind ("controller_lost"), with
+    `metric` its worst value. lucks: with so many other seeds everything is tried. jobs: threads; None: one for each CPU.
 
     Raises ValueError if the run has nothing of that kind, and ScenarioError. Ctrl-C raises Interrupted; its `result` is
     the explanation as far as it got.
     """
-    scenario = load(scenario)
+    scenario = load_for(scenario, coordination)
+    at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
     text, result, stopped = _core.explain(
-        scenario.text, scenario.path, seed, coordination, what, None if at is None else round(at * 1e9), metric, lucks,
-        checked_jobs(jobs))
+        scenario.text, scenario.path, seed, coordination, what, at_ns, metric, lucks, checked_jobs(jobs))
     found = Explanation(text, result)
     if stopped:
         raise Interrupted("explained as far as it got", found) from stopped

@@ -3,14 +3,15 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from . import _core
+from .arguments import plain
 from .scenarios import Scenario
 from .tables import Table
 
-Grid = Mapping[str, Sequence[Any]]
+Grid = Mapping[str, Iterable[Any]]
 Stretch = tuple[int, int]  # of consecutive seeds, both included
 
 
@@ -38,7 +39,7 @@ class Plan:
     def __init__(self, scenario: Scenario, grid: Grid | None, seeds: Iterable[int] | str, coordination: str | None) -> None:
         self.scenario, self.coordination = scenario, coordination
         self.simulator = _core.SIMULATOR
-        self.grid = {pointer: list(values) for pointer, values in (grid or {}).items()}
+        self.grid = {pointer: plain(list(values)) for pointer, values in (grid or {}).items()}
         for pointer, values in self.grid.items():
             if isinstance(grid[pointer], (str, Mapping)) or not values:
                 raise ValueError(f"grid {pointer}: give a list of values, [3, 5]")

@@ -5,11 +5,15 @@ import html
 import json
 import os
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core, deprecated
+from .arguments import Duration, in_seconds
 from .scenarios import Scenario
 from .tables import Column, Table, Timeline
+
+if TYPE_CHECKING:
+    from matplotlib.axes import Axes
 
 
 class Interrupted(KeyboardInterrupt):
@@ -62,7 +66,7 @@ class Run:
         return json.loads(self._result)
 
     @property
-    def coordination(self) -> str:
+    def coordination(self) -> Literal["kraft", "zookeeper", "migration"]:
         """"kraft" or "zookeeper"."""
         return self._facts["coordination"]
 
@@ -72,7 +76,7 @@ class Run:
         return int(self.to_dict()["seed"])
 
     @property
-    def verdict(self) -> str:
+    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
         """"held", "violated" or "inconclusive"."""
         return self._facts["verdict"]
 
@@ -160,19 +164,19 @@ class Run:
         """Every event, with its cause. Raises AttributeError unless the run was started with `trace=True`."""
         return self.timeline.trace
 
-    def plot(self, from_s: float | None = None, to_s: float | None = None, *, width: float = 7.0) -> Any:
+    def plot(self, from_s: Duration | None = None, to_s: Duration | None = None, *, width: float = 7.0) -> Axes:
         """Draws the run on one time axis: each node's role, when it was down, paused or fenced, the faults, and what
         clients could not do.
 
-        from_s, to_s: the part to show, in seconds of the scenario's clock; by default from the first fault until the
-        cluster works again. width: of the picture in inches; 7 fits two columns of a paper, 3.4 fits one.
+        from_s, to_s: the part to show, in seconds or as "11s" or a timedelta; by default from the first fault until
+        the cluster works again. width: of the picture in inches; 7 fits two columns of a paper, 3.4 fits one.
 
         A broker is drawn only if something happened to it. Returns the Matplotlib Axes that show the nodes; its `figure`
         also has the Axes with the clients' operations. Raises ImportError if Matplotlib is not installed; ValueError if
         `to_s` is not after `from_s`.
         """
         from .plots import plot_run
-        return plot_run(self, from_s, to_s, width)
+        return plot_run(self, in_seconds("from_s", from_s), in_seconds("to_s", to_s), width)
 
     def to_html(self) -> str:
         """The run as one HTML page that needs nothing else; `kraftsim run --html` writes the same. With `trace=True` the

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple, Union
 
 from . import _core
+from .arguments import plain
 
 
 class Diagnostic(NamedTuple):
@@ -89,10 +90,16 @@ class Scenario:
         """Returns a copy with other values in some places.
 
         values: the new values, by JSON pointer: `{"/cluster/controllers/count": 5}`. Missing objects on the way are
-        created; an index one past the end of a list appends to it. Raises ScenarioError if the result has mistakes.
+        created; "-" or an index one past the end of a list appends to it. Raises ScenarioError if the result has mistakes.
         """
-        settings = tuple((pointer, json.dumps(value)) for pointer, value in values.items())
-        return Scenario(self._text, self._path, self._settings + settings)
+        settings = self._settings
+        try:
+            for pointer, value in values.items():
+                settings += (_appended(self._text, settings, pointer, json.dumps(plain(value))),)
+            return Scenario(self._text, self._path, settings)
+        except ScenarioError as error:  # the reader names a setting as the command line writes it
+            errors = [one._replace(path=one.path.replace("--set /", "with_ /", 1)) for one in error.errors]
+            raise ScenarioError(str(error).replace("--set /", "with_ /"), errors) from None
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Scenario) and self.to_dict() == other.to_dict()
@@ -102,6 +109,14 @@ class Scenario:
 
     def __repr__(self) -> str:
         return f"<scenario {self.name} {self.duration_ns / 1e9:g}s for {', '.join(self.coordination)}>"
+
+
+def _appended(text: str | bytes, settings: tuple[tuple[str, str], ...], pointer: str, value: str) -> tuple[str, str]:
+    """The setting, with an index in place of a final "-" (RFC 6901)."""
+    if not pointer.endswith("/-"):
+        return pointer, value
+    length = _core.list_length(text, settings, pointer[:-2])
+    return (pointer[:-2], f"[{value}]") if length == 0 else (pointer if length is None else f"{pointer[:-1]}{length}", value)
 
 
 Source = Union[Scenario, Mapping[str, Any], str, "os.PathLike[str]"]
@@ -119,8 +134,16 @@ def load(source: Source) -> Scenario:
     if isinstance(source, Scenario):
         return source
     if isinstance(source, Mapping):
-        return Scenario(json.dumps(source, indent=2, allow_nan=False), "<dict>")
+        return Scenario(json.dumps(plain(source), indent=2, allow_nan=False), "<dict>")
     if isinstance(source, str) and source.lstrip().startswith("{"):
         return Scenario(source, "<text>")
     path = os.fspath(source)
     return Scenario(_core.text_of(path), path)
+
+
+def load_for(source: Source, coordination: str | None) -> Scenario:
+    """`load`, with this coordination added if the scenario does not name it, as `--coordination` allows."""
+    scenario = load(source)
+    if coordination in ("kraft", "zookeeper", "migration") and coordination not in scenario.coordination:
+        return scenario.with_({"/coordination": [coordination, *scenario.coordination]})
+    return scenario

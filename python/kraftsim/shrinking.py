@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from . import _core
+from .arguments import Duration, in_seconds
 from .results import Interrupted, Run
-from .scenarios import Scenario, Source, load
+from .scenarios import Scenario, Source, load_for
 
 
 class Size(NamedTuple):
@@ -38,7 +39,7 @@ class Shrunk:
 
 
 def shrink(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
-           seconds: float | None = 60) -> Shrunk:
+           seconds: Duration | None = 60) -> Shrunk:
     """Takes away from a failing scenario whatever it does not need to fail in the same way.
 
     scenario: what `load` accepts. seed: a seed with which it fails; None: the one under "replay" in the scenario, or 1.
@@ -52,8 +53,8 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     Raises ValueError if the run does not fail; TimeoutError if `seconds` was too short for the first run; ScenarioError.
     Ctrl-C raises Interrupted; its `result` is the smallest scenario found so far.
     """
-    scenario = load(scenario)
-    path = _beside(scenario, "<shrunk>")
+    scenario = load_for(scenario, coordination)
+    path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
     text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
         scenario.text, path, seed, coordination, seconds)
     small = Scenario(text, path)
@@ -76,7 +77,7 @@ def materialise(scenario: Source, seed: int | None = None, *, coordination: str 
     The new scenario gives the same run with the same seed, and can be edited. The arguments are those of `shrink`.
     Raises ScenarioError.
     """
-    scenario = load(scenario)
+    scenario = load_for(scenario, coordination)
     path = _beside(scenario, "<materialised>")
     return Scenario(_core.materialise(scenario.text, path, seed, coordination), path)
 

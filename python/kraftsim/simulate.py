@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from . import _core, deprecated, elsewhere, precision
 from .plan import Gap, Grid, Plan, checked
 from .results import Interrupted, Run
-from .scenarios import Source, load
+from .scenarios import Source, load_for
 from .sweeps import Part, Sweep, Unfinished
 
 if TYPE_CHECKING:
@@ -36,10 +36,10 @@ def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, tra
     scenario: what `load` accepts. seed: 0 to 2**64 - 1. coordination: "kraft" or "zookeeper"; None: the first that the
     scenario names. trace: keep every event, in `Run.trace`; there are many.
 
-    A broken promise is no exception: see `Run.verdict`. Raises ScenarioError; ValueError for a seed out of range or a
-    coordination that the scenario does not name.
+    A broken promise is no exception: see `Run.verdict`. Raises ScenarioError; ValueError for a seed out of range or an
+    unknown coordination.
     """
-    scenario = load(scenario)
+    scenario = load_for(scenario, coordination)
     return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace))
 
 
@@ -77,10 +77,10 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     exception, the sweep ends.
 
     A broken promise is no exception: see `sweep.runs["verdict"]`. Raises ScenarioError; ValueError for no seeds, a seed out
-    of range, jobs < 1, or a coordination that the scenario does not name. Ctrl-C raises Interrupted, and a broken executor
+    of range, jobs < 1, or an unknown coordination. Ctrl-C raises Interrupted, and a broken executor
     Unfinished; their `result` is a sweep with the runs that were done, which `resume` takes.
     """
-    scenario = load(scenario)
+    scenario = load_for(scenario, coordination)
     if coordination is not None and coordination not in scenario.coordination:
         raise ValueError(f"coordination '{coordination}': this scenario is for {', '.join(scenario.coordination)}")
     deprecated.warn_of_seed_pair(seeds)

@@ -2,13 +2,15 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from . import _core
+from .arguments import Duration, nanoseconds, plain
 from .plan import checked
 from .results import Run
-from .scenarios import Scenario, Source, load
+from .scenarios import Scenario, Source, load_for
 
 
 class Node(NamedTuple):
@@ -24,6 +26,22 @@ class Node(NamedTuple):
     fenced: bool | None          #: of a broker: whether the controller last said that it is fenced
 
 
+class _Nodes(dict[str, Node]):
+    """Nodes by name, "broker 1". A lookup also accepts the target that a fault would name, "broker:1"."""
+
+    def __missing__(self, key: str) -> Node:
+        node = self.get(key)
+        if node is None:
+            raise KeyError(key)
+        return node
+
+    def __contains__(self, key: object) -> bool:
+        return self.get(key) is not None
+
+    def get(self, key: Any, default: Any = None) -> Any:
+        return next((node for name, node in self.items() if key in (name, _target(name))), default)
+
+
 class Simulation:
     """A run that you drive yourself: it goes on only when you tell it to.
 
@@ -35,13 +53,13 @@ class Simulation:
         run = sim.finish()
 
     It begins at the scenario's time 0, when the cluster is ready. scenario: what `load` accepts. seed: 0 to 2**64 - 1.
-    coordination: "kraft" or "zookeeper", one that the scenario names; None: the first it names.
+    coordination: "kraft" or "zookeeper"; None: the first that the scenario names.
 
-    Raises ScenarioError; ValueError for a seed out of range or a coordination that the scenario is not for.
+    Raises ScenarioError; ValueError for a seed out of range or an unknown coordination.
     """
 
     def __init__(self, scenario: Source, seed: int = 1, *, coordination: str | None = None) -> None:
-        self._scenario = load(scenario)
+        self._scenario = load_for(scenario, coordination)
         self.seed = checked(seed)
         text, path, settings = self._scenario.__reduce__()[1]
         self._live = _core.Live(text, path, settings, seed, coordination)
@@ -76,8 +94,8 @@ class Simulation:
 
     @property
     def nodes(self) -> dict[str, Node]:
-        """Every controller (or ZooKeeper server) and broker as it stands now, by name."""
-        return {name: Node(**node) for name, node in self._state["nodes"].items()}
+        """Every controller (or ZooKeeper server) and broker as it stands now, by name: "broker 1" or "broker:1"."""
+        return _Nodes({name: Node(**node) for name, node in self._state["nodes"].items()})
 
     @property
     def _state(self) -> dict[str, Any]:
@@ -90,23 +108,24 @@ class Simulation:
         return Scenario(text, path, tuple(self._live.settings))
 
     # ---- going on ----
-    def run_until(self, end: str | int | Callable[[Simulation], object], *, most: str | int | None = None) -> bool:
+    def run_until(self, end: Duration | Callable[[Simulation], object], *, most: Duration | None = None) -> bool:
         """Goes on until a given time, or until a condition holds.
 
-        end: a time on the scenario's clock, which starts at 0: "12s", or nanoseconds. Or a function: it is called with
-        this simulation after each event, and the simulation stops when it returns something true. most: only with a
-        function: the longest time to go on, "30s" or nanoseconds; None: until the run is over.
+        end: a time on the scenario's clock, which starts at 0: "12s", a timedelta or nanoseconds. Or a function: it is
+        called with this simulation after each event, and the simulation stops when it returns something true.
+        most: only with a function: the longest time to go on; None: until the run is over.
 
         Returns True if it got there, and False if the run was over first, or `most` had passed. Ctrl-C stops the
         simulation; it can go on from there. Raises ValueError if a text is not a duration.
         """
         if callable(end):
-            latest_ns = 2**63 - 1 if most is None else self.time_ns + _ns(most)
+            latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
             return self._told(self._live.run_until_it_holds(latest_ns, lambda: bool(end(self))))
         if most is not None:
             raise ValueError("most goes with a function; a moment needs none")
-        self._live.run_until(_ns(end))
-        return self._told(self.time_ns >= _ns(end))
+        end_ns = nanoseconds("end", end)
+        self._live.run_until(end_ns)
+        return self._told(self.time_ns >= end_ns)
 
     def step(self) -> str:
         """Processes one event. Returns its line of the trace, or "" if the run is over."""
@@ -118,8 +137,9 @@ class Simulation:
         fault: written as in a scenario's "faults": `{"pause": {"node": "controller:1", "for": "8s"}}`. `kraftsim list
         faults` lists all of them. With "at" the fault strikes later, at that time; "every", "times" and "until" work as
         in a scenario. Raises ScenarioError if the fault is wrong, or if its time is past or after the scenario's end.
+        A node can also be named as in `nodes`: "controller 1".
         """
-        return self._told(self._live.inject(json.dumps(fault, allow_nan=False)))
+        return self._told(self._live.inject(json.dumps(_with_targets(plain(fault)), allow_nan=False)))
 
     def fork(self) -> Simulation:
         """Returns a copy that goes on independently. Both draw the same random numbers from here on."""
@@ -163,5 +183,15 @@ class Simulation:
                 f"{', over' if self.over else ''}: {', '.join([*broken, leads, *absent])}>")
 
 
-def _ns(time: str | int) -> int:
-    return _core.nanoseconds(time) if isinstance(time, str) else time
+def _target(text: str) -> str:
+    """"broker:1" for the node name "broker 1"; any other text is unchanged."""
+    name = re.fullmatch(r"(broker|controller|ZooKeeper(?= server))(?: server)? (\d+)", text)
+    return f"{name[1].lower()}:{name[2]}" if name else text
+
+
+def _with_targets(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: _with_targets(item) for key, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_with_targets(item) for item in value]
+    return _target(value) if isinstance(value, str) else value

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from . import _core
+from .arguments import Duration, in_seconds
 from .plan import stretches
 from .results import Interrupted
 from .scenarios import Scenario
@@ -61,7 +62,7 @@ class Swarm:
                 f"{first}>")
 
 
-def swarm(seeds: range | str | None = None, *, seconds: float | None = None, jobs: int | None = None,
+def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
           stop_at_first: bool = False, coordination: str = "kraft",
           progress: Callable[[int, int], object] | None = None) -> Swarm:
     """Draws a scenario from each seed, runs it and looks for broken promises, as `kraftsim swarm` does.
@@ -73,6 +74,7 @@ def swarm(seeds: range | str | None = None, *, seconds: float | None = None, job
     `kraftsim.shrink(swarm.failures[0].scenario)` makes a small scenario of a failure. Raises ValueError; Ctrl-C raises
     Interrupted, whose `result` is the swarm so far.
     """
+    seconds = in_seconds("seconds", seconds)
     if seeds is None:
         seeds = "1-10000" if seconds is None else "1-100000000"
     some = list(stretches(seeds))

@@ -5,16 +5,19 @@ import json
 import math
 from collections.abc import Iterable, Mapping
 from functools import cached_property, partial
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, grid, precision, sides
-from .bounds import Observed, observed
+from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
 from .plan import Gap, Plan
 from .precision import Interval
 from .results import Shown
 from .scenarios import Scenario
 from .sides import Expectation
 from .tables import Column, Table, Timeline, together
+
+if TYPE_CHECKING:
+    from matplotlib.axes import Axes
 
 
 class Unfinished(RuntimeError):
@@ -82,10 +85,17 @@ class Sweep:
         """One row per failover. A phase is the time from the fault until it was reached; missing if it never was."""
         return self.timeline.failovers
 
-    def samples(self, metric: str) -> Column:
-        """Every value of a metric (`kraftsim.metrics`) in all runs, whatever their coordination and their point of the
-        grid. Warns if some are only lower bounds. Raises KeyError for an unknown metric."""
-        return self.timeline.samples(metric)
+    def samples(self, metric: str, **where: Any) -> Column:
+        """Every value of a metric (`kraftsim.metrics`). where: as for `interval`; by default all runs, whatever their
+        coordination and grid point. Warns if some are only lower bounds. Raises KeyError for an unknown metric."""
+        if not where:
+            return self.timeline.samples(metric)
+        table = self.timeline.table_of(metric)
+        rows = [row for run in self._by_run(table, range(table.rows), where).values() for row in run]
+        chosen = {name: _core.column(name, column.unit, column.what, [column[row] for row in rows])
+                  for name, column in table.items() if name in (metric, at_least_name(metric))}
+        warn_of_lower_bounds(chosen, metric, stacklevel=2)
+        return chosen[metric].drop_missing()
 
     @property
     def expectations(self) -> list[Expectation]:
@@ -211,7 +221,7 @@ class Sweep:
         return {key: values for key, values in runs.items()
                 if all(key[names.index(name)] == value for name, value in where.items())}
 
-    def plot(self, metric: str, *, ax: Any = None, **where: Any) -> Any:
+    def plot(self, metric: str, *, ax: Axes | None = None, **where: Any) -> Axes:
         """Draws the distribution of a metric (`kraftsim.metrics`): a line for each coordination and each value of the grid.
 
         ax: the Matplotlib Axes to draw on; None: new ones, as wide as a column of a paper. where: which lines to draw:

@@ -4,11 +4,14 @@ from __future__ import annotations
 import html
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _core
 from ._core import Column
 from .bounds import at_least_name, warn_of_lower_bounds
+
+if TYPE_CHECKING:
+    import pandas
 
 
 class Table(Mapping[str, Column]):
@@ -52,7 +55,7 @@ class Table(Mapping[str, Column]):
         """A list with a dict for each row."""
         return [dict(zip(self._columns, row)) for row in zip(*self._columns.values())]
 
-    def to_pandas(self) -> Any:
+    def to_pandas(self) -> pandas.DataFrame:
         """A pandas.DataFrame. Columns with missing numbers have the type Int64 and NA, since floats would round
         nanoseconds. Raises ImportError if pandas is not installed.
         """
@@ -94,18 +97,37 @@ class Table(Mapping[str, Column]):
 class Timeline(Mapping[str, Table]):
     """Every table of a run or of a sweep, by name: `timeline["roles"]` or `timeline.roles`."""
 
+    runs: Table
+    story: Table
+    faults: Table
+    processes: Table
+    roles: Table
+    controllers: Table
+    failovers: Table
+    brokers: Table
+    fencings: Table
+    unavailable: Table
+    commits: Table
+    migration: Table
+    jmx: Table
+    operations: Table
+    trace: Table
+
     def __init__(self, tables: Iterable[Table]) -> None:
         self._tables = {table.name: table for table in tables}
 
     def __getitem__(self, name: str) -> Table:
         return self._tables[name]
 
-    def __getattr__(self, name: str) -> Table:
+    def _table(self, name: str) -> Table:
         if name.startswith("_") or name not in self._tables:
             if name == "trace":
                 raise AttributeError("there is no trace: start the run with trace=True")
             raise AttributeError(f"there is no table '{name}'; there are {', '.join(self.__dict__.get('_tables', ()))}")
         return self._tables[name]
+
+    if not TYPE_CHECKING:  # so that a type checker rejects a misspelt table
+        __getattr__ = _table
 
     def __dir__(self) -> list[str]:
         return [*super().__dir__(), *self._tables]

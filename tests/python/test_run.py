@@ -135,9 +135,9 @@ def test_the_command_that_makes_it_again(leader_killed, command):
     assert run.digest in again.stdout
 
 
-def test_a_coordination_that_the_scenario_is_not_for(leader_killed):
-    with pytest.raises(ValueError, match="'zookeeper': this scenario is for kraft"):
-        kraftsim.run(leader_killed | {"coordination": ["kraft"]}, coordination="zookeeper")
+def test_an_unknown_coordination(leader_killed):
+    with pytest.raises(ValueError, match="'raft': this scenario is for kraft"):
+        kraftsim.run(leader_killed | {"coordination": ["kraft"]}, coordination="raft")
 
 
 @pytest.mark.parametrize(("seed", "error"), [(-1, ValueError), (2**64, ValueError), ("7", TypeError), (1.5, TypeError)])

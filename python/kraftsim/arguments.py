@@ -1,0 +1,46 @@
+"""Conversions of the arguments that several functions accept: durations, and values that become JSON."""
+
+from __future__ import annotations
+
+import math
+import numbers
+from collections.abc import Mapping
+from datetime import timedelta
+from typing import Any
+
+from . import _core
+
+Duration = str | timedelta | float
+SECOND_NS = 1_000_000_000
+
+
+def nanoseconds(name: str, duration: Duration, unit_ns: int = 1) -> int:
+    """Converts the argument `name`. A bare number counts units of `unit_ns`."""
+    if isinstance(duration, str):
+        return _core.nanoseconds(duration)
+    if isinstance(duration, timedelta):
+        return duration // timedelta(microseconds=1) * 1000
+    unit = "nanoseconds" if unit_ns == 1 else "seconds"
+    error = f'{name}: expected a duration such as "10.5s", a timedelta or a number of {unit}, got {duration!r}'
+    if not isinstance(duration, numbers.Real):
+        raise TypeError(error)
+    value = plain(duration)
+    if not abs(value * unit_ns) < 2**63 or (unit_ns == 1 and value != math.floor(value)):
+        raise ValueError(error)
+    return int(round(value * unit_ns))
+
+
+def in_seconds(name: str, duration: Duration | None) -> float | None:
+    """Converts an optional argument whose bare numbers are seconds."""
+    if duration is None or isinstance(duration, int | float):
+        return duration
+    return nanoseconds(name, duration, SECOND_NS) / SECOND_NS
+
+
+def plain(value: Any) -> Any:
+    """Replaces NumPy's scalars and arrays with Python's numbers and lists, at any depth."""
+    if isinstance(value, Mapping):
+        return {key: plain(item) for key, item in value.items()}
+    if type(value) in (list, tuple):
+        return type(value)(plain(item) for item in value)
+    return plain(value.tolist()) if hasattr(value, "tolist") else value

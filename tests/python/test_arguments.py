@@ -1,0 +1,106 @@
+"""Node names, durations, NumPy values and coordinations are accepted in the same forms throughout the package."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import kraftsim
+import numpy
+import pytest
+
+COUNT = "/cluster/controllers/count"
+SMALL: dict[str, Any] = {
+    "version": 1,
+    "description": "The active controller is killed.",
+    "duration": "6s",
+    "cluster": {"brokers": {"count": 2, "config": {"zookeeper.session.timeout.ms": 4000}}},
+    "faults": [{"at": "1s", "crash": {"node": "active_controller"}}],
+}
+BOTH = SMALL | {"coordination": ["kraft", "zookeeper"], "duration": "9s"}
+
+
+def test_a_side_has_one_colour_in_all_plots() -> None:
+    sweep = kraftsim.sweep(BOTH, "1-2")
+    colours = {line.get_label(): line.get_color() for line in sweep.plot("controller_failover").lines}
+    zookeeper = colours["ZooKeeper"]
+    assert colours["KRaft"] != zookeeper
+    assert {line.get_color() for line in sweep.plot("session_expired").lines} == {zookeeper}
+    alone = sweep.plot("controller_failover", coordination="zookeeper")
+    assert {line.get_color() for line in alone.lines} == {zookeeper}
+
+
+def test_a_plot_warns_of_a_setting_without_effect() -> None:
+    sweep = kraftsim.sweep(BOTH, "1", grid={COUNT: numpy.array([3, 5])})
+    assert sweep.grid == {COUNT: [3, 5]} and list(sweep.runs["count"]) == [3, 3, 5, 5]
+    with pytest.warns(UserWarning, match="'3, ZooKeeper' and '5, ZooKeeper' have identical runs") as caught:
+        sweep.plot("controller_failover")
+    assert len(caught) == 1
+    chosen = sweep.samples("controller_failover", coordination="kraft", count=5)
+    assert list(chosen) == [sweep.failovers["controller_failover"][2]] and chosen.unit == "ns"
+    with pytest.raises(ValueError, match="never 4"):
+        sweep.samples("controller_failover", count=4)
+
+
+@pytest.mark.parametrize(
+    ("coordination", "name", "target"),
+    [("kraft", "controller 3", "controller:3"), ("zookeeper", "ZooKeeper server 2", "zookeeper:2")],
+)
+def test_both_spellings_of_a_node(coordination: str, name: str, target: str) -> None:
+    simulation = kraftsim.Simulation(SMALL, coordination=coordination)
+    simulation.inject({"pause": {"node": name, "for": "1s"}})
+    assert simulation.nodes[target] == simulation.nodes[name] and simulation.nodes[name].process == "paused"
+    assert "broker:1" in simulation.nodes and "broker:9" not in simulation.nodes
+    with pytest.raises(KeyError, match="broker:9"):
+        simulation.nodes["broker:9"]
+
+
+def test_durations_of_a_simulation() -> None:
+    simulation = kraftsim.Simulation(SMALL)
+    ends: list[tuple[Any, int]] = [(10, 10), (1e3, 1000), ("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000)]
+    for end, expected in ends:
+        simulation.run_until(end)
+        assert simulation.time_ns == expected
+    with pytest.raises(ValueError, match="end: expected a duration .* number of nanoseconds, got 10.5"):
+        simulation.run_until(10.5)
+    with pytest.raises(TypeError, match="end: expected a duration"):
+        simulation.run_until([1])  # type: ignore[arg-type]
+
+
+def test_durations_whose_numbers_are_seconds() -> None:
+    times: list[Any] = [1.5, "1500ms", timedelta(seconds=1.5)]
+    assert len({str(kraftsim.explain(SMALL, at=at, lucks=1)) for at in times}) == 1
+    run = kraftsim.run(SMALL)
+    assert {run.plot(start, "4s").get_xlim() for start in times} == {(1.5, 4)}
+
+
+@pytest.mark.parametrize("coordination", ["zookeeper", "migration"])
+def test_a_coordination_that_the_scenario_does_not_name(command: Path, tmp_path: Path, coordination: str) -> None:
+    path = tmp_path / "small.json"
+    path.write_text(json.dumps(SMALL))
+    options = ["--coordination", coordination, "--format", "json"]
+    done = subprocess.run([command, "run", path, *options], check=False, capture_output=True, text=True)
+    digest = json.loads(done.stdout)["runs"][0]["digest"]
+    assert kraftsim.run(path, coordination=coordination).digest == digest
+    assert list(kraftsim.sweep(path, "1", coordination=coordination).runs["digest"]) == [digest]
+
+
+def test_with_appends_and_accepts_numpy() -> None:
+    load, fault = {"create_topics": {"every": "1s"}}, {"at": "2s", "crash": {"node": "broker:1"}}
+    scenario = kraftsim.load(SMALL).with_({"/workload/-": load, "/faults/-": fault, COUNT: numpy.int64(5)})
+    changed = scenario.with_({"/workload/-": load}).to_dict()
+    assert changed["workload"] == [load, load] and changed["faults"] == [*SMALL["faults"], fault]
+    assert changed["cluster"]["controllers"]["count"] == 5
+    with pytest.raises(kraftsim.ScenarioError, match="with_ /duration/-") as raised:
+        scenario.with_({"/duration/-": 1})
+    assert "--set" not in str(raised.value)
+
+
+def test_declared_tables_and_arrays() -> None:
+    timeline = kraftsim.run(SMALL, trace=True).timeline
+    assert set(kraftsim.Timeline.__annotations__) == set(timeline)
+    assert timeline.runs["events"].__array__().tolist() == list(timeline.runs["events"])
+    assert numpy.asarray(timeline.runs["verdict"]).tolist() == ["held"]
