@@ -33,10 +33,13 @@ struct Column {
 
 /// report::run_values() as text, which a table can store (comparison.cpp).
 [[nodiscard]] std::string encode_run_values(const scenario::RunResult& run);
+/// The scenario for one coordination alone.
+[[nodiscard]] scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordination coordination);
 /// Throws KeyError.
 [[nodiscard]] const measure::Metric& metric_named(const std::string& name);
 
 void bind_comparison(pybind11::module_& module);
+void bind_commands(pybind11::module_& module);
 void bind_statistics(pybind11::module_& module);
 void bind_column(pybind11::module_& module);
 void bind_details(pybind11::module_& module);

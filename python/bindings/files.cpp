@@ -10,14 +10,9 @@ void bind_files(pybind11::module_& module) {
   module.def(
       "write_files",
       [](const std::vector<std::pair<std::string, std::string>>& contents) {
-        try {
-          scenario::OutputFiles files;
-          for (const auto& [path, content] : contents) files.add(path, content);
-          files.write();
-        } catch (const scenario::OutputError& error) {
-          PyErr_SetString(PyExc_OSError, error.what());
-          throw pybind11::error_already_set();
-        }
+        scenario::OutputFiles files;
+        for (const auto& [path, content] : contents) files.add(path, content);
+        files.write();
       },
       pybind11::arg("files"),
       "Writes (path, content) pairs, each atomically. Raises OSError, before anything is written, if a path is a file "

@@ -5,6 +5,9 @@
 
 #include "core/base/digest.hpp"
 #include "python/bindings/bindings.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/output/output_file.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/schema.hpp"
@@ -59,6 +62,12 @@ void bind_scenario(py::module_& module) {
       std::rethrow_exception(thrown);
     } catch (const scenario::ScenarioError& error) {
       raise(error);
+    } catch (const tools::BadRequest& error) {
+      PyErr_SetString(PyExc_ValueError, error.what());
+    } catch (const tools::FileError& error) {
+      PyErr_SetString(PyExc_OSError, error.what());
+    } catch (const scenario::OutputError& error) {
+      PyErr_SetString(PyExc_OSError, error.what());
     }
   });
 
@@ -69,6 +78,8 @@ void bind_scenario(py::module_& module) {
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
+      .def_property_readonly("replay_seed", [](const Scenario& s) { return s.replay.seed; })
+      .def_property_readonly("replay_shuffles_ties", [](const Scenario& s) { return s.replay.shuffle_ties; })
       .def_property_readonly("breaks_durability", [](const Scenario& s) {
         return std::ranges::any_of(s.faults, [](const auto& f) { return cluster::breaks_durability(f.action); });
       })

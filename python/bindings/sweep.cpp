@@ -19,14 +19,6 @@ namespace py = pybind11;
 using scenario::RunResult;
 using scenario::SeedRange;
 
-/// The scenario for one coordination alone.
-scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordination coordination) {
-  scenario::Scenario out = scenario;
-  out.clusters = {scenario.spec(coordination)};
-  out.coordination = {coordination};
-  return out;
-}
-
 /// Of an interrupted sweep, the seeds before the first one that lacks a run.
 std::vector<RunResult> whole_seeds(scenario::SweepResult result, std::size_t coordinations) {
   result.runs.resize(result.whole - result.whole % coordinations);
@@ -95,6 +87,13 @@ py::list metrics() {
 }
 
 }  // namespace
+
+scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordination coordination) {
+  scenario::Scenario out = scenario;
+  out.clusters = {scenario.spec(coordination)};
+  out.coordination = {coordination};
+  return out;
+}
 
 const measure::Metric& metric_named(const std::string& name) {
   const measure::Metric* metric = measure::find_metric(name);

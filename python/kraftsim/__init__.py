@@ -10,12 +10,14 @@
     sweep.failovers.to_pandas()
 
 A run is a function of (scenario, coordination, seed): the same three give the same run, to the byte, here and on the
-command line. What a file says under "replay", its seed and shuffled ties, is for the command `kraftsim replay` and not
-heeded here. All durations are integer nanoseconds of simulated time, and all times count from the scenario's time 0.
+command line. What a file says under "replay", its seed and shuffled ties, is used by `replay` and `diff`, not by
+`run` and `sweep`. All durations are integer nanoseconds of simulated time, and all times count from the scenario's time 0.
 Every function releases the GIL while it simulates, and Ctrl-C ends it with KeyboardInterrupt.
 """
 from ._core import VERSION as __version__
 from ._core import Column
+from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Report, RunDiff, Tuning, calibrate, diff,
+                       explain_sweep, import_cluster, plan_migration, replay, tune)
 from .comparison import Comparison, Difference, compare
 from .deprecated import module_attribute as __getattr__  # noqa: F401
 from .explaining import Explanation, explain
@@ -31,4 +33,6 @@ from .testing import NotHeld, check
 
 __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "Interrupted", "Metric", "Node", "NotHeld",
            "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep", "Table", "Timeline", "Unfinished",
-           "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep"]
+           "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep",
+           "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report", "RunDiff", "Tuning", "calibrate", "diff",
+           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune"]

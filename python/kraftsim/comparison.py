@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, sides
+from .results import Shown
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
 from .sweeps import Sweep
@@ -15,6 +16,8 @@ from .tables import Table
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
+
+    from matplotlib.axes import Axes
 
 
 class Difference(NamedTuple):
@@ -159,6 +162,23 @@ class Comparison:
             *(rounded(f"{name}_at_least", f"{name}, if it is only a lower bound",
                       [median.value if median.lower_bound else None for median in some])
               for name, some in medians.items())])
+
+    def plot(self, metric: str = "unavailable_controller", *, ax: Axes | None = None) -> Axes:
+        """Draws the distribution of a metric with a line for each design; see `Sweep.plot`."""
+        from .distributions import plot_designs
+        return plot_designs(self.designs, metric, ax)
+
+    def to_html(self) -> str:
+        """The HTML report that `kraftsim compare --html` writes: the findings, a dot for each run, and example runs."""
+        code = [f"kraftsim.run(comparison.designs[{name!r}].scenario, {{seed}}, coordination={side.coordination!r}).show()"
+                for name, side in self._sides()]
+        notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
+                 *self.different_roles]
+        return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
+
+    def show(self, height: int = 700) -> Shown:
+        """The HTML report in a notebook's cell. height: in pixels."""
+        return Shown(self.to_html(), height)
 
     def __repr__(self) -> str:
         return "\n".join([*self.caveats, *self.different_roles,

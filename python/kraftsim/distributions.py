@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import math
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import combinations, zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -55,20 +55,33 @@ class Box(NamedTuple):
 
 def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> Any:
     """See `Sweep.plot`."""
+    return plot_lines(*lines_of(sweep, metric, where), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
+
+
+def plot_designs(designs: Mapping[str, Sweep], metric: str, axes: Any) -> Any:
+    """See `Comparison.plot`."""
+    lines = [line._replace(name=str(SPELLED.get(name, name)), style=style)
+             for style, (name, sweep) in enumerate(designs.items()) for line in lines_of(sweep, metric, {})[0]]
+    return plot_lines(lines, [], metric, axes, f"comparison.designs[name].plot('{metric}')")
+
+
+def unit_of(metric: str) -> tuple[str, str]:
+    """The unit, and what has one value of the metric. Raises KeyError."""
+    return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[metric]
+
+
+def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, fewer: str) -> Any:
+    """`fewer`: a call that draws fewer lines."""
     import numpy
     plt = pyplot()
-    unit, per = next(((unit, per) for name, unit, per, *_ in _core.metrics() if name == metric), (None, ""))
-    if unit is None:
-        raise KeyError(metric)
-    lines, varied = lines_of(sweep, metric, where, 1e9 if unit.endswith("ns") else 1)
+    unit, per = unit_of(metric)
     if not lines:
         raise ValueError(f"there is no {metric} in this sweep")
     finite = numpy.concatenate([line.lowest().values for line in lines])
     finite = finite[numpy.isfinite(finite)]
     in_ms = unit == "ns" and finite.max() < 1
     if len(lines) > len(STYLES):
-        raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as "
-                         f"sweep.plot('{metric}', {example(sweep)})")
+        raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as {fewer}")
     runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
@@ -95,10 +108,11 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
     return axes
 
 
-def lines_of(sweep: Sweep, metric: str, where: dict[str, Any], scale: float) -> tuple[list[Line], list[str]]:
+def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Line], list[str]]:
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
+    scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
     table = next(table for table in sweep.timeline.values() if metric in table)
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:

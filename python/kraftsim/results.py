@@ -48,9 +48,12 @@ class Run:
         run.samples("commit_latency")  every value of a metric
     """
 
+    _shuffle_ties = False  # in a run that an earlier release pickled
+
     def __init__(self, scenario: Scenario, result: str, reproduce: str, tables: list[tuple[str, str, list[Column]]],
-                 told: str, events: str = "") -> None:
+                 told: str, events: str = "", *, shuffle_ties: bool = False) -> None:
         self.scenario = scenario
+        self._shuffle_ties = shuffle_ties
         self._result = result
         self._reproduce = reproduce
         self._told = told
@@ -183,6 +186,14 @@ class Run:
         run's events are in it, each with what caused it."""
         return _core.page(self.scenario._checked, self._result, self.reproduce, self._events)
 
+    def to_perfetto(self) -> str:
+        """A trace for ui.perfetto.dev, as `kraftsim run --format perfetto` prints it. The run is repeated for it."""
+        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, True)
+
+    def to_openmetrics(self) -> str:
+        """Kafka's metrics, as `kraftsim run --format openmetrics` prints them. The run is repeated for them."""
+        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, False)
+
     def show(self, height: int = 700) -> Shown:
         """The page in a notebook's cell, so many pixels high: the story, and a picture to look around in."""
         return Shown(self.to_html(), height)
@@ -192,7 +203,7 @@ class Run:
         """A shell command that makes this run again."""
         if not os.path.basename(self.scenario.path).startswith("<"):
             return self._reproduce
-        ties = " --shuffle-ties" * self._reproduce.endswith(" --shuffle-ties")
+        ties = " --shuffle-ties" * self._shuffle_ties
         return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{ties} <<'END'\n"
                 f"{self.scenario.text}END")
 

@@ -58,7 +58,8 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
         scenario.text, path, seed, coordination, seconds)
     small = Scenario(text, path)
-    found = Shrunk(small, Run(small, *run), Size(*before), Size(*after), minimal, runs)
+    again = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)
+    found = Shrunk(small, again, Size(*before), Size(*after), minimal, runs)
     if found.run.verdict == "violated":
         if stopped:
             raise Interrupted(f"shrunk so far: {found.before} -> {found.after}", found) from stopped

@@ -164,10 +164,6 @@ bool wants_jmx_table(const Arguments& arguments) {
   return arguments.count("table") > 0 && arguments["table"].as<std::string>() == "jmx";
 }
 
-void sample_jmx(scenario::Scenario& scenario) {
-  if (scenario.jmx == Duration::zero()) scenario.jmx = std::chrono::seconds(1);
-}
-
 Format format(const Arguments& arguments) {
   return static_cast<Format>(choice("format", arguments["format"].as<std::string>(), kFormats));
 }
@@ -193,7 +189,9 @@ scenario::Scenario load_text(const Arguments& arguments, const std::string& text
   scenario::Scenario scenario = scenario::read_text(text, path, options);
   if (flag(arguments, "shuffle-ties")) scenario.arguments += " --shuffle-ties";
   const Format wanted = arguments.count("format") > 0 ? format(arguments) : Format::kText;
-  if (wants_jmx_table(arguments) || wanted == Format::kOpenMetrics || wanted == Format::kPerfetto) sample_jmx(scenario);
+  if (wants_jmx_table(arguments) || wanted == Format::kOpenMetrics || wanted == Format::kPerfetto) {
+    report::sample_jmx(scenario);
+  }
   return scenario;
 }
 

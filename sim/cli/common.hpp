@@ -35,8 +35,6 @@ void add_html_option(Options& options);
 /// --table.
 void add_table_option(Options& options);
 [[nodiscard]] bool wants_jmx_table(const Arguments& arguments);
-/// Samples every second, unless the scenario states an interval.
-void sample_jmx(scenario::Scenario& scenario);
 /// The table that is wanted in place of the result, if one is; as CSV, behind columns that hold `values`.
 [[nodiscard]] std::optional<std::string> table_text(const Arguments& arguments,
                                                     const std::vector<scenario::RunResult>& runs,

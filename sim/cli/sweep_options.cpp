@@ -81,7 +81,7 @@ Plan plan_of(const Arguments& arguments) {
 void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved) {
   if (!wants_jmx_table(arguments)) return;
   if (!runs_are_saved) {
-    for (Point& point : points) sample_jmx(point.scenario);
+    for (Point& point : points) report::sample_jmx(point.scenario);
   } else if (std::ranges::any_of(points, [](const Point& point) { return point.scenario.jmx == kraft::Duration{}; })) {
     std::fputs("kraftsim: --table jmx: saved results have JMX samples only if the scenario sets \"jmx\"; run the sweep "
                "with --set /jmx=1s and a new --keep file\n",

@@ -185,6 +185,10 @@ std::vector<std::string> names_of(const std::vector<std::string>& pointers) {
   return names;
 }
 
+void sample_jmx(scenario::Scenario& scenario) {
+  if (scenario.jmx == kraft::Duration::zero()) scenario.jmx = std::chrono::seconds(1);
+}
+
 Frame trace_frame(const RunResult& run) {
   Column::Numbers at, events, causes;
   Column::Texts nodes, kinds, texts;

@@ -54,6 +54,8 @@ struct Frame {
 [[nodiscard]] Frame frame(const measure::TableCard& table, std::span<const scenario::RunResult> runs);
 /// What the columns of a grid are called: each pointer's last part, or all of it where another column has that name.
 [[nodiscard]] std::vector<std::string> names_of(const std::vector<std::string>& pointers);
+/// Samples the table `jmx` every second, unless the scenario states an interval.
+void sample_jmx(scenario::Scenario& scenario);
 /// Every event of a traced run.
 [[nodiscard]] Frame trace_frame(const scenario::RunResult& run);
 

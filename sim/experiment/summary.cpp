@@ -213,6 +213,22 @@ Difference difference(const Summary& a, const Summary& b, const measure::Metric&
   return found;
 }
 
+const measure::Metric& longest_outage(const std::vector<const scenario::RunResult*>& runs) {
+  const measure::Metric* found = nullptr;
+  std::int64_t most = -1;
+  for (const char* name : {"unavailable_controller_longest", "unavailable_partitions_longest",
+                           "unavailable_writing_longest", "unavailable_reading_longest"}) {
+    const measure::Metric* metric = measure::find_metric(name);
+    for (const scenario::RunResult* run : runs) {
+      const std::int64_t value = measure::Sorted(metric->samples(run->measures)).max().value_or(0);
+      if (value <= most) continue;
+      most = value;
+      found = metric;
+    }
+  }
+  return *found;
+}
+
 std::string title(Coordination coordination) {
   switch (coordination) {
     case Coordination::kKraft: return "KRaft";

@@ -123,6 +123,9 @@ struct Difference {
 [[nodiscard]] Difference mean_difference(const Summary& a, const Summary& b, const measure::Metric& metric,
                                          double error);
 
+/// The metric of the kind of outage that lasted longest in any of these runs, of which there is at least one.
+[[nodiscard]] const measure::Metric& longest_outage(const std::vector<const scenario::RunResult*>& runs);
+
 /// "KRaft", "ZooKeeper".
 [[nodiscard]] std::string title(cluster::Coordination coordination);
 /// The phases of the ZooKeeper ensemble's own failover.

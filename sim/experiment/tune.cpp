@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
 #include <functional>
 #include <iterator>
 #include <map>
@@ -267,6 +268,15 @@ class Tuner {
 };
 
 }  // namespace
+
+std::optional<double> false_failovers_per_hour(const std::string& text) {
+  char* end = nullptr;
+  const double count = std::strtod(text.c_str(), &end);
+  const std::string_view per(end);
+  const double hours = per == "/hour" ? 1 : per == "/day" ? 24 : per == "/week" ? 168 : 0;
+  const double rate = hours > 0 ? count / hours : 0;
+  return rate >= 1.0 / 168 && rate <= 60 ? std::optional(rate) : std::nullopt;
+}
 
 std::string why_not_tunable(const Scenario& scenario) {
   if (scenario.coordination.front() == Coordination::kMigration) {

@@ -62,6 +62,9 @@ struct Tuned {
   bool interrupted = false;
 };
 
+/// "1/day" as a rate per hour; none unless it is from 1/week to 60/hour.
+[[nodiscard]] std::optional<double> false_failovers_per_hour(const std::string& text);
+
 /// Why a scenario cannot be tuned with; empty if it can: its faults must go on to the end, and kill nobody.
 [[nodiscard]] std::string why_not_tunable(const Scenario& scenario);
 

@@ -139,6 +139,11 @@ std::string explanation_text(const Explanation& explanation, const std::string& 
   return text;
 }
 
+scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs, const measure::Metric* metric) {
+  constexpr std::uint64_t kWorstPerMille = 10;
+  return scenario::in_common(runs, metric != nullptr ? *metric : longest_outage(runs), kWorstPerMille);
+}
+
 std::string in_common_text(const scenario::InCommon& found, const std::string& command, const TextOptions& options) {
   if (found.worst.empty()) {
     return fmt::format("Too few runs have a value of {}: {}.\n", found.metric, found.runs);

@@ -18,6 +18,9 @@ namespace kraftsim::report {
 [[nodiscard]] std::string explanation_json(const Build& build, const scenario::Scenario& scenario,
                                            const scenario::Explanation& explanation);
 
+/// Analyses the worst 1 % of at least one run. Without a metric, it takes the kind of outage that lasted longest.
+[[nodiscard]] scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs,
+                                               const measure::Metric* metric);
 /// What the worst runs of a sweep have in common. `command`: explains the seed that follows it.
 [[nodiscard]] std::string in_common_text(const scenario::InCommon& found, const std::string& command,
                                          const TextOptions& options);

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import pickle
 import re
 import subprocess
 from pathlib import Path
@@ -70,6 +71,10 @@ def test_compare_with_runs_that_end_during_a_failover(command: Path, path: Path,
         assert difference.pairs == expected["pairs"]
         assert difference.ks == pytest.approx(expected["ks"], abs=1e-6)
     assert not ours["controller_failover"].exact
+
+    in_python, on_disk = page_data(pickle.loads(pickle.dumps(ours)).to_html()), page_data(page.read_text())
+    assert in_python["comparison"]["findings"] == on_disk["comparison"]["findings"]
+    assert [side["values"] for side in in_python["sides"]] == [side["values"] for side in on_disk["sides"]]
 
 
 def test_the_report_of_a_sweep_embeds_the_first_failing_run(command: Path, path: Path) -> None:

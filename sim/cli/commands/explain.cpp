@@ -75,26 +75,7 @@ scenario::Document document(const Arguments& arguments, const std::string& path,
   return document;
 }
 
-/// The metric that --metric names, else the longest of what the runs miss most.
-const measure::Metric& metric_of(const Arguments& arguments, const std::vector<const scenario::RunResult*>& runs) {
-  if (arguments.count("metric") > 0) return *measure::find_metric(*question(arguments).metric);
-  const measure::Metric* found = nullptr;
-  std::int64_t most = -1;
-  for (const char* name : {"unavailable_controller_longest", "unavailable_partitions_longest",
-                           "unavailable_writing_longest", "unavailable_reading_longest"}) {
-    const measure::Metric* metric = measure::find_metric(name);
-    for (const scenario::RunResult* run : runs) {
-      const std::int64_t value = measure::Sorted(metric->samples(run->measures)).max().value_or(0);
-      if (value <= most) continue;
-      most = value;
-      found = metric;
-    }
-  }
-  return *found;
-}
-
 int explain_sweep(const Arguments& arguments, const std::string& path) {
-  constexpr std::uint64_t kWorstPerMille = 10;
   scenario::Scenario scenario = load(arguments, path);
   scenario.coordination.resize(1);
   const std::string said = fmt::format("{} --coordination {}{}", scenario::shell_word(path),
@@ -110,7 +91,8 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
   std::vector<const scenario::RunResult*> runs;
   for (const scenario::RunResult& run : sweep.runs) runs.push_back(&run);
   if (!runs.empty()) {
-    const auto found = scenario::in_common(runs, metric_of(arguments, runs), kWorstPerMille);
+    const auto named = arguments.count("metric") > 0 ? question(arguments).metric : std::nullopt;
+    const auto found = report::explain_sweep(runs, named ? measure::find_metric(*named) : nullptr);
     print(format(arguments) == Format::kJson
               ? report::in_common_json(report::this_build(), scenario, found)
               : report::in_common_text(found, "kraftsim explain " + said, text_options(arguments)));

@@ -9,6 +9,7 @@
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/report/saved_digest.hpp"
+#include "sim/report/text/run_diff.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::cli {
@@ -20,20 +21,6 @@ using scenario::Scenario;
 void replay_options(Options& options) {
   add_html_option(options);
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "print nothing about files that hold");
-}
-
-/// What became of the file's failure.
-std::string outcome(const Scenario& scenario, const RunResult& run) {
-  const scenario::Replay& told = scenario.replay;
-  if (run.verdict != scenario::Verdict::kViolated) {
-    const std::string why = run.verdict == scenario::Verdict::kInconclusive ? ": " + run.detail : "";
-    if (told.invariant.empty()) return line(run.verdict) + why;
-    return fmt::format("{}{}; it no longer breaks {}", line(run.verdict), why, told.invariant);
-  }
-  const std::string broken = fmt::format("breaks {}", *run.invariant);
-  if (told.invariant.empty()) return broken;
-  if (told.invariant != *run.invariant) return fmt::format("{}, where it broke {}", broken, told.invariant);
-  return broken + (told.digest == kraft::hex(run.digest) ? " again, in the same run to the byte" : " again");
 }
 
 int replay_main(const Arguments& arguments) {
@@ -64,7 +51,7 @@ int replay_main(const Arguments& arguments) {
     const RunResult& last = runs.back();
     if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
-                      outcome(scenario, last)));
+                      report::replay_outcome_text(scenario, last)));
     if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
       print(fmt::format("  {}\n", change));
     }

@@ -1,7 +1,4 @@
 // `tune`: how patient controllers should be on a network, with a garbage collector.
-#include <cmath>
-#include <cstdlib>
-
 #include <fmt/format.h>
 
 #include "sim/cli/exit_code.hpp"
@@ -17,18 +14,10 @@ namespace {
 
 namespace po = boost::program_options;
 
-/// "1/day" as a rate per hour.
 double rate_of(const std::string& text) {
-  char* end = nullptr;
-  const double count = std::strtod(text.c_str(), &end);
-  const std::string_view per(end);
-  const double hours = per == "/hour" ? 1 : per == "/day" ? 24 : per == "/week" ? 168 : 0;
-  const double rate = hours > 0 ? count / hours : 0;
-  if (end == text.c_str() || !(rate >= 1.0 / 168) || !(rate <= 60)) {
-    throw UsageError(
-        fmt::format("--false-failovers {}: write how many there may be, from 1/week to 60/hour: 1/day", text));
-  }
-  return rate;
+  if (const auto rate = scenario::false_failovers_per_hour(text)) return *rate;
+  throw UsageError(
+      fmt::format("--false-failovers {}: write how many there may be, from 1/week to 60/hour: 1/day", text));
 }
 
 void tune_options(Options& options) {

@@ -1,0 +1,188 @@
+// The commands tune, diff, replay, explain sweep, import, calibrate and plan, and the export of traces.
+// Each binding converts its arguments and calls the same function as the command line, without the GIL.
+#include <fmt/format.h>
+#include <pybind11/stl.h>
+
+#include "python/bindings/away.hpp"
+#include "python/bindings/bindings.hpp"
+#include "sim/ops/calibrate/calibrate.hpp"
+#include "sim/ops/import/import.hpp"
+#include "sim/ops/migration/plan_simulation.hpp"
+#include "sim/ops/migration/render.hpp"
+#include "sim/output/output_file.hpp"
+#include "sim/report/explanation.hpp"
+#include "sim/report/saved_digest.hpp"
+#include "sim/report/text/run_diff.hpp"
+#include "sim/report/trace/openmetrics.hpp"
+#include "sim/report/trace/perfetto.hpp"
+#include "sim/report/tuning.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::python {
+namespace {
+
+namespace py = pybind11;
+using OptionalText = std::optional<std::string>;
+using Going = const std::atomic<bool>&;
+using SeedStretch = std::pair<std::uint64_t, std::uint64_t>;
+
+scenario::RunResult run_released(const scenario::Scenario& subject, scenario::Coordination coordination,
+                                 std::uint64_t seed, bool shuffle_ties, bool trace) {
+  return away_from_python(
+      [&](Going going) {
+        const auto keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); };
+        return scenario::run(subject, coordination, seed,
+                             {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going});
+      },
+      [] {});
+}
+
+py::tuple tune_timeouts(const std::string& text, const std::string& path, const OptionalText& coordination,
+                        const std::string& false_failovers, const std::string& metric, int jobs) {
+  const auto rate = scenario::false_failovers_per_hour(false_failovers);
+  if (!rate) {
+    throw py::value_error(fmt::format(
+        R"(false_failovers: expected a rate from "1/week" to "60/hour", such as "1/day", got '{}')", false_failovers));
+  }
+  const scenario::ReadOptions options{.overrides = {}, .only = choose(scenario::read_text(text, path), coordination)};
+  const scenario::Scenario subject = scenario::read_text(text, path, options);
+  if (const std::string why = scenario::why_not_tunable(subject); !why.empty())
+    throw py::value_error(path + ": " + why);
+  scenario::TuneOptions how;
+  how.wanted_per_hour = *rate;
+  how.metric = &metric_named(metric);
+  how.jobs = jobs;
+  std::exception_ptr stopped;
+  const scenario::Tuned tuned = away_from_python(
+      [&](Going going) {
+        scenario::TuneOptions interruptible = how;
+        interruptible.keep_going = [&] { return going.load(); };
+        return scenario::tune(text, path, options, interruptible);
+      },
+      [] {}, stopped);
+  return py::make_tuple(report::tuning_text(subject, tuned, how, {}), report::tuning_json(subject, tuned, how),
+                        exception_of(stopped));
+}
+
+py::tuple diff_scenarios(const ScenarioPtr& first, std::uint64_t first_seed, const ScenarioPtr& second,
+                         std::uint64_t second_seed, const OptionalText& coordination) {
+  const scenario::Scenario a = only(*first, choose(*first, coordination));
+  const scenario::Scenario b = only(*second, choose(*second, coordination));
+  const report::RunDiff found =
+      away_from_python(
+          [&](Going going) {
+            return report::diff_runs(a, first_seed, b, second_seed, false, [&] { return going.load(); });
+          },
+          [] {})
+          .value_or(report::RunDiff());
+  return py::make_tuple(found.same, found.first_difference, found.text);
+}
+
+py::tuple replay_saved(const ScenarioPtr& saved, bool trace) {
+  scenario::Scenario subject = *saved;
+  if (subject.replay.shuffle_ties) subject.arguments += " --shuffle-ties";
+  const scenario::RunResult result =
+      run_released(subject, subject.coordination.front(), subject.replay.seed, subject.replay.shuffle_ties, trace);
+  return py::make_tuple(shown(subject, result), report::replay_outcome_text(subject, result),
+                        report::digest_change_text(subject, result));
+}
+
+std::string export_trace(const ScenarioPtr& source, const std::string& coordination, std::uint64_t seed,
+                         bool shuffle_ties, bool perfetto) {
+  scenario::Scenario subject = *source;
+  report::sample_jmx(subject);
+  const scenario::RunResult result = run_released(subject, choose(subject, coordination), seed, shuffle_ties, false);
+  return perfetto ? report::perfetto({&result, 1}) : report::openmetrics({&result, 1});
+}
+
+py::tuple explain_seeds(const ScenarioPtr& source, const std::vector<SeedStretch>& seeds,
+                        const OptionalText& coordination, const OptionalText& metric_name, int jobs) {
+  const scenario::Scenario subject = only(*source, choose(*source, coordination));
+  const measure::Metric* metric = metric_name ? &metric_named(*metric_name) : nullptr;
+  std::vector<scenario::SeedRange> ranges;
+  ranges.reserve(seeds.size());
+  for (const auto& [first, last] : seeds) ranges.push_back({first, last});
+  const scenario::SweepResult result = away_from_python(
+      [&](Going going) { return scenario::sweep(subject, ranges, jobs, {.keep_going = [&] { return going.load(); }}); },
+      [] {});
+  std::vector<const scenario::RunResult*> runs;
+  runs.reserve(result.runs.size());
+  for (const scenario::RunResult& one : result.runs) runs.push_back(&one);
+  const scenario::InCommon found = report::explain_sweep(runs, metric);
+  const std::string command = fmt::format("kraftsim explain {} --coordination {}{}", scenario::shell_word(subject.path),
+                                          line(subject.coordination.front()), subject.arguments);
+  return py::make_tuple(report::in_common_text(found, command, {}),
+                        report::in_common_json(report::this_build(), subject, found));
+}
+
+py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, const OptionalText& out) {
+  const auto checkpoint = std::filesystem::path(out.value_or("")).replace_extension(".checkpoint");
+  const tools::ImportOptions options{.anonymous = anonymise, .checkpoint = out ? checkpoint.filename().string() : ""};
+  const tools::Imported imported =
+      away_from_python([&](Going) { return tools::import_cluster({paths.begin(), paths.end()}, options); }, [] {});
+  if (out) {
+    scenario::OutputFiles files;
+    if (!imported.checkpoint.empty()) files.add(checkpoint, imported.checkpoint);
+    files.add(*out, imported.scenario);
+    files.back_up();
+    files.write();
+  }
+  std::vector<std::string> problems;
+  problems.reserve(imported.problems.size());
+  for (const tools::Problem& problem : imported.problems) problems.push_back(tools::text(problem));
+  return py::make_tuple(imported.scenario, imported.notes, problems);
+}
+
+py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, const OptionalText& gc_log,
+                            const std::string& unit, const std::string& base) {
+  const tools::CalibrateOptions options{
+      .round_trips = rtt, .syncs = fsync, .gc_log = gc_log, .unit = unit, .base = base};
+  const tools::Calibrated found = away_from_python([&](Going) { return tools::calibrate(options); }, [] {});
+  return py::make_tuple(found.profile, found.findings, found.warnings);
+}
+
+py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t controllers, bool static_quorum,
+                       const std::string& restart_text, const std::optional<SeedStretch>& seeds, int jobs) {
+  if (controllers < 1 || controllers > tools::kMostPlannedControllers) {
+    throw py::value_error(
+        fmt::format("controllers: expected 1 to {}, got {}", tools::kMostPlannedControllers, controllers));
+  }
+  const auto restart = tools::parse_restart_time(restart_text);
+  if (!restart) {
+    throw py::value_error(
+        fmt::format(R"(restart: expected a duration such as "20s" or "10s-30s", got '{}')", restart_text));
+  }
+  std::uint64_t failed = 0;
+  const tools::PlannedMigration plan = away_from_python(
+      [&](Going going) {
+        const tools::MigrationInput input = tools::read_migration_input(paths);
+        const tools::PlanOptions options{.controllers = controllers, .static_quorum = static_quorum};
+        tools::PlannedMigration planned = tools::plan_migration(input.cluster, options);
+        if (!seeds) return planned;
+        failed = tools::simulate_plan(planned, input, options,
+                                      {.restart = *restart,
+                                       .seeds = {seeds->first, seeds->second},
+                                       .jobs = jobs,
+                                       .keep_going = [&] { return going.load(); },
+                                       .on_run = {}});
+        return planned;
+      },
+      [] {});
+  return py::make_tuple(report::migration_text(plan), report::migration_json(report::this_build(), plan),
+                        report::migration_markdown(plan), failed);
+}
+
+}  // namespace
+
+void bind_commands(py::module_& module) {
+  module.def("tune", &tune_timeouts, "The report as text and as JSON, and the exception that stopped it early.");
+  module.def("diff", &diff_scenarios, "Whether two runs are the same, the first entry that differs, and the report.");
+  module.def("replay", &replay_saved, "The run, its outcome, and a note if its digest has changed.");
+  module.def("export_trace", &export_trace, "Repeats a run with JMX samples, for Perfetto or as OpenMetrics.");
+  module.def("explain_sweep", &explain_seeds, "The report as text and as JSON. There must be at least one seed.");
+  module.def("import_cluster", &import_files, "The text of the scenario, notes, and the problems of the cluster.");
+  module.def("calibrate", &calibrate_profile, "The text of the profile, findings and warnings.");
+  module.def("plan_migration", &plan_cluster, "The plan as text, JSON and Markdown, and the number of failed runs.");
+}
+
+}  // namespace kraftsim::python

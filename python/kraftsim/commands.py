@@ -1,0 +1,236 @@
+"""The commands `tune`, `diff`, `replay`, `explain sweep`, `import`, `calibrate` and `plan migration` as functions."""
+
+from __future__ import annotations
+
+import json
+import os
+import warnings
+from collections.abc import Iterable
+from typing import Any, Literal, NamedTuple
+
+from . import _core
+from .arguments import SECOND_NS, Duration, nanoseconds
+from .plan import checked, stretches
+from .results import Interrupted, Run
+from .scenarios import Scenario, Source, load, load_for
+from .simulate import checked_jobs
+
+FilePath = str | os.PathLike[str]
+
+
+class Report:
+    """The result of a command. `str()` gives the text that the command prints."""
+
+    def __init__(self, text: str, result: str) -> None:
+        self._text, self._result = text, result
+
+    def to_dict(self) -> dict[str, Any]:
+        """The object that the command prints with `--format json`."""
+        result: dict[str, Any] = json.loads(self._result)
+        return result
+
+    def __repr__(self) -> str:
+        return self._text
+
+
+class Tuning(Report):
+    """The result of `tune`."""
+
+    @property
+    def settings(self) -> dict[str, Any] | None:
+        """The chosen timeouts, as `Scenario.with_` takes them; None if no timeout meets the target."""
+        result = self.to_dict()
+        return dict(result["fresh"]["settings"]) if result["chosen_ns"] and result["fresh"] else None
+
+
+class MigrationPlan(Report):
+    """The result of `plan_migration`."""
+
+    def __init__(self, text: str, result: str, markdown: str) -> None:
+        super().__init__(text, result)
+        self._markdown = markdown
+
+    def to_markdown(self) -> str:
+        """The plan as `--format markdown` prints it."""
+        return self._markdown
+
+    _repr_markdown_ = to_markdown
+
+
+class RunDiff(NamedTuple):
+    """The result of `diff`."""
+
+    same: bool
+    first_difference: int | None  #: the row of `Run.trace`; None if the traces are equal
+    text: str  #: the events around it, as `kraftsim diff` prints them
+
+
+class Replay(NamedTuple):
+    """The result of `replay`."""
+
+    run: Run
+    outcome: str  #: whether the run still violates the saved invariant, as `kraftsim replay` prints it
+    digest_changed: bool  #: the scenario stores a digest, and the run has a different one
+
+
+class ImportedCluster(NamedTuple):
+    """The result of `import_cluster`."""
+
+    scenario: Scenario
+    notes: list[str]  #: assumptions, and settings that were ignored
+    problems: list[str]  #: misconfigurations of the cluster itself
+
+
+class Calibration(NamedTuple):
+    """The result of `calibrate`."""
+
+    profile: dict[str, Any]
+    findings: list[str]  #: the fit of each input
+    warnings: list[str]  #: the limits of the profile
+
+
+def tune(
+    scenario: Source,
+    false_failovers: str = "1/day",
+    *,
+    metric: str = "controller_failover",
+    coordination: str | None = None,
+    jobs: int | None = None,
+) -> Tuning:
+    """Finds the lowest timeouts that meet a false-failover target, as `kraftsim tune` does.
+
+    false_failovers: the target, from "1/week" to "60/hour". metric: settings are ranked by their effect on it.
+
+    Raises ValueError if the scenario's faults stop early or kill a node, and KeyError for an unknown metric. Ctrl-C
+    raises Interrupted, whose `result` is the tuning so far.
+    """
+    loaded = load_for(scenario, coordination)
+    text, result, stopped = _core.tune(
+        loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs)
+    )
+    if stopped:
+        raise Interrupted("the tuning is incomplete", Tuning(text, result)) from stopped
+    return Tuning(text, result)
+
+
+def diff(
+    scenario: Source,
+    against: Source | None = None,
+    *,
+    seed: int | None = None,
+    against_seed: int | None = None,
+    coordination: str | None = None,
+) -> RunDiff:
+    """Finds the first event at which two runs differ, as `kraftsim diff` does.
+
+    against: the scenario of the second run; None: the same one. seed: None: the seed in each scenario's "replay", or 1.
+    against_seed: the seed of the second run, if it differs.
+    """
+    first = load_for(scenario, coordination)
+    second = first if against is None else load_for(against, coordination)
+    seeds = [one._checked.replay_seed if seed is None else checked(seed) for one in (first, second)]
+    if against_seed is not None:
+        seeds[1] = checked(against_seed)
+    return RunDiff(*_core.diff(first._checked, seeds[0], second._checked, seeds[1], coordination))
+
+
+def replay(scenario: Source, *, trace: bool = False) -> Replay:
+    """Repeats the run that a scenario was saved for, with the seed and tie order in its "replay"."""
+    loaded = load(scenario)
+    run, outcome, change = _core.replay(loaded._checked, trace)
+    return Replay(Run(loaded, *run, shuffle_ties=loaded._checked.replay_shuffles_ties), outcome, bool(change))
+
+
+def explain_sweep(
+    scenario: Source,
+    seeds: Iterable[int] | str = "1-1000",
+    *,
+    metric: str | None = None,
+    coordination: str | None = None,
+    jobs: int | None = None,
+) -> Report:
+    """Runs many seeds and reports what the worst 1 % have in common, as `kraftsim explain sweep` does.
+
+    metric: ranks the runs; None: the kind of outage that lasted longest. Raises KeyError for an unknown metric.
+    """
+    ranges = list(stretches(seeds))
+    if not ranges:
+        raise ValueError("no seeds")
+    loaded = load_for(scenario, coordination)
+    return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
+
+
+def import_cluster(
+    path: FilePath, *more: FilePath, anonymise: bool = False, out: FilePath | None = None
+) -> ImportedCluster:
+    """Makes a scenario from the metadata directories and configuration files of a cluster, as `kraftsim import` does.
+
+    anonymise: omit the names of topics, racks and hosts. out: a .json file for the scenario; the cluster's topics go
+    into a .checkpoint beside it, and replaced files are backed up. Raises OSError if a file cannot be used.
+    """
+    target = _json_path(out)
+    text, notes, problems = _core.import_cluster([os.fspath(one) for one in (path, *more)], anonymise, target)
+    return ImportedCluster(Scenario(text, target or "<imported>"), notes, problems)
+
+
+def calibrate(
+    *,
+    rtt: FilePath | None = None,
+    fsync: FilePath | None = None,
+    gc_log: FilePath | None = None,
+    unit: Literal["ns", "us", "ms", "s"] | None = None,
+    base: str = "lan",
+    out: FilePath | None = None,
+) -> Calibration:
+    """Makes a profile from the output of ping and fio and from a GC log, as `kraftsim calibrate` does.
+
+    unit: of numbers that have none. base: the built-in profile that supplies everything else. out: a .json file for the
+    profile. Raises OSError if a file cannot be used, and ValueError for an invalid argument.
+    """
+    round_trips, syncs, pauses = (None if one is None else os.fspath(one) for one in (rtt, fsync, gc_log))
+    if round_trips is None and syncs is None and pauses is None:
+        raise ValueError("expected at least one of rtt, fsync and gc_log")
+    if unit not in (None, "ns", "us", "ms", "s"):
+        raise ValueError(f"unit: expected ns, us, ms or s, got {unit!r}")
+    target = _json_path(out)
+    profile, findings, limits = _core.calibrate(round_trips, syncs, pauses, unit or "", base)
+    if target:
+        _core.write_files([(target, profile)])
+    return Calibration(json.loads(profile), findings, limits)
+
+
+def plan_migration(
+    path: FilePath,
+    *more: FilePath,
+    controllers: int = 3,
+    static_quorum: bool = False,
+    seeds: range | str | None = "1-20",
+    restart: Duration = "10s-30s",
+    jobs: int | None = None,
+) -> MigrationPlan:
+    """Plans a migration from ZooKeeper to KRaft, as `kraftsim plan migration` does.
+
+    path, more: ZooKeeper's data directory or a scenario file, and the brokers' configuration files. seeds: of the runs
+    that give each step its duration; None: no runs. restart: a node's restart time (a number is seconds), or a range.
+
+    Raises OSError if a file cannot be used, and ValueError for an invalid argument. Warns if some runs do not pass.
+    """
+    ranges = [None] if seeds is None else list(stretches(seeds))
+    if len(ranges) != 1:
+        raise ValueError(f'seeds: expected one range such as "1-20", got {seeds!r}')
+    if not isinstance(restart, str):
+        restart = f"{nanoseconds('restart', restart, SECOND_NS)}ns"
+    paths = [os.fspath(one) for one in (path, *more)]
+    text, result, markdown, failed = _core.plan_migration(
+        paths, controllers, static_quorum, restart, ranges[0], checked_jobs(jobs)
+    )
+    if failed:
+        warnings.warn(f"{failed} runs did not pass; the durations of the steps do not include them", stacklevel=2)
+    return MigrationPlan(text, result, markdown)
+
+
+def _json_path(out: FilePath | None) -> str | None:
+    path = None if out is None else os.fspath(out)
+    if path is not None and not path.endswith(".json"):
+        raise ValueError(f"out: expected the name of a .json file, got {path!r}")
+    return path

@@ -1,0 +1,140 @@
+"""Each function that corresponds to a command gives the command's result."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import kraftsim
+import pytest
+
+Cli = Callable[..., str]
+SMALL: dict[str, Any] = {
+    "version": 1,
+    "description": "The active controller is killed.",
+    "duration": "5s",
+    "cluster": {"brokers": {"count": 1}},
+    "faults": [{"at": "1s", "crash": {"node": "active_controller"}}],
+}
+QUIET = SMALL | {"duration": "1h", "faults": []}
+
+
+@pytest.fixture
+def cli(command: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cli:
+    """Runs the command in a directory that has small.json."""
+    monkeypatch.chdir(tmp_path)
+    Path("small.json").write_text(json.dumps(SMALL))
+
+    def output(*arguments: str) -> str:
+        done = subprocess.run([command, *arguments], check=False, capture_output=True, text=True, timeout=1800)
+        assert done.returncode in (0, 1, 4), done.stderr
+        return done.stdout
+
+    return output
+
+
+def test_diff(cli: Cli) -> None:
+    assert kraftsim.diff("small.json") == (True, None, cli("diff", "small.json"))
+    found = kraftsim.diff("small.json", seed=3, against_seed=4)
+    assert not found.same and f"The first {found.first_difference} entries" in found.text
+    assert found.text == cli("diff", "small.json", "--seed", "3", "--against-seed", "4")
+
+
+def test_replay_and_its_trace(cli: Cli) -> None:
+    saved = {"seed": "9", "shuffle_ties": True, "digest": "0123456789abcdef"}
+    Path("saved.json").write_text(json.dumps(SMALL | {"replay": saved}))
+    run, outcome, digest_changed = kraftsim.replay("saved.json")
+    assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {outcome}\n")
+    assert digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
+    options = ["run", "saved.json", "--seed", "9", "--shuffle-ties", "--format"]
+    assert run.to_perfetto() == cli(*options, "perfetto")
+    assert run.to_openmetrics() == cli(*options, "openmetrics")
+
+
+def test_explain_sweep(cli: Cli) -> None:
+    options = ["explain", "sweep", "small.json", "--seeds", "1-8"]
+    assert str(kraftsim.explain_sweep("small.json", "1-8")) == cli(*options)
+    found = kraftsim.explain_sweep("small.json", range(1, 9), metric="elected")
+    assert found.to_dict() == json.loads(cli(*options, "--metric", "elected", "--format", "json"))
+    with pytest.raises(ValueError, match="no seeds"):
+        kraftsim.explain_sweep("small.json", [])
+
+
+def test_import_cluster(cli: Cli) -> None:
+    cli("run", "small.json", "--set", '/cluster/topics=[{"count": 2, "replication": 1}]', "--log-dirs", "disks")
+    disk = "disks/controller-1"
+    assert kraftsim.import_cluster(disk).scenario.to_dict() == json.loads(cli("import", disk))
+    Path("theirs").mkdir()
+    cli("import", disk, "--anonymise", "--out", "theirs/c.json")
+    imported = kraftsim.import_cluster(disk, anonymise=True, out="ours/c.json")
+    ours, theirs = ({file.name: file.read_bytes() for file in Path(name).iterdir()} for name in ("ours", "theirs"))
+    assert ours == theirs and imported.scenario == kraftsim.load("theirs/c.json")
+    with pytest.raises(OSError, match="absent"):
+        kraftsim.import_cluster("absent")
+
+
+def test_calibrate(cli: Cli) -> None:
+    Path("rtt.txt").write_text("".join(f"{200 + number * 37 % 100}\n" for number in range(200)))
+    found = kraftsim.calibrate(rtt="rtt.txt", unit="us", out="profiles/mine.json")
+    assert Path("profiles/mine.json").read_text() == cli("calibrate", "--rtt", "rtt.txt", "--unit", "us")
+    assert found.profile == json.loads(Path("profiles/mine.json").read_text()) and found.findings
+    with pytest.raises(ValueError, match="absent"):
+        kraftsim.calibrate(rtt="rtt.txt", unit="us", base="absent")
+    with pytest.raises(ValueError, match="at least one"):
+        kraftsim.calibrate()
+
+
+def test_plan_migration_without_runs(cli: Cli) -> None:
+    Path("zk.json").write_text(json.dumps(SMALL | {"coordination": "zookeeper"}))
+    plan = kraftsim.plan_migration("zk.json", controllers=5, static_quorum=True, seeds=None)
+    options = ["plan", "migration", "zk.json", "--controllers", "5", "--static-quorum", "--no-runs"]
+    assert (str(plan), plan.to_markdown()) == (cli(*options), cli(*options, "--format", "markdown"))
+    with pytest.raises(OSError, match="KRaft already"):
+        kraftsim.plan_migration("small.json")
+    with pytest.raises(ValueError, match="both scenarios"):
+        kraftsim.plan_migration("zk.json", "small.json")
+
+
+def test_plan_migration_with_runs(cli: Cli) -> None:
+    Path("zk.json").write_text(json.dumps(SMALL | {"coordination": "zookeeper"}))
+    plan = kraftsim.plan_migration("zk.json", seeds="1", restart=2).to_dict()
+    assert plan == json.loads(
+        cli("plan", "migration", "zk.json", "--seeds", "1", "--restart", "2s", "--format", "json")
+    )
+    assert plan != kraftsim.plan_migration("zk.json", seeds=None).to_dict()
+
+
+@pytest.mark.long
+def test_tune(cli: Cli) -> None:
+    Path("quiet.json").write_text(json.dumps(QUIET))
+    tuning = kraftsim.tune("quiet.json", "60/hour")
+    expected = json.loads(cli("tune", "quiet.json", "--false-failovers", "60/hour", "--format", "json"))
+    assert tuning.to_dict() == expected and tuning.settings == expected["fresh"]["settings"]
+
+
+def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
+    with pytest.raises(ValueError, match="false_failovers: expected a rate"):
+        kraftsim.tune(QUIET, "1/year")
+    with pytest.raises(ValueError, match="<dict>: "):
+        kraftsim.tune(SMALL)
+    threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
+    with pytest.raises(kraftsim.Interrupted) as raised:
+        kraftsim.tune(QUIET, "1/week")
+    assert raised.value.result.to_dict()["interrupted"] and raised.value.result.settings is None
+
+
+def test_a_comparison_has_a_line_for_each_design() -> None:
+    scenario = kraftsim.load(SMALL)
+    comparison = kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5})}, "1-3")
+    lines = {line.get_label(): line for line in comparison.plot().lines}
+    for name, sweep in comparison.designs.items():
+        expected = sorted(value / 1e9 for value in sweep.samples("unavailable_controller"))
+        assert list(lines[name].get_xydata()[1:-1, 0]) == expected  # type: ignore[index, call-overload]
+    assert lines["a"].get_color() != lines["five"].get_color()
+    assert '"design":"five"' in comparison.show().page
