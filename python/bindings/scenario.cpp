@@ -5,6 +5,9 @@
 
 #include "core/base/digest.hpp"
 #include "python/bindings/bindings.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/output/output_file.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/schema.hpp"
@@ -34,6 +37,23 @@ void raise(const scenario::ScenarioError& error) {
   PyErr_SetObject(type.ptr(), type(error.what(), errors).ptr());
 }
 
+scenario::Document document_with(const std::string& text, const Settings& settings) {
+  scenario::Document document = scenario::Document::parse(text);
+  for (const auto& [pointer, value] : settings) {
+    document[scenario::Document::json_pointer(pointer)] = scenario::Document::parse(value);
+  }
+  return document;
+}
+
+std::optional<std::size_t> list_length(const std::string& text, const Settings& settings, const std::string& pointer) {
+  try {
+    const scenario::Document list = document_with(text, settings)[scenario::Document::json_pointer(pointer)];
+    if (list.is_array() || list.is_null()) return list.size();
+  } catch (const scenario::Document::exception&) {  // the reader reports an invalid pointer
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void bind_scenario(py::module_& module) {
@@ -42,6 +62,12 @@ void bind_scenario(py::module_& module) {
       std::rethrow_exception(thrown);
     } catch (const scenario::ScenarioError& error) {
       raise(error);
+    } catch (const tools::BadRequest& error) {
+      PyErr_SetString(PyExc_ValueError, error.what());
+    } catch (const tools::FileError& error) {
+      PyErr_SetString(PyExc_OSError, error.what());
+    } catch (const scenario::OutputError& error) {
+      PyErr_SetString(PyExc_OSError, error.what());
     }
   });
 
@@ -52,6 +78,8 @@ void bind_scenario(py::module_& module) {
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
+      .def_property_readonly("replay_seed", [](const Scenario& s) { return s.replay.seed; })
+      .def_property_readonly("replay_shuffles_ties", [](const Scenario& s) { return s.replay.shuffle_ties; })
       .def_property_readonly("breaks_durability", [](const Scenario& s) {
         return std::ranges::any_of(s.faults, [](const auto& f) { return cluster::breaks_durability(f.action); });
       })
@@ -76,13 +104,11 @@ void bind_scenario(py::module_& module) {
   module.def(
       "document",
       [](const std::string& text, const Settings& settings) {
-        scenario::Document document = scenario::Document::parse(text);
-        for (const auto& [pointer, value] : settings) {
-          document[scenario::Document::json_pointer(pointer)] = scenario::Document::parse(value);
-        }
-        return scenario::text_of(document);
+        return scenario::text_of(document_with(text, settings));
       },
       py::arg("text"), py::arg("settings"), "A scenario that was read, as one text.");
+  module.def("list_length", &list_length, py::arg("text"), py::arg("settings"), py::arg("pointer"),
+             "The length of a list in a scenario: 0 if it is absent, None if the value is not a list.");
   module.def(
       "random_start",
       [](const ScenarioPtr& scenario) -> std::optional<std::pair<std::string, std::string>> {

@@ -2,7 +2,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+import warnings
+from collections.abc import Iterator, Mapping
+from itertools import combinations, zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core
@@ -26,6 +28,7 @@ class Line(NamedTuple):
     values: numpy.ndarray  #: ascending; infinite where it never got there
     runs: int              #: that have any
     bounds: tuple[float, ...] = ()  #: lower bounds of some of the infinite values: they had not ended with their runs
+    style: int = 0         #: the position of its side in the sweep, so that every plot gives it the same colour
 
     def quantile(self, share: float) -> float:
         """Nearest rank, as in the reports."""
@@ -52,20 +55,33 @@ class Box(NamedTuple):
 
 def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> Any:
     """See `Sweep.plot`."""
+    return plot_lines(*lines_of(sweep, metric, where), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
+
+
+def plot_designs(designs: Mapping[str, Sweep], metric: str, axes: Any) -> Any:
+    """See `Comparison.plot`."""
+    lines = [line._replace(name=str(SPELLED.get(name, name)), style=style)
+             for style, (name, sweep) in enumerate(designs.items()) for line in lines_of(sweep, metric, {})[0]]
+    return plot_lines(lines, [], metric, axes, f"comparison.designs[name].plot('{metric}')")
+
+
+def unit_of(metric: str) -> tuple[str, str]:
+    """The unit, and what has one value of the metric. Raises KeyError."""
+    return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[metric]
+
+
+def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, fewer: str) -> Any:
+    """`fewer`: a call that draws fewer lines."""
     import numpy
     plt = pyplot()
-    unit, per = next(((unit, per) for name, unit, per, *_ in _core.metrics() if name == metric), (None, ""))
-    if unit is None:
-        raise KeyError(metric)
-    lines, varied = lines_of(sweep, metric, where, 1e9 if unit.endswith("ns") else 1)
+    unit, per = unit_of(metric)
     if not lines:
         raise ValueError(f"there is no {metric} in this sweep")
     finite = numpy.concatenate([line.lowest().values for line in lines])
     finite = finite[numpy.isfinite(finite)]
     in_ms = unit == "ns" and finite.max() < 1
     if len(lines) > len(STYLES):
-        raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as "
-                         f"sweep.plot('{metric}', {example(sweep)})")
+        raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as {fewer}")
     runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
@@ -84,7 +100,7 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
         if varied:
             axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)
         axes.spines[["top", "right"]].set_visible(False)
-        for line, (colour, dashes) in zip(lines, STYLES):
+        for line, (colour, dashes) in zip(lines, styles_of(lines)):
             draw_line(axes, line, colour, dashes)
         axes.figure.draw_without_rendering()  # only now is known how large the axes are
         never = "failed" if per == "operation" else "never"
@@ -92,10 +108,11 @@ def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> A
     return axes
 
 
-def lines_of(sweep: Sweep, metric: str, where: dict[str, Any], scale: float) -> tuple[list[Line], list[str]]:
+def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Line], list[str]]:
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
+    scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
     table = next(table for table in sweep.timeline.values() if metric in table)
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:
@@ -113,9 +130,22 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any], scale: float) -> 
     kept = [side for side, some in values.items() if min(some) < math.inf or side in bounds]
     varied = [i for i in range(len(sides)) if len({side[i] for side in kept}) > 1]
     names = [", ".join(str(SPELLED.get(side[i], side[i])) for i in varied) for side in kept]
-    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())))
+    digests: dict[tuple[Any, ...], list[str]] = {}
+    for side, digest in zip_longest(zip(*(sweep.runs[name] for name in sides)), sweep.runs.get("digest", ())):
+        digests.setdefault(side, []).append(digest)
+    for (name, side), (other_name, other) in combinations(zip(names, kept), 2):
+        if all(digests[side]) and digests[side] == digests[other]:
+            warnings.warn(f"'{name}' and '{other_name}' have identical runs: the setting that distinguishes them has no "
+                          "effect there", stacklevel=4)
+    lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())), [*digests].index(side))
              for name, side in zip(names, kept)]
     return lines, [sides[i] for i in varied if sides[i] != "coordination"]
+
+
+def styles_of(lines: list[Line]) -> list[Any]:
+    """Each line's own style. If two would share one, because the sweep has more sides than styles, they are taken in turn."""
+    own = [STYLES[line.style % len(STYLES)] for line in lines]
+    return own if len(set(own)) == len(own) else list(STYLES)
 
 
 def example(sweep: Sweep) -> str:
@@ -182,7 +212,7 @@ def place_names(axes: Any, lines: list[Line], texts: list[list[str]]) -> None:
                     yield Box(left, low, left + across, low + up)
 
     taken: list[Box] = []
-    for line, (colour, _), forms in zip(lines, STYLES, texts):
+    for line, (colour, _), forms in zip(lines, styles_of(lines), texts):
         def cost(place: tuple[Box, str]) -> float:
             box, text = place
             crossed = sum(at(other, box.low) < box.right and at(other, box.high) > box.left for other in lines)

@@ -1,17 +1,17 @@
 """What a sweep consists of: points of a grid, and the seeds with which each is run."""
 from __future__ import annotations
 
-import itertools
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from . import _core
+from .arguments import plain
 from .scenarios import Scenario
 from .tables import Table
 
-Grid = Mapping[str, Sequence[Any]]
+Grid = Mapping[str, Iterable[Any]]
 Stretch = tuple[int, int]  # of consecutive seeds, both included
 
 
@@ -39,7 +39,7 @@ class Plan:
     def __init__(self, scenario: Scenario, grid: Grid | None, seeds: Iterable[int] | str, coordination: str | None) -> None:
         self.scenario, self.coordination = scenario, coordination
         self.simulator = _core.SIMULATOR
-        self.grid = {pointer: list(values) for pointer, values in (grid or {}).items()}
+        self.grid = {pointer: plain(list(values)) for pointer, values in (grid or {}).items()}
         for pointer, values in self.grid.items():
             if isinstance(grid[pointer], (str, Mapping)) or not values:
                 raise ValueError(f"grid {pointer}: give a list of values, [3, 5]")
@@ -49,7 +49,8 @@ class Plan:
             raise ValueError("no seeds")
         names = _core.column_names(list(self.grid))
         self.points = []
-        for choice in itertools.product(*self.grid.values()):
+        for indices in _core.grid_indices([len(values) for values in self.grid.values()]):
+            choice = [values[index] for values, index in zip(self.grid.values(), indices)]
             settings = dict(zip(self.grid, choice))
             self.points.append(Point(scenario.with_(settings) if settings else scenario, settings,
                                      dict(zip(names, choice))))
@@ -66,10 +67,7 @@ class Plan:
         """One of so many parts that are as equal as can be."""
         if not 1 <= number <= of:
             raise ValueError(f"shard {number}/{of}: the first is 1/{of}, the last {of}/{of}")
-        runs = self.seeds * len(self.points)
-        begin, end = runs * (number - 1) // of, runs * number // of
-        return [Gap(point, max(0, begin - point * self.seeds), min(self.seeds, end - point * self.seeds))
-                for point in range(len(self.points)) if begin < (point + 1) * self.seeds and end > point * self.seeds]
+        return [Gap(*gap) for gap in _core.shard(len(self.points), self.seeds, number, of)]
 
     def upto(self, seeds: int) -> Plan:
         """The same with the first so many seeds."""

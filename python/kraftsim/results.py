@@ -5,11 +5,15 @@ import html
 import json
 import os
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core, deprecated
+from .arguments import Duration, in_seconds
 from .scenarios import Scenario
 from .tables import Column, Table, Timeline
+
+if TYPE_CHECKING:
+    from matplotlib.axes import Axes
 
 
 class Interrupted(KeyboardInterrupt):
@@ -44,9 +48,12 @@ class Run:
         run.samples("commit_latency")  every value of a metric
     """
 
+    _shuffle_ties = False  # in a run that an earlier release pickled
+
     def __init__(self, scenario: Scenario, result: str, reproduce: str, tables: list[tuple[str, str, list[Column]]],
-                 told: str, events: str = "") -> None:
+                 told: str, events: str = "", *, shuffle_ties: bool = False) -> None:
         self.scenario = scenario
+        self._shuffle_ties = shuffle_ties
         self._result = result
         self._reproduce = reproduce
         self._told = told
@@ -62,7 +69,7 @@ class Run:
         return json.loads(self._result)
 
     @property
-    def coordination(self) -> str:
+    def coordination(self) -> Literal["kraft", "zookeeper", "migration"]:
         """"kraft" or "zookeeper"."""
         return self._facts["coordination"]
 
@@ -72,7 +79,7 @@ class Run:
         return int(self.to_dict()["seed"])
 
     @property
-    def verdict(self) -> str:
+    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
         """"held", "violated" or "inconclusive"."""
         return self._facts["verdict"]
 
@@ -160,24 +167,32 @@ class Run:
         """Every event, with its cause. Raises AttributeError unless the run was started with `trace=True`."""
         return self.timeline.trace
 
-    def plot(self, from_s: float | None = None, to_s: float | None = None, *, width: float = 7.0) -> Any:
+    def plot(self, from_s: Duration | None = None, to_s: Duration | None = None, *, width: float = 7.0) -> Axes:
         """Draws the run on one time axis: each node's role, when it was down, paused or fenced, the faults, and what
         clients could not do.
 
-        from_s, to_s: the part to show, in seconds of the scenario's clock; by default from the first fault until the
-        cluster works again. width: of the picture in inches; 7 fits two columns of a paper, 3.4 fits one.
+        from_s, to_s: the part to show, in seconds or as "11s" or a timedelta; by default from the first fault until
+        the cluster works again. width: of the picture in inches; 7 fits two columns of a paper, 3.4 fits one.
 
         A broker is drawn only if something happened to it. Returns the Matplotlib Axes that show the nodes; its `figure`
         also has the Axes with the clients' operations. Raises ImportError if Matplotlib is not installed; ValueError if
         `to_s` is not after `from_s`.
         """
         from .plots import plot_run
-        return plot_run(self, from_s, to_s, width)
+        return plot_run(self, in_seconds("from_s", from_s), in_seconds("to_s", to_s), width)
 
     def to_html(self) -> str:
         """The run as one HTML page that needs nothing else; `kraftsim run --html` writes the same. With `trace=True` the
         run's events are in it, each with what caused it."""
         return _core.page(self.scenario._checked, self._result, self.reproduce, self._events)
+
+    def to_perfetto(self) -> str:
+        """A trace for ui.perfetto.dev, as `kraftsim run --format perfetto` prints it. The run is repeated for it."""
+        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, True)
+
+    def to_openmetrics(self) -> str:
+        """Kafka's metrics, as `kraftsim run --format openmetrics` prints them. The run is repeated for them."""
+        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, False)
 
     def show(self, height: int = 700) -> Shown:
         """The page in a notebook's cell, so many pixels high: the story, and a picture to look around in."""
@@ -188,7 +203,7 @@ class Run:
         """A shell command that makes this run again."""
         if not os.path.basename(self.scenario.path).startswith("<"):
             return self._reproduce
-        ties = " --shuffle-ties" * self._reproduce.endswith(" --shuffle-ties")
+        ties = " --shuffle-ties" * self._shuffle_ties
         return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{ties} <<'END'\n"
                 f"{self.scenario.text}END")
 
