@@ -54,6 +54,7 @@ using SampleRow = std::tuple<std::uint64_t, std::size_t, std::int64_t, bool>;
 std::vector<std::pair<bool, std::string>> caveat_texts(const std::vector<CaveatRow>& rows, const std::string& label,
                                                        std::uint64_t runs) {
   std::vector<report::Caveat> caveats;
+  caveats.reserve(rows.size());
   for (const auto& [seed, name, text, is_loss, amount] : rows) {
     caveats.push_back({is_loss, name, text, amount > 0 ? std::optional(amount) : std::nullopt, seed});
   }
@@ -66,6 +67,7 @@ std::vector<std::pair<bool, std::string>> caveat_texts(const std::vector<CaveatR
 
 std::vector<report::RolesHit> roles_from(const std::vector<RolesRow>& rows) {
   std::vector<report::RolesHit> hits;
+  hits.reserve(rows.size());
   for (const auto& [seed, fault, times, broker, dedicated, active] : rows) {
     hits.push_back({static_cast<std::size_t>(fault), times, broker, dedicated, active});
   }

@@ -155,10 +155,10 @@ void expect_same_sweep(const std::string& path, const RunsHeader& found, const R
 /// read if they are there.
 std::vector<Point> points_to_report(const RunsHeader& header) {
   try {
-    if (header.scenario_hashes.empty()) return points_of(header.plan);
-  } catch (const scenario::ScenarioError&) {  // any other error is thrown again below
+    return points_of(header.plan, /*side_files=*/header.scenario_hashes.empty());
+  } catch (const scenario::ScenarioError&) {  // an error that is not about a side file is thrown again
+    return points_of(header.plan, /*side_files=*/false);
   }
-  return points_of(header.plan, /*side_files=*/false);
 }
 
 enum class LastLine : std::uint8_t { kComplete, kLacksLineBreak, kTruncated };

@@ -10,7 +10,7 @@
 namespace kraftsim::report {
 
 /// The same run in format 2. Throws std::exception if it does not have the layout of format 1.
-[[nodiscard]] scenario::Document from_format1(const scenario::Document& run);
+[[nodiscard]] scenario::Document from_format1(const scenario::Document& positional);
 /// The metrics and table columns that format 1 stores; see recorded_names().
 [[nodiscard]] std::vector<std::string> recorded_in_format1();
 

@@ -13,7 +13,7 @@ namespace kraftsim::report {
 /// `visit(object, each)` calls `each(name, member)` for every member.
 template <class Struct> struct KeptMembers;
 
-#define KRAFTSIM_VISIT_MEMBER(unused, object, member) each(BOOST_PP_STRINGIZE(member), object.member);
+#define KRAFTSIM_VISIT_MEMBER(unused, object, member) each(BOOST_PP_STRINGIZE(member), (object).member);
 #define KRAFTSIM_KEPT(Struct, ...)                                                                               \
   template <> struct KeptMembers<Struct> {                                                                       \
     static void expect_all_listed(const Struct& object) { [[maybe_unused]] const auto& [__VA_ARGS__] = object; } \

@@ -91,6 +91,7 @@ class ConfigWarner {
   void of_clients(const ObjectView& view) {
     if (!view.has("config")) return;
     std::vector<Configured> all;
+    all.reserve(scenario_.clusters.size());
     for (const cluster::ClusterSpec& spec : scenario_.clusters) {
       all.push_back({.spec = &spec,
                      .role = KeyRole::kClient,

@@ -43,7 +43,8 @@ void warn_of_expectation(const ObjectView& root, const ObjectView& expected, Pro
     expected.wrong(problems, "metric", fmt::format("'{}' is a deprecated name of '{}'", name, metric->name));
   }
   const bool per_fault = metric->per == "failover" || metric->per == "fencing";
-  if (expected.has("over") || !(metric->per == "run" || (per_fault && !repeats_faults(root)))) return;
+  const bool has_one_sample = metric->per == "run" || (per_fault && !repeats_faults(root));
+  if (expected.has("over") || !has_one_sample) return;
   for (const Field& field : object_type("expectation").fields) {
     if (!expected.has(field.name) || !parse_quantile_name(field.name)) continue;
     expected.wrong(problems, field.name,

@@ -10,6 +10,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -92,8 +93,8 @@ int check_main(const Arguments& arguments) {
       const auto warnings = read(file).warnings;
       std::ranges::for_each(warnings, report);
       if (json || flag(arguments, "quiet")) continue;
-      const std::size_t many = warnings.size();
-      print(file + ": good" + (many == 0 ? "" : fmt::format(", with {} warning{}", many, many == 1 ? "" : "s")) + "\n");
+      const std::string count = support::plural(std::ssize(warnings), "warning", "warnings");
+      print(file + ": good" + (warnings.empty() ? "" : ", with " + count) + "\n");
     } catch (const scenario::ScenarioError& error) {
       std::ranges::for_each(error.diagnostics(), report);
     }

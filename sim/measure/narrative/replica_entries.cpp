@@ -159,7 +159,7 @@ std::vector<Reason> registration_reasons(const Facts& facts, const std::vector<N
 
 std::string lost_metadata_text(const MetadataLoss& loss) {
   const cluster::MetadataLost& what = loss.what;
-  const std::string records = plural(what.records, "committed metadata record", "committed metadata records");
+  std::string records = plural(what.records, "committed metadata record", "committed metadata records");
   if (what.topics == 0 && what.partitions == 0) return records;
   if (what.topics == 0) return records + ", including " + plural(what.partitions, "partition", "partitions");
   const std::string topics = topics_text(what.topics, what.partitions);

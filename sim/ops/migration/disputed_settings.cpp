@@ -64,7 +64,7 @@ std::string mark_disputed(const std::string& text, const std::vector<std::string
     }
     if (!is_disputed) continue;
     if (is_own_certificate(key)) {
-      line = "# differs between the brokers; use this node's own:\n" + line;
+      line.insert(0, "# differs between the brokers; use this node's own:\n");
       continue;
     }
     marked += "# the brokers disagree; choose the value:\n";

@@ -68,6 +68,7 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const GridCo
   table.row(names);
   for (const Summary& summary : sides) {
     std::vector<std::string> cells;
+    cells.reserve(summary.side->point.size());
     for (const PointValue& value : summary.side->point) cells.push_back(value.value);
     if (both) cells.push_back(title(summary.side->coordination));
     for (const GridColumn& column : shown) {
@@ -92,6 +93,7 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const GridCo
 std::string grid_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {
   constexpr std::size_t kColumnsPerTable = 3;
   std::vector<GridColumn> columns;
+  columns.reserve(facts.metrics.size());
   for (const measure::Metric* metric : facts.metrics) columns.push_back({metric, metric->name});
   if (columns.empty()) columns = default_grid_columns(sides);
   std::string text = heading("Point by point", paint);
