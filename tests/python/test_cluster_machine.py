@@ -26,6 +26,7 @@ def test_it_holds(repository):
     assert done.returncode == 0, done.stdout
 
 
+@pytest.mark.long
 def test_it_finds_a_planted_bug(repository):
     module = repository / "build/mutants/modules" / BUG
     if not module.exists():

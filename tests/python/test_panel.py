@@ -54,6 +54,7 @@ def test_other_cells_and_mistakes_are_seen(leader_killed):
     assert panel.told["time_ns"] == 3_000_000_000
 
 
+@pytest.mark.long
 def test_the_cell_in_a_browser(tmp_path, leader_killed):
     browser = shutil.which("chromium")
     if browser is None or not (ROOT / "build/web-tools/node_modules").exists():
