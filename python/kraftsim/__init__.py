@@ -11,8 +11,8 @@
 
 A run is a function of (scenario, coordination, seed): the same three give the same run, to the byte, here and on the
 command line. What a file says under "replay", its seed and shuffled ties, is used by `replay` and `diff`, not by
-`run` and `sweep`. All durations are integer nanoseconds of simulated time, and all times count from the scenario's time 0.
-Every function releases the GIL while it simulates, and Ctrl-C ends it with KeyboardInterrupt.
+`run` and `sweep`. All durations are integer nanoseconds of simulated time, and all times count from the scenario's
+time 0. Every function releases the GIL while it simulates, and Ctrl-C ends it with KeyboardInterrupt.
 """
 from ._core import VERSION as __version__
 from ._core import Column

@@ -143,7 +143,7 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
 
 
 def styles_of(lines: list[Line]) -> list[Any]:
-    """Each line's own style. If two would share one, because the sweep has more sides than styles, they are taken in turn."""
+    """Each line's own style. If a sweep has so many sides that two lines would share one, styles go in turn."""
     own = [STYLES[line.style % len(STYLES)] for line in lines]
     return own if len(set(own)) == len(own) else list(STYLES)
 

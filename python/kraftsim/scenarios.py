@@ -116,7 +116,9 @@ def _appended(text: str | bytes, settings: tuple[tuple[str, str], ...], pointer:
     if not pointer.endswith("/-"):
         return pointer, value
     length = _core.list_length(text, settings, pointer[:-2])
-    return (pointer[:-2], f"[{value}]") if length == 0 else (pointer if length is None else f"{pointer[:-1]}{length}", value)
+    if length is None:
+        return pointer, value
+    return (f"{pointer[:-1]}{length}", value) if length else (pointer[:-2], f"[{value}]")
 
 
 Source = Union[Scenario, Mapping[str, Any], str, "os.PathLike[str]"]

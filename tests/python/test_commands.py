@@ -22,7 +22,12 @@ SMALL: dict[str, Any] = {
     "cluster": {"brokers": {"count": 1}},
     "faults": [{"at": "1s", "crash": {"node": "active_controller"}}],
 }
-QUIET = SMALL | {"duration": "1h", "faults": []}
+# Few events per simulated hour, because tuning simulates many hours.
+IDLE = {
+    "controllers": {"count": 1, "config": {"metadata.max.idle.interval.ms": 0}},
+    "brokers": {"count": 1},
+}
+QUIET = SMALL | {"duration": "1h", "cluster": IDLE, "faults": []}
 
 
 @pytest.fixture
