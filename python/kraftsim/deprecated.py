@@ -51,8 +51,8 @@ def column(timeline: Timeline, metric: str) -> Column:
 def _run_numbers(sweep: Sweep, table: Table) -> list[int]:
     """For each row of the table, the row of its run in `sweep.runs`."""
     names = [*sweep.plan.points[0].labels, "coordination", "seed"]
-    rows = {key: row for row, key in enumerate(zip(*(sweep.runs[name] for name in names)))}
-    return [rows[key] for key in zip(*(table[name] for name in names))]
+    rows = {key: row for row, key in enumerate(zip(*(sweep.runs[name] for name in names), strict=True))}
+    return [rows[key] for key in zip(*(table[name] for name in names), strict=True)]
 
 
 def _run_column(numbers: list[int]) -> Column:
@@ -72,7 +72,7 @@ def operations(sweep: Sweep) -> Table:
     _warn("Sweep.operations", "Sweep.timeline.operations")
     table = sweep.timeline.operations
     latency = table["operation_latency"]
-    runs = [run for run, value in zip(_run_numbers(sweep, table), latency) if value is not None]
+    runs = [run for run, value in zip(_run_numbers(sweep, table), latency, strict=True) if value is not None]
     return Table("operations", table.what, [_run_column(runs), latency.drop_missing()])
 
 

@@ -48,7 +48,9 @@ class Side:
             row[1:]
             for table in self._tables
             if table.name == name
-            for row in zip(table["coordination"], table["seed"], *(table[key] for key in table if key.startswith("_")))
+            for row in zip(
+                table["coordination"], table["seed"], *(table[key] for key in table if key.startswith("_")), strict=True
+            )
             if row[0] == self.coordination
         ]
 

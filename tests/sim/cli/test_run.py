@@ -78,6 +78,7 @@ def test_a_page_holds_the_result_and_needs_nothing_else(tmp_path):
     assert not re.search(r"(src|href)=|https?://", text)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("chromium"), reason="Chromium is not installed")
 def test_a_browser_shows_the_page(tmp_path, write):
     page = tmp_path / "run.html"
