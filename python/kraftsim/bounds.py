@@ -1,4 +1,4 @@
-"""Lower bounds. Where an outage had not ended with its run, a metric's column `NAME_at_least` holds its length so far."""
+"""Lower bounds. If an outage had not ended with its run, the column `NAME_at_least` holds its length so far."""
 
 from __future__ import annotations
 
