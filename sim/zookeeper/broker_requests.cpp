@@ -21,6 +21,8 @@ constexpr Duration kAlterPartitionBackoff = std::chrono::milliseconds(50);  // A
 
 void Broker::take_request(Time now, NodeId from, const ControllerRequest& request, Effects& fx) {
   if (is_closing()) return;
+  // A broker in KRaft mode does not accept these requests, so they must not reach its next incarnation.
+  if (life_ == Life::kDown && restart_at_ == kNever) return;
   if (!has_started()) {
     // Kafka opens its listeners after the registration, and the controller retries until then.
     early_.emplace_back(from, request);
