@@ -5,13 +5,12 @@ import os
 import pickle
 import signal
 import subprocess
-import threading
-import _thread
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
 from multiprocessing import get_context
 
 import pytest
+from interrupts import interrupt_until_partial_result
 
 import kraftsim
 from kraftsim import precision
@@ -57,7 +56,7 @@ def test_a_row_can_be_run_again(whole):
 def test_names_that_are_taken_are_written_out(scenario):
     sweep = kraftsim.sweep(scenario, "1", grid={"/cluster/controllers/count": [3], "/cluster/brokers/count": [1, 2]})
     assert list(sweep.runs)[:2] == ["/cluster/controllers/count", "/cluster/brokers/count"]
-    with pytest.raises(ValueError, match="give a list of values"):
+    with pytest.raises(ValueError, match="expected a list of values"):
         kraftsim.sweep(scenario, "1", grid={"/duration": "5s"})
 
 
@@ -118,10 +117,9 @@ def test_dask_does_a_killed_workers_seeds_again(scenario):
 
 
 def test_an_interrupted_sweep_goes_on(scenario):
-    threading.Timer(0.4, _thread.interrupt_main).start()
-    with pytest.raises(kraftsim.Interrupted, match="runs are done") as stopped:
-        kraftsim.sweep(scenario, "1-100000")
-    part = stopped.value.result
+    stopped = interrupt_until_partial_result(lambda: kraftsim.sweep(scenario, "1-100000"), accept=len)
+    assert "runs are done" in str(stopped)
+    part = stopped.result
     assert 0 < len(part) < 100000 and part.missing
     seeds = f"1-{len(part)}"
     assert part.digest == kraftsim.sweep(scenario, seeds).digest

@@ -6,6 +6,7 @@ import threading
 import _thread
 
 import pytest
+from interrupts import interrupt_until_partial_result
 
 import kraftsim
 
@@ -55,11 +56,8 @@ def test_ctrl_c_keeps_the_smallest_so_far(leader_killed):
     threading.Timer(0.5, _thread.interrupt_main).start()
     with pytest.raises(KeyboardInterrupt):
         kraftsim.shrink(slow)
-    threading.Timer(1.0, _thread.interrupt_main).start()
-    with pytest.raises(kraftsim.Interrupted, match="shrunk so far") as stopped:
-        while True:
-            kraftsim.shrink(SPLIT, seed=80)
-    assert stopped.value.result.run.verdict == "violated"
+    stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=80))
+    assert "shrunk so far" in str(stopped) and stopped.result.run.verdict == "violated"
 
 
 def test_materialise(leader_killed):

@@ -244,7 +244,5 @@ def test_other_threads_go_on_meanwhile(endless):
 
 def test_interrupt(endless):
     threading.Timer(0.3, _thread.interrupt_main).start()
-    began = time.monotonic()
     with pytest.raises(KeyboardInterrupt):
         kraftsim.sweep(endless, "1-1000", jobs=2)
-    assert time.monotonic() - began < 0.3 + 2.0

@@ -25,9 +25,16 @@ def kraftsim(*arguments: str | Path, **environment: str) -> subprocess.Completed
                           env=os.environ | environment, timeout=300)
 
 
+def cpu_seconds(pid: int) -> float:
+    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
 def interrupt(arguments: list[str], after: float) -> tuple[int, str, str]:
+    """Sends Ctrl-C after so many seconds of CPU time, which a busy machine does not shorten."""
     process = subprocess.Popen([BIN, *arguments], cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    time.sleep(after)
+    while process.poll() is None and cpu_seconds(process.pid) < after:
+        time.sleep(0.05)
     process.send_signal(signal.SIGINT)
     out, err = process.communicate(timeout=120)
     return process.returncode, out, err
