@@ -165,7 +165,7 @@ if(KRAFTSIM_TESTS)
          DESTINATION ${PROJECT_BINARY_DIR}/kafka_metadata)
   endforeach()
 endif()
-kraftsim_tests(interop LABELS interop MODULES sim/ops/import sim/run
+kraftsim_tests(interop LABELS interop MODULES sim/ops/import sim/ops/migration sim/run
                DEFINE KRAFTSIM_REAL_FILES="${PROJECT_BINARY_DIR}/kafka_metadata")
 if(KRAFTSIM_TESTS)
   add_executable(interop_controller tests/interop/controller/main.cpp tests/interop/controller/disk.cpp

@@ -16,6 +16,7 @@
 #include "sim/report/trace/openmetrics.hpp"
 #include "sim/report/trace/perfetto.hpp"
 #include "sim/report/tuning.hpp"
+#include "sim/support/machine/input_registry.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::python {
@@ -116,6 +117,7 @@ py::tuple explain_seeds(const ScenarioPtr& source, const std::vector<SeedStretch
 }
 
 py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, const OptionalText& out) {
+  scenario::forget_inputs();
   const auto checkpoint = std::filesystem::path(out.value_or("")).replace_extension(".checkpoint");
   const tools::ImportOptions options{.anonymous = anonymise, .checkpoint = out ? checkpoint.filename().string() : ""};
   const tools::Imported imported =
@@ -135,6 +137,7 @@ py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, co
 
 py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, const OptionalText& gc_log,
                             const std::string& unit, const std::string& base) {
+  scenario::forget_inputs();
   const tools::CalibrateOptions options{
       .round_trips = rtt, .syncs = fsync, .gc_log = gc_log, .unit = unit, .base = base};
   const tools::Calibrated found = away_from_python([&](Going) { return tools::calibrate(options); }, [] {});

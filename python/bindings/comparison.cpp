@@ -35,7 +35,7 @@ ValuesJson encode_means(const report::MetricMeans& means) {
   const auto is_recorded = [&](const std::optional<measure::RunValue>& value) {
     return value && !value->open && value->mean == means.recorded;
   };
-  const ValuesJson recorded = means.recorded ? ValuesJson(*means.recorded) : ValuesJson();
+  ValuesJson recorded = means.recorded ? ValuesJson(*means.recorded) : ValuesJson();
   if (is_recorded(means.observed) && is_recorded(means.compared)) return recorded;
   return ValuesJson::array({encode(means.observed), encode(means.compared), recorded});
 }
@@ -125,7 +125,7 @@ py::tuple compare_sides(const std::vector<SideData>& data, const Analysis& analy
   const report::Comparison comparison = analyse(DecodedSides(data), analysis);
   py::list findings;
   for (const report::Versus& versus : comparison.versus) {
-    findings.append(py::make_tuple(versus.metric->name, versus.side, judged_for_python(versus.judged),
+    findings.append(py::make_tuple(versus.metric->name, versus.side, judged_for_python(versus.judged.known()),
                                    versus.judged.baseline_open, versus.judged.design_open));
   }
   py::list outcomes;

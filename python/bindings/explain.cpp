@@ -15,11 +15,13 @@ namespace {
 
 namespace py = pybind11;
 
-py::tuple explain(const std::string& text, const std::string& path, std::uint64_t seed,
+py::tuple explain(const std::string& text, const std::string& path, std::optional<std::uint64_t> stated_seed,
                   const std::optional<std::string>& coordination, const std::optional<std::string>& what,
                   const std::optional<std::int64_t>& at_ns, const std::optional<std::string>& metric,
                   std::uint64_t lucks, int jobs) {
   const scenario::Scenario scenario = scenario::read_text(text, path);
+  const std::uint64_t seed = stated_seed.value_or(scenario.replay.seed);
+  const bool shuffle_ties = !stated_seed && scenario.replay.shuffle_ties;
   scenario::Document document = scenario::Document::parse(text);
   const std::string chosen = line(choose(scenario, coordination));
   document["coordination"] = chosen;
@@ -33,11 +35,12 @@ py::tuple explain(const std::string& text, const std::string& path, std::uint64_
                                  {.seed = seed,
                                   .lucks = lucks,
                                   .jobs = jobs,
+                                  .shuffle_ties = shuffle_ties,
                                   .keep_going = [&] { return going.load(); }});
       },
       [] {}, stopped);
-  const std::string command =
-      fmt::format("kraftsim run {} --seed {} --coordination {}", scenario::shell_word(path), seed, chosen);
+  const std::string command = fmt::format("kraftsim run {} --seed {} --coordination {}{}", scenario::shell_word(path),
+                                          seed, chosen, shuffle_ties ? " --shuffle-ties" : "");
   return py::make_tuple(report::explanation_text(found, command, {}),
                         report::explanation_json(report::this_build(), scenario, found), exception_of(stopped));
 }

@@ -97,7 +97,7 @@ scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordinati
 
 const measure::Metric& metric_named(const std::string& name) {
   const measure::Metric* metric = measure::find_metric(name);
-  if (metric == nullptr) throw py::key_error(name);
+  if (metric == nullptr) throw py::key_error("unknown metric '" + name + "'; kraftsim.metrics() lists them");
   return *metric;
 }
 

@@ -18,8 +18,8 @@ def nanoseconds(name: str, duration: Duration, unit_ns: int = 1) -> int:
     """Converts the argument `name`. A bare number counts units of `unit_ns`."""
     if isinstance(duration, str):
         return _core.nanoseconds(duration)
-    if isinstance(duration, timedelta):
-        return duration // timedelta(microseconds=1) * 1000
+    if isinstance(text := plain(duration), str):
+        return _core.nanoseconds(text)
     unit = "nanoseconds" if unit_ns == 1 else "seconds"
     error = f'{name}: expected a duration such as "10.5s", a timedelta or a number of {unit}, got {duration!r}'
     if not isinstance(duration, numbers.Real):
@@ -38,9 +38,29 @@ def in_seconds(name: str, duration: Duration | None) -> float | None:
 
 
 def plain(value: Any) -> Any:
-    """Replaces NumPy's scalars and arrays with Python's numbers and lists, at any depth."""
+    """Replaces NumPy's scalars and arrays with Python's numbers and lists, at any depth, and a timedelta with
+    the text that a scenario has for it."""
+    if isinstance(value, timedelta):
+        return _duration_text(value // timedelta(microseconds=1) * 1000)
+    if getattr(getattr(value, "dtype", None), "kind", "") == "m":
+        nanos = value.astype("timedelta64[ns]").astype("int64").tolist()
+        return [plain(one) for one in value] if isinstance(nanos, list) else _duration_text(nanos)
     if isinstance(value, Mapping):
         return {key: plain(item) for key, item in value.items()}
     if type(value) in (list, tuple):
         return type(value)(plain(item) for item in value)
-    return plain(value.tolist()) if hasattr(value, "tolist") else value
+    if not hasattr(value, "tolist"):
+        return value
+    return _whole(value.tolist())
+
+
+def _whole(value: Any) -> Any:
+    """`np.linspace(500, 1000, 3)` has whole numbers as floats, which an integer setting would refuse."""
+    if isinstance(value, list):
+        return [_whole(item) for item in value]
+    return int(value) if isinstance(value, float) and value.is_integer() else plain(value)
+
+
+def _duration_text(nanos: int) -> str:
+    unit, size = next(unit for unit in (("s", SECOND_NS), ("ms", 10**6), ("us", 1000), ("ns", 1)) if nanos % unit[1] == 0)
+    return f"{nanos // size}{unit}"

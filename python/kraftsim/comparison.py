@@ -129,7 +129,7 @@ class Comparison:
                          [judged[0] for _, judged in rows]),
             _core.column("unit", "", "of the numbers that follow", [units[metric] for (metric, _), _ in rows]),
             *(_core.column(column, "", what, [None if judged[i] is None else round(judged[i]) for _, judged in rows])
-              for i, column, what in ((2, "difference", "design minus first, on average"),
+              for i, column, what in ((2, "difference", "design minus first, on average; missing if both sides have lower bounds"),
                                       (3, "low", "lower bound of its 95 % interval"), (4, "high", "upper bound"))),
             _core.column("wins_percent", "", "seeds in which the design did better; ties count half",
                          [None if judged[5] is None else round(100 * judged[5]) for _, judged in rows]),
@@ -207,6 +207,10 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     `sweep` raises.
     """
     a = load(a)
+    if not find > 0:
+        raise ValueError(f"find: expected a positive fraction such as 0.1, got {find!r}")
+    if isinstance(b, Mapping) and not b:
+        raise ValueError("b: expected a scenario or several by name, got an empty mapping")
     designs: dict[str, tuple[Scenario, str | None]]
     if b is None:
         if len(a.coordination) != 2 or coordination:

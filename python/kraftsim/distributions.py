@@ -112,8 +112,8 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
+    table = sweep.timeline.table_of(metric)
     scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
-    table = next(table for table in sweep.timeline.values() if metric in table)
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:
         if name not in sides:

@@ -6,6 +6,7 @@ from typing import Any
 
 from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
+from .plan import checked
 from .results import Interrupted
 from .scenarios import Source, load_for
 from .simulate import checked_jobs
@@ -33,14 +34,15 @@ class Explanation:
         return f"<explanation: {self.answer or 'no cause found'}>"
 
 
-def explain(scenario: Source, seed: int = 1, *, what: str | None = None, at: Duration | None = None,
+def explain(scenario: Source, seed: int | None = None, *, what: str | None = None, at: Duration | None = None,
             metric: str | None = None, coordination: str | None = None, lucks: int = 20,
             jobs: int | None = None) -> Explanation:
     """Tells why something happened in a run, and shows it by running the scenario again without each fault.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
 
-    scenario: what `load` accepts. seed: of the run. coordination: "kraft" or "zookeeper"; None: the first that the
+    scenario: what `load` accepts. seed: of the run; None: the run in the scenario's "replay", or seed 1.
+    coordination: "kraft" or "zookeeper"; None: the first that the
     scenario names. What is explained: the broken promise, or what was missing for longest; with `at` what was going on
     then ("11s", a timedelta or seconds), with `what` an entry of the story of that kind ("controller_lost"), with
     `metric` its worst value. lucks: with so many other seeds everything is tried. jobs: threads; None: one for each CPU.
@@ -50,6 +52,7 @@ def explain(scenario: Source, seed: int = 1, *, what: str | None = None, at: Dur
     """
     scenario = load_for(scenario, coordination)
     at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
+    seed = None if seed is None else checked(seed)
     text, result, stopped = _core.explain(
         scenario.text, scenario.path, seed, coordination, what, at_ns, metric, lucks, checked_jobs(jobs))
     found = Explanation(text, result)

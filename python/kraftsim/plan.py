@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import json
 import re
+import numbers
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -39,10 +40,11 @@ class Plan:
     def __init__(self, scenario: Scenario, grid: Grid | None, seeds: Iterable[int] | str, coordination: str | None) -> None:
         self.scenario, self.coordination = scenario, coordination
         self.simulator = _core.SIMULATOR
-        self.grid = {pointer: plain(list(values)) for pointer, values in (grid or {}).items()}
+        self.grid = {pointer: plain(list(values)) if isinstance(values, Iterable) else []
+                     for pointer, values in (grid or {}).items()}
         for pointer, values in self.grid.items():
             if isinstance(grid[pointer], (str, Mapping)) or not values:
-                raise ValueError(f"grid {pointer}: give a list of values, [3, 5]")
+                raise ValueError(f"grid {pointer}: expected a list of values such as [3, 5], got {grid[pointer]!r}")
         self.stretches = list(stretches(seeds))
         self.seeds = sum(last - first + 1 for first, last in self.stretches)
         if not self.seeds:
@@ -143,6 +145,8 @@ def stretches(seeds: Iterable[int] | str) -> Iterator[Stretch]:
 
 def checked(seed: int) -> int:
     """The seed. Raises ValueError for one out of range."""
+    if not isinstance(seed, numbers.Integral):
+        raise TypeError(f"seed: expected an integer, got {seed!r}")
     if not 0 <= seed < 2**64:
         raise ValueError(f"seed {seed}: it must be from 0 to 2**64 - 1")
     return seed

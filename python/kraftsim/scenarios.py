@@ -146,6 +146,8 @@ def load(source: Source) -> Scenario:
 def load_for(source: Source, coordination: str | None) -> Scenario:
     """`load`, with this coordination added if the scenario does not name it, as `--coordination` allows."""
     scenario = load(source)
+    if not isinstance(coordination, str | None):
+        raise TypeError(f'coordination: expected "kraft", "zookeeper" or "migration", got {coordination!r}')
     if coordination in ("kraft", "zookeeper", "migration") and coordination not in scenario.coordination:
         return scenario.with_({"/coordination": [coordination, *scenario.coordination]})
     return scenario

@@ -32,7 +32,7 @@ class _Nodes(dict[str, Node]):
     def __missing__(self, key: str) -> Node:
         node = self.get(key)
         if node is None:
-            raise KeyError(key)
+            raise KeyError(f"{key!r}; the nodes are {', '.join(self)}")
         return node
 
     def __contains__(self, key: object) -> bool:

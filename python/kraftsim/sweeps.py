@@ -211,7 +211,7 @@ class Sweep:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
         for name in where:
             if name not in names[:-1]:
-                raise KeyError(name)
+                raise KeyError(f"'{name}'; this sweep has {', '.join(names[:-1])}")
             if where[name] not in (there := list(dict.fromkeys(self.runs[name]))):
                 raise ValueError(f"{name} is {' or '.join(map(repr, there))} in this sweep, never {where[name]!r}")
         runs: dict[tuple[Any, ...], list[Any]] = {key: [] for key in zip(*(self.runs[name] for name in names))}

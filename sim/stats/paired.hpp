@@ -60,6 +60,13 @@ struct Judged {
   std::uint64_t baseline_open = 0;  // as in Pairs
   std::uint64_t design_open = 0;
   [[nodiscard]] bool has_lower_bounds() const { return baseline_open + design_open > 0; }
+  /// Without the figures that lower bounds leave unknown.
+  [[nodiscard]] Judged known() const {
+    Judged result = *this;
+    if (has_lower_bounds()) result.better.reset();
+    if (baseline_open > 0 && design_open > 0) result.difference.reset();
+    return result;
+  }
 };
 
 struct Judgement {

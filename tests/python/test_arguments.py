@@ -104,3 +104,38 @@ def test_declared_tables_and_arrays() -> None:
     assert set(kraftsim.Timeline.__annotations__) == set(timeline)
     assert timeline.runs["events"].__array__().tolist() == list(timeline.runs["events"])
     assert numpy.asarray(timeline.runs["verdict"]).tolist() == ["held"]
+
+
+@pytest.mark.parametrize("duration", [timedelta(milliseconds=2500), numpy.timedelta64(2500, "ms")])
+def test_a_timedelta_is_a_duration_in_scenarios_and_faults(duration) -> None:
+    assert kraftsim.load(SMALL).with_({"/duration": duration}).duration_ns == 2_500_000_000
+    assert kraftsim.sweep(SMALL, "1", grid={"/duration": numpy.array([duration])}).grid == {"/duration": ["2500ms"]}
+    simulation = kraftsim.Simulation(SMALL)
+    simulation.inject({"pause": {"node": "broker 1", "for": duration}})
+    assert simulation.scenario.to_dict()["faults"][-1]["pause"]["for"] == "2500ms"
+    assert simulation.run_until(duration) and simulation.time_ns == 2_500_000_000
+    with pytest.raises(ValueError, match="negative"):
+        simulation.run_until(-duration)
+
+
+def test_a_grid_accepts_whole_floats_from_numpy() -> None:
+    assert list(kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.linspace(3, 5, 2)}).runs["count"]) == [3, 5]
+
+
+@pytest.mark.parametrize(
+    ("call", "error", "text"),
+    [
+        (lambda: kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.int64(3)}), ValueError, "expected a list"),
+        (lambda: kraftsim.sweep(SMALL, "1").samples("commit_latency", count=3), KeyError, "has coordination"),
+        (lambda: kraftsim.sweep(SMALL, "1").plot("latency"), KeyError, "did you mean"),
+        (lambda: kraftsim.explain_sweep(SMALL, "1", metric="absent"), KeyError, "unknown metric"),
+        (lambda: kraftsim.Simulation(SMALL).nodes["broker 9"], KeyError, "broker 2"),
+        (lambda: kraftsim.run(SMALL, "3"), TypeError, "expected an integer"),
+        (lambda: kraftsim.run(SMALL, coordination=["kraft"]), TypeError, "coordination: expected"),
+        (lambda: kraftsim.compare(SMALL, {}), ValueError, "empty mapping"),
+        (lambda: kraftsim.compare(BOTH, find=-1), ValueError, "positive fraction"),
+    ],
+)
+def test_an_invalid_argument_is_explained(call, error, text) -> None:
+    with pytest.raises(error, match=text):
+        call()

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
-import signal
 import subprocess
-import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import kraftsim
 import pytest
+from interrupts import interrupt_until_partial_result
 
 Cli = Callable[..., str]
 SMALL: dict[str, Any] = {
@@ -57,6 +55,8 @@ def test_replay_and_its_trace(cli: Cli) -> None:
     run, outcome, digest_changed = kraftsim.replay("saved.json")
     assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {outcome}\n")
     assert digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
+    explained = json.loads(cli("explain", "saved.json", "--lucks", "1", "--format", "json"))
+    assert kraftsim.explain("saved.json", lucks=1).to_dict() == explained
     options = ["run", "saved.json", "--seed", "9", "--shuffle-ties", "--format"]
     assert run.to_perfetto() == cli(*options, "perfetto")
     assert run.to_openmetrics() == cli(*options, "openmetrics")
@@ -80,6 +80,9 @@ def test_import_cluster(cli: Cli) -> None:
     imported = kraftsim.import_cluster(disk, anonymise=True, out="ours/c.json")
     ours, theirs = ({file.name: file.read_bytes() for file in Path(name).iterdir()} for name in ("ours", "theirs"))
     assert ours == theirs and imported.scenario == kraftsim.load("theirs/c.json")
+    assert kraftsim.import_cluster(disk, anonymise=True, out="ours/c.json").scenario == imported.scenario
+    with pytest.raises(OSError, match="overwrite the input"):
+        kraftsim.import_cluster("ours/c.checkpoint", out="ours/c.json")
     with pytest.raises(OSError, match="absent"):
         kraftsim.import_cluster("absent")
 
@@ -128,10 +131,8 @@ def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
         kraftsim.tune(QUIET, "1/year")
     with pytest.raises(ValueError, match="<dict>: "):
         kraftsim.tune(SMALL)
-    threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
-    with pytest.raises(kraftsim.Interrupted) as raised:
-        kraftsim.tune(QUIET, "1/week")
-    assert raised.value.result.to_dict()["interrupted"] and raised.value.result.settings is None
+    tuning = interrupt_until_partial_result(lambda: kraftsim.tune(QUIET, "1/week")).result
+    assert tuning.to_dict()["interrupted"] and tuning.settings is None
 
 
 def test_a_comparison_has_a_line_for_each_design() -> None:

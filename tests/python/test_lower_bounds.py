@@ -135,6 +135,13 @@ def test_compare_concludes_only_what_holds_for_every_true_value(
     }
 
 
+def test_a_difference_of_two_lower_bounds_is_missing() -> None:
+    scenario = kraftsim.load(NO_QUORUM)
+    findings = kraftsim.compare(scenario, scenario.with_({"/duration": "20s"}), "1-2").findings.to_dicts()
+    [row] = [row for row in findings if row["metric"] == "unavailable_controller"]
+    assert [row[key] for key in ("difference", "low", "high", "wins_percent")] == [None] * 4
+
+
 def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
     done = cli(
         "compare", "--seeds", "1-2", "--set", "/duration=20s", "--metric", "unavailable_controller", scenario=NO_QUORUM

@@ -427,7 +427,7 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
   }
   Json findings = Json::array();
   for (const Versus& versus : comparison.versus) {
-    const measure::Judged& judged = versus.judged;
+    const measure::Judged judged = versus.judged.known();
     const auto rounded = [&](double measure::Estimate::*what) {
       return judged.difference ? mean_json(*judged.difference.*what) : Json();
     };

@@ -381,7 +381,7 @@ function storyOf(run, picture) {
 }
 
 function tableOf(columns, rows) {
-  return element("div", {className: "wide"}, element("table", {},
+  return element("div", {className: "wide", tabIndex: 0}, element("table", {},
       element("thead", {}, element("tr", {}, ...["", ...columns].map((name) => element("th", {scope: "col"}, name)))),
       element("tbody", {}, ...rows.map(([name, ...cells]) => element("tr", {}, element("th", {scope: "row"}, name),
           ...cells.map((cell) => element("td", {}, cell)))))));
@@ -503,7 +503,7 @@ function tellComparison({baseline, findings, to_be_weighed, outcomes, also_diffe
     ...also_different.map(({design, what, baseline: there, here}) => `${design} also differs: ${what} ${here} instead of ${there}.`),
     ...limits.map(({design, limit, kept}) => `Limit ${limit} for ${design}: ${kept === null ? "not decided" : kept ? "kept" : "broken"}.`),
   ];
-  return element("div", {className: "wide", id: "comparison"},
+  return element("div", {className: "wide", tabIndex: 0, id: "comparison"},
       tableOf([`against ${baseline}`, "difference of the means", "95 % interval", "does better in"], rows),
       ...notes.map((note) => element("p", {}, note)));
 }

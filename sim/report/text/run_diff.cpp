@@ -69,7 +69,7 @@ std::string replay_outcome_text(const scenario::Scenario& scenario, const scenar
     if (told.invariant.empty()) return line(run.verdict) + why;
     return fmt::format("{}{}; it no longer breaks {}", line(run.verdict), why, told.invariant);
   }
-  const std::string broken = fmt::format("breaks {}", *run.invariant);
+  std::string broken = fmt::format("breaks {}", *run.invariant);
   if (told.invariant.empty()) return broken;
   if (told.invariant != *run.invariant) return fmt::format("{}, where it broke {}", broken, told.invariant);
   return broken + (told.digest == kraft::hex(run.digest) ? " again, in the same run to the byte" : " again");

@@ -45,6 +45,12 @@ void register_input_directory(const fs::path& path, DirectoryUse use) {
   input_registry().directories.emplace(std::pair(canonical, use), path);
 }
 
+void forget_inputs() {
+  const std::lock_guard lock(input_registry().mutex);
+  input_registry().files.clear();
+  input_registry().directories.clear();
+}
+
 std::optional<ProtectingInput> input_protecting(const fs::path& target) {
   std::error_code error;
   const bool exists = fs::is_regular_file(target, error);

@@ -9,6 +9,8 @@ namespace kraftsim::scenario {
 
 /// Ignores anything but regular files.
 void register_input_file(const std::filesystem::path& path);
+/// Starts a new command in a process that runs several, such as a Python interpreter.
+void forget_inputs();
 
 struct ProtectingInput {
   std::filesystem::path path;  // as it was read
