@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from . import _core
 from .bounds import observed
 from .plots import SPELLED, TEXT, duration, pyplot, text_width
+from .tables import known_metric
 
 if TYPE_CHECKING:
     import numpy
@@ -67,7 +68,7 @@ def plot_designs(designs: Mapping[str, Sweep], metric: str, axes: Any) -> Any:
 
 def unit_of(metric: str) -> tuple[str, str]:
     """The unit, and what has one value of the metric. Raises KeyError."""
-    return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[metric]
+    return {name: (unit, per) for name, unit, per, *_ in _core.metrics()}[known_metric(metric)]
 
 
 def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, fewer: str) -> Any:
@@ -112,8 +113,8 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
-    table = sweep.timeline.table_of(metric)
     scale = 1e9 if unit_of(metric)[0].endswith("ns") else 1
+    table = next(table for table in sweep.timeline.values() if metric in table)
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:
         if name not in sides:

@@ -150,12 +150,18 @@ class Timeline(Mapping[str, Table]):
 
     def table_of(self, metric: str) -> Table:
         """The table that has a metric. Raises KeyError for an unknown metric."""
-        known = [name for name, *_ in _core.metrics()]
-        if metric not in known:
-            like = [name for name in known if metric in name] or get_close_matches(metric, known)
-            hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
-            raise KeyError(f"there is no metric '{metric}': {hint}")
+        known_metric(metric)
         return next(table for table in self.values() if metric in table)
+
+
+def known_metric(metric: str) -> str:
+    """Returns the name. Raises KeyError, with similar names, for an unknown metric."""
+    known = [name for name, *_ in _core.metrics()]
+    if metric not in known:
+        like = [name for name in known if metric in name] or get_close_matches(metric, known)
+        hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
+        raise KeyError(f"there is no metric '{metric}': {hint}")
+    return metric
 
 
 def together(tables: Sequence[Table]) -> Table:

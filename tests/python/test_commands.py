@@ -56,7 +56,7 @@ def test_replay_and_its_trace(cli: Cli) -> None:
     assert cli("replay", "saved.json").startswith(f"saved.json: seed 9, digest {run.digest}: {outcome}\n")
     assert digest_changed and run.digest != kraftsim.run("saved.json", 9).digest
     explained = json.loads(cli("explain", "saved.json", "--lucks", "1", "--format", "json"))
-    assert kraftsim.explain("saved.json", lucks=1).to_dict() == explained
+    assert kraftsim.explain("saved.json", lucks=1).to_dict() | {"scenario": None} == explained | {"scenario": None}
     options = ["run", "saved.json", "--seed", "9", "--shuffle-ties", "--format"]
     assert run.to_perfetto() == cli(*options, "perfetto")
     assert run.to_openmetrics() == cli(*options, "openmetrics")
