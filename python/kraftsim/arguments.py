@@ -62,5 +62,7 @@ def _whole(value: Any) -> Any:
 
 
 def _duration_text(nanos: int) -> str:
-    unit, size = next(unit for unit in (("s", SECOND_NS), ("ms", 10**6), ("us", 1000), ("ns", 1)) if nanos % unit[1] == 0)
+    unit, size = next(
+        unit for unit in (("s", SECOND_NS), ("ms", 10**6), ("us", 1000), ("ns", 1)) if nanos % unit[1] == 0
+    )
     return f"{nanos // size}{unit}"

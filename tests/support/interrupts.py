@@ -7,7 +7,7 @@ import kraftsim
 
 
 def interrupt_until_partial_result(work, accept=lambda result: True):
-    """Returns the Interrupted that `work` raises. A Ctrl-C that arrives before there is a result is sent again, later."""
+    """Returns the Interrupted that `work` raises. A Ctrl-C that arrives before there is a result is repeated."""
     for attempt in range(20):
         try:
             threading.Timer(0.3 * 1.3**attempt, _thread.interrupt_main).start()
