@@ -45,7 +45,6 @@ enum class MigrationState : std::uint8_t {
   kKraftControllerToBrokerComm,
   kDualWrite,
 };
-inline constexpr int kMigrationStates = 9;
 [[nodiscard]] std::string line(MigrationState state);  // "DUAL_WRITE": Kafka's name
 
 struct MigrationConfig {
@@ -154,8 +153,6 @@ class MigrationDriver {
   /// those whose offset never will be (KRaftMigrationDriver.MetadataChangeEvent). None before dual write.
   [[nodiscard]] const std::optional<Offset>& reported() const { return reported_; }
   [[nodiscard]] const Ref<metadata::Image>& image() const { return image_; }
-  /// ZooKeeper's epoch of this controller; -1: it is not ZooKeeper's controller.
-  [[nodiscard]] std::int32_t zookeeper_epoch() const { return zookeeper_epoch_; }
 
  private:
   struct Step {

@@ -71,8 +71,6 @@ class ControlPlane {
   [[nodiscard]] virtual bool reads_wall_clock() const { return false; }
   /// Whether disks have contents here. If not, faults can at most wipe them.
   [[nodiscard]] virtual bool keeps_disk_contents() const { return false; }
-  /// Whether a crash can empty a disk.
-  [[nodiscard]] virtual bool can_wipe_disks() const { return keeps_disk_contents(); }
   /// Says what the crash that the world is about to be told of does to the node's disk.
   virtual void before_crash(NodeId, const CrashFault&) {}
   /// From now on the node's disk reports as synced what a power failure would take, or does so no longer.
