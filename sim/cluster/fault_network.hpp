@@ -1,5 +1,5 @@
 // Faults of the network: partitions of every shape, links that are cut, come and go, or work badly. TCP makes delay of
-// what a bad link does (ARCHITECTURE.md). fault.hpp says what each struct declares.
+// what a bad link does (docs/design.md). fault.hpp says what each struct declares.
 #pragma once
 
 #include <cstdint>
