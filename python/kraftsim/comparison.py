@@ -207,8 +207,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     `sweep` raises.
     """
     a = load(a)
-    if not find > 0:
-        raise ValueError(f"find: expected a positive fraction such as 0.1, got {find!r}")
+    if not find >= 0:
+        raise ValueError(f"find: expected a non-negative fraction such as 0.1, got {find!r}")
     if isinstance(b, Mapping) and not b:
         raise ValueError("b: expected a scenario or several by name, got an empty mapping")
     designs: dict[str, tuple[Scenario, str | None]]

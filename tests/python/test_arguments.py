@@ -133,9 +133,13 @@ def test_a_grid_accepts_whole_floats_from_numpy() -> None:
         (lambda: kraftsim.run(SMALL, "3"), TypeError, "expected an integer"),
         (lambda: kraftsim.run(SMALL, coordination=["kraft"]), TypeError, "coordination: expected"),
         (lambda: kraftsim.compare(SMALL, {}), ValueError, "empty mapping"),
-        (lambda: kraftsim.compare(BOTH, find=-1), ValueError, "positive fraction"),
+        (lambda: kraftsim.compare(BOTH, find=-1), ValueError, "non-negative fraction"),
     ],
 )
 def test_an_invalid_argument_is_explained(call, error, text) -> None:
     with pytest.raises(error, match=text):
         call()
+
+
+def test_compare_accepts_a_threshold_of_zero() -> None:
+    assert kraftsim.compare(SMALL, SMALL, "1-2", find=0)["controller_failover"].mean == 0
