@@ -19,6 +19,7 @@ namespace kraftsim::report {
 
 struct TextOptions {
   bool colour = false;
+  bool verbose = false;  // also print coverage markers and event counts
 };
 
 [[nodiscard]] std::string run_text(const Build& build, const scenario::Scenario& scenario,
