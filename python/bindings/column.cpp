@@ -229,12 +229,12 @@ py::object made(const std::string& name, const std::string& unit, const std::str
 
 /// One after the other, as columns of the same kind.
 py::object concat(const std::vector<Column>& columns) {
-  if (columns.empty()) throw py::value_error("there is nothing to put together");
+  if (columns.empty()) throw py::value_error("expected at least one column to concatenate");
   Data out = *columns.front().data;
   for (std::size_t i = 1; i < columns.size(); ++i) {
     const Data& next = *columns[i].data;
     if (next.name != out.name || next.values.index() != out.values.index()) {
-      throw py::value_error(fmt::format("'{}' and '{}' do not go together", out.name, next.name));
+      throw py::value_error(fmt::format("cannot concatenate columns '{}' and '{}'", out.name, next.name));
     }
     if (!out.valid.empty() || !next.valid.empty()) {
       out.valid.resize(out.size(), 1);
@@ -276,9 +276,9 @@ void bind_column(py::module_& module) {
   };
   py::class_<Column>(
       module, "Column",
-      "One column of a result, read-only: a sequence of int or str, with None where there is no value.\n\n"
-      "`numpy.asarray(column)` copies nothing; where values are missing it gives floating-point\n"
-      "numbers with NaN. polars, pandas, pyarrow and DuckDB take columns and tables through Arrow.")
+      "A read-only column of a result: a sequence of int or str, with None for missing values.\n\n"
+      "`numpy.asarray(column)` does not copy the data, unless values are missing: it then returns floats\n"
+      "with NaN. polars, pandas, pyarrow and DuckDB read columns and tables through Arrow.")
       .def("__len__", [](const Column& column) { return column.data->size(); })
       .def("__getitem__", &item, py::arg("index"))
       .def("__getitem__", &slice, py::arg("rows"))
@@ -295,18 +295,18 @@ void bind_column(py::module_& module) {
           "__arrow_c_array__", [](const Column& column, const py::object&) { return arrow_array(column.data); },
           py::arg("requested_schema") = py::none())
       .def_property_readonly("name", text(&Data::name))
-      .def_property_readonly("unit", text(&Data::unit), "'ns' of simulated time, 'partition ns', 'count', or ''.")
-      .def_property_readonly("what", text(&Data::what), "Its meaning, in a few words.")
-      .def_property_readonly("dtype", &dtype, "'int64', 'uint64' or 'str'.")
+      .def_property_readonly("unit", text(&Data::unit), "The unit: 'ns' (simulated), 'partition ns', 'count' or ''.")
+      .def_property_readonly("what", text(&Data::what), "A short description of the column.")
+      .def_property_readonly("dtype", &dtype, "The data type: 'int64', 'uint64' or 'str'.")
       .def_property_readonly(
           "valid",
           [](const py::object& self) { return py::module_::import("kraftsim.deprecated").attr("valid")(self); },
           "Deprecated: use `to_masked` or `drop_missing`.")
-      .def("drop_missing", &drop_missing, "The same without the rows that have no value.")
+      .def("drop_missing", &drop_missing, "Returns the column without its missing values.")
       .def("to_masked", &to_masked,
-           "A numpy.ma.MaskedArray of the integers, for those that a float would round (above 2**53).");
+           "Returns an integer numpy.ma.MaskedArray, exact even above 2**53, where a float would round.");
   py::class_<Numbers, Column>(module, "Numbers", py::buffer_protocol(),
-                              "A Column of numbers, which NumPy reads in place.")
+                              "A numeric Column that NumPy reads without copying.")
       .def(py::pickle([](const Numbers& column) { return state(column); }, &restored<Numbers>))
       .def_buffer(&buffer);
   module.attr("MISSING") = kMissingMarker;

@@ -18,7 +18,7 @@ namespace {
 
 PYBIND11_MODULE(_core, module) {
   kraft::set_check_handler(&throw_check_failure);
-  module.doc() = "The compiled half of kraftsim; import kraftsim instead.";
+  module.doc() = "The internal extension module of kraftsim; import kraftsim instead.";
   module.attr("VERSION") = kraftsim::report::this_build().version;
   module.attr("SIMULATOR") = kraftsim::report::simulator_id();
   kraftsim::python::bind_column(module);

@@ -33,7 +33,7 @@ class Live {
             [] {})) {}
 
   [[nodiscard]] const Simulation& see() const {
-    if (busy_) throw std::runtime_error("this simulation is running, in another thread");
+    if (busy_) throw std::runtime_error("this simulation is already running in another thread");
     return simulation_;
   }
   [[nodiscard]] Simulation& take() { return const_cast<Simulation&>(std::as_const(*this).see()); }

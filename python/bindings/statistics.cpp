@@ -25,7 +25,7 @@ measure::SamplesByRun samples_by_run(const ObservedByRun& runs) {
 
 double checked_quantile(double quantile) {
   if (quantile > 0 && quantile < 1) return quantile;
-  throw py::value_error(fmt::format("quantile {}: it must be between 0 and 1; the median is 0.5", quantile));
+  throw py::value_error(fmt::format("quantile: expected a value between 0 and 1, such as 0.5, got {}", quantile));
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ scenario::Coordination named(const std::string& coordination) {
   for (const auto each : {kKraft, kZookeeper}) {
     if (line(each) == coordination) return each;
   }
-  throw py::value_error("coordination: \"kraft\" or \"zookeeper\", not \"" + coordination + "\"");
+  throw py::value_error("coordination: expected \"kraft\" or \"zookeeper\", got '" + coordination + "'");
 }
 
 py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::optional<double>& seconds,

@@ -1,18 +1,19 @@
-"""kraftsim: a deterministic simulator of Kafka's control plane.
+"""kraftsim is a deterministic discrete-event simulator of Kafka's control plane.
 
     import kraftsim
-    run = kraftsim.run("scenarios/demo.json", seed=7, coordination="kraft")
-    run.summary                                     # what clients went through, in one sentence
-    run.timeline.roles.to_pandas()                  # who was follower, candidate, leader, and when
+    run = kraftsim.run("demo", seed=7, coordination="kraft")
+    run.summary                                     # the client-visible impact
+    run.timeline.roles.to_pandas()                  # the role of each node over time
 
-    sweep = kraftsim.sweep("scenarios/demo.json", seeds=range(1, 101), coordination="kraft")
+    sweep = kraftsim.sweep("demo", seeds=range(1, 101), coordination="kraft")
     numpy.median(sweep.samples("controller_failover"))
     sweep.failovers.to_pandas()
 
-A run is a function of (scenario, coordination, seed): the same three give the same run, to the byte, here and on the
-command line. What a file says under "replay", its seed and shuffled ties, is used by `replay` and `diff`, not by
-`run` and `sweep`. All durations are integer nanoseconds of simulated time, and all times count from the scenario's
-time 0. Every function releases the GIL while it simulates, and Ctrl-C ends it with KeyboardInterrupt.
+The scenario, the metadata mode (`coordination`) and the seed determine a run exactly, in Python and on the command
+line. `replay` and `diff` use the seed and tie order in a scenario's "replay" section; `run` and `sweep` ignore them.
+
+Durations in results are integer nanoseconds of simulated time, and times are relative to the scenario's time 0.
+Functions release the GIL while they simulate, and Ctrl-C interrupts them with KeyboardInterrupt.
 """
 from ._core import VERSION as __version__
 from ._core import Column
@@ -29,10 +30,10 @@ from .simulation import Node, Simulation
 from .swarms import Swarm, swarm
 from .sweeps import Sweep, Unfinished, merge
 from .tables import Table, Timeline
-from .testing import NotHeld, check
+from .testing import CheckFailed, NotHeld, check
 
 __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "Interrupted", "Metric", "Node", "NotHeld",
            "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep", "Table", "Timeline", "Unfinished",
            "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep",
            "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report", "RunDiff", "Tuning", "calibrate", "diff",
-           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune"]
+           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune", "CheckFailed"]

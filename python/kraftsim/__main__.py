@@ -1,4 +1,4 @@
-"""`python -m kraftsim`: the command `kraftsim`, also where the folder that pip put it into is not on PATH."""
+"""`python -m kraftsim` runs the `kraftsim` command, even if its directory is not on PATH."""
 import os
 import sys
 import sysconfig
@@ -6,14 +6,14 @@ from pathlib import Path
 
 
 def main() -> None:
-    """Becomes the command. Exits with 1 if it is not installed beside this package."""
+    """Replaces this process with the command. Exits with 1 if the command is not installed with this package."""
     folders = [sysconfig.get_path("scripts"), sysconfig.get_path("scripts", sysconfig.get_preferred_scheme("user")),
                Path(__file__).parents[1] / "bin"]  # the last is where `pip install --target` puts it
     for folder in folders:
         program = os.path.join(folder, "kraftsim")
         if os.access(program, os.X_OK):
             os.execv(program, [program, *sys.argv[1:]])
-    sys.exit("kraftsim: the command is in none of " + ", ".join(map(str, folders)))
+    sys.exit("kraftsim: cannot find the kraftsim executable; searched " + ", ".join(map(str, folders)))
 
 
 if __name__ == "__main__":

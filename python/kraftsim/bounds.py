@@ -35,7 +35,7 @@ def warn_of_lower_bounds(table: Mapping[str, Column], metric: str, stacklevel: i
     name = at_least_name(metric)
     if name in table and (count := len(table[name].drop_missing())):
         warnings.warn(
-            f"{count} of {len(table[name])} values of {metric} are only lower bounds, so they are too small or missing "
-            f"here; see the column {name}",
+            f"{count} of {len(table[name])} values of {metric} are only lower bounds and are underestimated or omitted "
+            f"in this result; see the column {name}",
             stacklevel=stacklevel + 1,
         )

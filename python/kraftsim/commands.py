@@ -25,7 +25,7 @@ class Report:
         self._text, self._result = text, result
 
     def to_dict(self) -> dict[str, Any]:
-        """The object that the command prints with `--format json`."""
+        """Returns the object that the command prints with `--format json`."""
         result: dict[str, Any] = json.loads(self._result)
         return result
 
@@ -38,7 +38,7 @@ class Tuning(Report):
 
     @property
     def settings(self) -> dict[str, Any] | None:
-        """The chosen timeouts, as `Scenario.with_` takes them; None if no timeout meets the target."""
+        """The chosen timeouts, in the form that `Scenario.with_` accepts, or None if no timeout meets the target."""
         result = self.to_dict()
         return dict(result["fresh"]["settings"]) if result["chosen_ns"] and result["fresh"] else None
 
@@ -51,7 +51,7 @@ class MigrationPlan(Report):
         self._markdown = markdown
 
     def to_markdown(self) -> str:
-        """The plan as `--format markdown` prints it."""
+        """Returns the plan as Markdown, as `--format markdown` prints it."""
         return self._markdown
 
     _repr_markdown_ = to_markdown
@@ -62,7 +62,7 @@ class RunDiff(NamedTuple):
 
     same: bool
     first_difference: int | None  #: the row of `Run.trace`; None if the traces are equal
-    text: str  #: the events around it, as `kraftsim diff` prints them
+    text: str  #: the events around the difference, as `kraftsim diff` prints them
 
 
 class Replay(NamedTuple):
@@ -99,10 +99,11 @@ def tune(
 ) -> Tuning:
     """Finds the lowest timeouts that meet a false-failover target, as `kraftsim tune` does.
 
-    false_failovers: the target, from "1/week" to "60/hour". metric: settings are ranked by their effect on it.
+    - false_failovers: the highest acceptable rate, from "1/week" to "60/hour".
+    - metric: settings are ranked by their effect on this metric.
 
     Raises ValueError if the scenario's faults stop early or kill a node, and KeyError for an unknown metric. Ctrl-C
-    raises Interrupted, whose `result` is the tuning so far.
+    raises Interrupted with the partial result.
     """
     loaded = load_for(scenario, coordination)
     text, result, stopped = _core.tune(
@@ -123,8 +124,9 @@ def diff(
 ) -> RunDiff:
     """Finds the first event at which two runs differ, as `kraftsim diff` does.
 
-    against: the scenario of the second run; None: the same one. seed: None: the seed in each scenario's "replay", or 1.
-    against_seed: the seed of the second run, if it differs.
+    - against: the scenario of the second run. Default: the same scenario.
+    - seed: the seed of both runs. Default: the seed in each scenario's "replay" section, or 1.
+    - against_seed: a different seed for the second run.
     """
     first = load_for(scenario, coordination)
     second = first if against is None else load_for(against, coordination)
@@ -135,7 +137,7 @@ def diff(
 
 
 def replay(scenario: Source, *, trace: bool = False) -> Replay:
-    """Repeats the run that a scenario was saved for, with the seed and tie order in its "replay"."""
+    """Reproduces a saved run, using the seed and tie order in the scenario's "replay" section."""
     loaded = load(scenario)
     run, outcome, change = _core.replay(loaded._checked, trace)
     return Replay(Run(loaded, *run, shuffle_ties=loaded._checked.replay_shuffles_ties), outcome, bool(change))
@@ -149,13 +151,14 @@ def explain_sweep(
     coordination: str | None = None,
     jobs: int | None = None,
 ) -> Report:
-    """Runs many seeds and reports what the worst 1 % have in common, as `kraftsim explain sweep` does.
+    """Runs many seeds and reports what the worst 1 % of runs have in common, as `kraftsim explain sweep` does.
 
-    metric: ranks the runs; None: the kind of outage that lasted longest. Raises KeyError for an unknown metric.
+    `metric` ranks the runs; the default is the type of outage that lasted longest. Raises KeyError for an unknown
+    metric.
     """
     ranges = list(stretches(seeds))
     if not ranges:
-        raise ValueError("no seeds")
+        raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
     loaded = load_for(scenario, coordination)
     return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
 
@@ -163,10 +166,13 @@ def explain_sweep(
 def import_cluster(
     path: FilePath, *more: FilePath, anonymise: bool = False, out: FilePath | None = None
 ) -> ImportedCluster:
-    """Makes a scenario from the metadata directories and configuration files of a cluster, as `kraftsim import` does.
+    """Creates a scenario from a cluster's metadata directories and configuration files, as `kraftsim import` does.
 
-    anonymise: omit the names of topics, racks and hosts. out: a .json file for the scenario; the cluster's topics go
-    into a .checkpoint beside it, and replaced files are backed up. Raises OSError if a file cannot be used.
+    - anonymise: omit the names of topics, racks and hosts.
+    - out: a .json file for the scenario. The cluster's topics are written to a .checkpoint file next to it. Existing
+      files are backed up.
+
+    Raises OSError if a file cannot be used.
     """
     target = _json_path(out)
     text, notes, problems = _core.import_cluster([os.fspath(one) for one in (path, *more)], anonymise, target)
@@ -182,10 +188,14 @@ def calibrate(
     base: str = "lan",
     out: FilePath | None = None,
 ) -> Calibration:
-    """Makes a profile from the output of ping and fio and from a GC log, as `kraftsim calibrate` does.
+    """Creates a profile from ping output, fio output and a GC log, as `kraftsim calibrate` does.
 
-    unit: of numbers that have none. base: the built-in profile that supplies everything else. out: a .json file for the
-    profile. Raises OSError if a file cannot be used, and ValueError for an invalid argument.
+    - rtt, fsync, gc_log: the input files. At least one is required.
+    - unit: the unit of input values that do not specify one.
+    - base: the built-in profile that supplies all other values.
+    - out: a .json file for the profile.
+
+    Raises OSError if a file cannot be used, and ValueError for an invalid argument.
     """
     round_trips, syncs, pauses = (None if one is None else os.fspath(one) for one in (rtt, fsync, gc_log))
     if round_trips is None and syncs is None and pauses is None:
@@ -210,8 +220,9 @@ def plan_migration(
 ) -> MigrationPlan:
     """Plans a migration from ZooKeeper to KRaft, as `kraftsim plan migration` does.
 
-    path, more: ZooKeeper's data directory or a scenario file, and the brokers' configuration files. seeds: of the runs
-    that give each step its duration; None: no runs. restart: a node's restart time (a number is seconds), or a range.
+    - path, more: ZooKeeper's data directory or a scenario file, and the brokers' configuration files.
+    - seeds: the seeds of the runs that estimate each step's duration. None skips these runs.
+    - restart: the time to restart a node (a number is seconds), or a range such as "10s-30s".
 
     Raises OSError if a file cannot be used, and ValueError for an invalid argument. Warns if some runs do not pass.
     """

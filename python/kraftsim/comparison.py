@@ -1,4 +1,4 @@
-"""Designs under the same seeds, so that their differences are paired."""
+"""Paired comparison of configurations that run with the same seeds."""
 from __future__ import annotations
 
 import html
@@ -21,19 +21,21 @@ if TYPE_CHECKING:
 
 
 class Difference(NamedTuple):
-    """How one metric differs between a design and the first one: design minus first, over the seeds that both have."""
+    """The paired difference in one metric: variant minus baseline, over the seeds in which both have a value."""
 
     metric: str
-    unit: str            #: as `kraftsim.metrics` has it
-    pairs: int           #: seeds in which both designs have a value
-    mean: float | None   #: of the differences; a run counts with the mean of its values; None: fewer than two pairs
-    low: float | None    #: bounds of its 95 % interval
-    high: float | None
-    ks: float | None     #: Kolmogorov and Smirnov's distance between the values of all runs: 0 alike, 1 apart
+    unit: str            #: the metric's unit; see `kraftsim.metrics`
+    pairs: int           #: the number of seeds in which both configurations have a value
+    mean: float | None   #: the mean difference between per-run means; None with fewer than two pairs
+    low: float | None    #: the lower bound of the 95 % confidence interval
+    high: float | None   #: the upper bound of the 95 % confidence interval
+    ks: float | None     #: the Kolmogorov-Smirnov distance over all runs: 0 is identical, 1 is no overlap
 
     @property
     def exact(self) -> bool:
-        """False if a design has only a lower bound in some runs. The numbers then do not tell which design is better."""
+        """False if either configuration has only a lower bound in some runs. The values then do not show which
+        configuration is better.
+        """
         return True
 
 
@@ -49,23 +51,25 @@ class _InexactDifference(Difference):
 
 
 class Comparison:
-    """Sweeps of several designs, by name, and how they differ from the first.
+    """The result of `compare`: a sweep for each configuration, and the differences from the first, the baseline.
 
-        comparison.findings.to_pandas()                     what clients feel: better, worse, alike or open
-        comparison["controller_failover"]                   the Difference of one metric, of the second design
-        comparison["controller_failover", "five"]           of the design with that name
-        comparison.differences.to_pandas()                  of all metrics that have values
-        comparison.outcomes.to_pandas()                     in how many runs there was a failover at all
-        assert comparison.within("unavailable_controller", 0.1)     for CI: the second design is worse by 10 % at most
+        comparison.findings.to_pandas()              better, worse, equivalent or inconclusive, by metric
+        comparison["controller_failover"]            the Difference in one metric, for the first variant
+        comparison["controller_failover", "five"]    the same for the variant named "five"
+        comparison.differences.to_pandas()           the differences in all metrics that have values
+        comparison.outcomes.to_pandas()              the number of runs with and without a failover
+        assert comparison.within("unavailable_controller", 0.1)    the first variant is at most 10 % worse
+
+    `designs` maps the name of each configuration to its sweep.
     """
 
     def __init__(self, designs: Mapping[str, Sweep], matters: float = 0.1, looks: Iterable[tuple[int, float]] = (),
                  last: bool = True) -> None:
         self.designs = dict(designs)
-        self.a, self.b = [*self.designs.values()][:2]  #: the first two
+        self.a, self.b = [*self.designs.values()][:2]  #: the sweeps of the baseline and the first variant
         self.matters = matters
         self._analysis = (matters, [*looks], last)
-        #: `looks`: after how many seeds it was looked at, and which share of what was wanted was known then
+        #: `looks`: the interim analyses, each as the number of seeds and the information fraction
         self._findings, self._outcomes, self.looks, self.enough, self._error = _core.compare(
             [*map(self._data, self.designs)], self._analysis)
         self._differences: dict[str, dict[str, tuple[int, float | None, float | None, float | None, int]]] = {}
@@ -85,9 +89,13 @@ class Comparison:
         return kind(metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
 
     def within(self, metric: str, share: float, design: str | None = None) -> bool | None:
-        """Whether a design (None: the second) is worse than the first by at most this share of the first one's mean, as
-        `kraftsim compare --limit` judges it. None: the 95 % interval allows both, or so far it is with fewer than 20 seeds,
-        and more would tell; or a value is only a lower bound. Raises KeyError if there is no such metric or design."""
+        """Checks that a variant is worse than the baseline by at most the fraction `share` of the baseline's mean, as
+        `kraftsim compare --limit` does.
+
+        `design` names the variant; the default is the first one. Returns None if the result is inconclusive: the 95 %
+        confidence interval includes the limit, a variant that is within the limit so far has fewer than 20 seeds, or a
+        value is only a lower bound. Raises KeyError for an unknown metric or variant.
+        """
         name = design if design is not None else [*self.designs][1]
         return _core.within_limit(self._data(), self._data(name), metric, share, self._error)
 
@@ -96,52 +104,63 @@ class Comparison:
 
     @property
     def caveats(self) -> list[str]:
-        """Sentences on lost records or metadata, then on behaviour that the runs depend on and the model lacks."""
+        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
         return sides.caveats(self._sides())
 
     @property
     def different_roles(self) -> list[str]:
-        """A sentence for each fault that hits other roles in a design than in the first, such as a dedicated controller
-        in one and a broker in the other. Such a comparison is not like for like."""
+        """A warning for each fault that affects different roles in a variant and in the baseline, such as a dedicated
+        controller in one and a broker in the other. Such a comparison is not like for like.
+        """
         (baseline_name, baseline), *others = self._sides()
         return [text for name, side in others for text in baseline.different_roles(baseline_name, side, name)]
 
     @cached_property
     def outcomes(self) -> Table:
-        """A row for each design: its runs by how they ended for the controller. A run without a failover is none of 0 s."""
-        return Table("outcomes", "how the runs of each design ended for the controller", [
-            _core.column("design", "", "its name", [*self.designs]),
+        """One row per configuration, with its number of runs by failover outcome. A run without a failover is not
+        counted as a failover of 0 s.
+        """
+        return Table("outcomes", "the number of runs by failover outcome, for each configuration", [
+            _core.column("design", "", "the configuration's name", [*self.designs]),
             *(_core.column(column, "", what, [row[i] for row in self._outcomes])
-              for i, column, what in ((0, "failovers", "runs with a failover, and it was over"),
-                                      (1, "none", "runs in which nobody had to take over"),
-                                      (2, "unfinished", "runs at whose end no controller could act")))])
+              for i, column, what in ((0, "failovers", "runs with a completed failover"),
+                                      (1, "none", "runs without a failover"),
+                                      (2, "unfinished", "runs that ended with no active controller")))])
 
     @cached_property
     def findings(self) -> Table:
-        """A row for each design and each metric that clients feel: whether it is better than the first design. All rows
-        together are wrong in at most 5 % of comparisons (Holm 1979)."""
+        """One row per variant and client-visible metric, with the finding relative to the baseline.
+
+        The column `finding` is "better", "worse", "alike" (equivalent) or "open" (inconclusive). The family-wise error
+        rate over all rows is at most 5 % (Holm 1979).
+        """
         units = {name: unit for name, unit, *_ in _core.metrics()}
         rows = [((metric, [*self.designs][side]), judged) for metric, side, judged, *_ in self._findings]
-        return Table("findings", "what is shown of each design against the first", [
-            _core.column("design", "", "its name", [name for (_, name), _ in rows]),
-            _core.column("metric", "", "what is compared", [metric for (metric, _), _ in rows]),
-            _core.column("finding", "", "better, worse, alike (closer than what matters) or open",
+        return Table("findings", "each variant compared with the baseline", [
+            _core.column("design", "", "the variant's name", [name for (_, name), _ in rows]),
+            _core.column("metric", "", "the metric's name", [metric for (metric, _), _ in rows]),
+            _core.column("finding", "", "better, worse, alike (equivalent) or open (inconclusive)",
                          [judged[0] for _, judged in rows]),
-            _core.column("unit", "", "of the numbers that follow", [units[metric] for (metric, _), _ in rows]),
+            _core.column("unit", "", "the unit of the difference", [units[metric] for (metric, _), _ in rows]),
             *(_core.column(column, "", what, [None if judged[i] is None else round(judged[i]) for _, judged in rows])
-              for i, column, what in ((2, "difference", "design minus first, on average; missing if both sides have lower bounds"),
-                                      (3, "low", "lower bound of its 95 % interval"), (4, "high", "upper bound"))),
-            _core.column("wins_percent", "", "seeds in which the design did better; ties count half",
+              for i, column, what in ((2, "difference", "mean of variant minus baseline; missing if both have lower "
+                                                        "bounds"),
+                                      (3, "low", "lower bound of the 95 % confidence interval"),
+                                      (4, "high", "upper bound of the 95 % confidence interval"))),
+            _core.column("wins_percent", "", "percentage of seeds in which the variant was better; ties count half",
                          [None if judged[5] is None else round(100 * judged[5]) for _, judged in rows]),
             _core.column("pairs", "", "seeds in which both have a value", [judged[1] for _, judged in rows]),
-            _core.column("pairs_wanted", "", "after which a difference that matters is found in four of five comparisons",
+            _core.column("pairs_wanted", "", "pairs needed to detect a relevant difference with 80 % power",
                          [judged[6] for _, judged in rows]),
-            *(_core.column(f"{side}_open", "", f"pairs in which the {side} has only a lower bound",
-                           [row[i] for row in self._findings]) for i, side in ((3, "baseline"), (4, "design")))])
+            *(_core.column(f"{side}_open", "", f"pairs in which the {role} has only a lower bound",
+                           [row[i] for row in self._findings])
+              for i, side, role in ((3, "baseline", "baseline"), (4, "design", "variant")))])
 
     @cached_property
     def differences(self) -> Table:
-        """A row for each metric that the first two designs have: medians, and the mean difference with its interval."""
+        """One row per metric that the baseline and the first variant both have: their medians, and the mean difference
+        with its confidence interval.
+        """
         rows = [self[name] for name, *_ in _core.metrics()]
         rows = [row for row in rows if row.mean is not None]
         medians = {name: [side.interval(row.metric) for row in rows] for name, side in (("a", self.a), ("b", self.b))}
@@ -149,27 +168,27 @@ class Comparison:
         def rounded(name: str, what: str, values: Iterable[float | None]) -> _core.Column:
             return _core.column(name, "", what, [None if value is None else round(value) for value in values])
 
-        return Table("differences", "b minus a, over pairs of runs with the same seed", [
-            _core.column("metric", "", "what is compared", [row.metric for row in rows]),
-            _core.column("unit", "", "of all numbers in the row", [row.unit for row in rows]),
-            rounded("a", "its median on the one side", [median.value for median in medians["a"]]),
-            rounded("b", "its median on the other", [median.value for median in medians["b"]]),
+        return Table("differences", "variant (b) minus baseline (a), over pairs of runs with the same seed", [
+            _core.column("metric", "", "the metric's name", [row.metric for row in rows]),
+            _core.column("unit", "", "the unit of the medians and the difference", [row.unit for row in rows]),
+            rounded("a", "the baseline's median", [median.value for median in medians["a"]]),
+            rounded("b", "the variant's median", [median.value for median in medians["b"]]),
             rounded("pairs", "seeds in which both have a value", [row.pairs for row in rows]),
-            rounded("difference", "b minus a, on average", [row.mean for row in rows]),
-            rounded("low", "lower bound of its 95 % interval", [row.low for row in rows]),
-            rounded("high", "upper bound", [row.high for row in rows]),
-            rounded("exact", "0 if a side has only a lower bound in some runs", [row.exact for row in rows]),
+            rounded("difference", "mean of variant minus baseline", [row.mean for row in rows]),
+            rounded("low", "lower bound of the 95 % confidence interval", [row.low for row in rows]),
+            rounded("high", "upper bound of the 95 % confidence interval", [row.high for row in rows]),
+            rounded("exact", "0 if either has only a lower bound in some runs", [row.exact for row in rows]),
             *(rounded(f"{name}_at_least", f"{name}, if it is only a lower bound",
                       [median.value if median.lower_bound else None for median in some])
               for name, some in medians.items())])
 
     def plot(self, metric: str = "unavailable_controller", *, ax: Axes | None = None) -> Axes:
-        """Draws the distribution of a metric with a line for each design; see `Sweep.plot`."""
+        """Plots the distribution of a metric, with one line per configuration. See `Sweep.plot`."""
         from .distributions import plot_designs
         return plot_designs(self.designs, metric, ax)
 
     def to_html(self) -> str:
-        """The HTML report that `kraftsim compare --html` writes: the findings, a dot for each run, and example runs."""
+        """Returns the HTML report that `kraftsim compare --html` writes: the findings, every run and example runs."""
         code = [f"kraftsim.run(comparison.designs[{name!r}].scenario, {{seed}}, coordination={side.coordination!r}).show()"
                 for name, side in self._sides()]
         notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
@@ -177,7 +196,7 @@ class Comparison:
         return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
 
     def show(self, height: int = 700) -> Shown:
-        """The HTML report in a notebook's cell. height: in pixels."""
+        """Displays the HTML report in a notebook cell, `height` pixels high."""
         return Shown(self.to_html(), height)
 
     def __repr__(self) -> str:
@@ -192,19 +211,22 @@ class Comparison:
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
             coordination: str | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None) -> Comparison:
-    """Compares designs with the first of them, as `kraftsim compare` does.
+    """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
-        kraftsim.compare("demo.json")["controller_failover"].mean
+        kraftsim.compare("demo")["controller_failover"].mean
         kraftsim.compare(scenario, scenario.with_({"/cluster/controllers/count": 5}), coordination="kraft")
-        kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5}), "hasty": ...})
+        kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5}), "seven": ...})
 
-    a: the baseline; what `load` accepts. b: the other design, or several by name. Without `b`, the two coordinations that
-    `a` names are compared. seeds: as for `sweep`; None: as many as it takes, 1,000 at most, until a difference of `find`, a
-    share of the mean, would be found in four of five comparisons. coordination: "kraft" or "zookeeper", for scenarios that
-    name both. The other arguments are those of `sweep`; `progress` counts each design for itself.
+    - a: the baseline, as any source that `load` accepts.
+    - b: a variant, or a mapping of names to variants. Default: compare the two metadata modes of `a`.
+    - seeds: as for `sweep`. Default: add seeds, up to 1,000, until a difference of `find` would be detected with 80 %
+      power.
+    - find: the smallest relevant difference, as a fraction of the mean.
+    - coordination: the metadata mode, "kraft" or "zookeeper", for scenarios that list both.
+    - jobs, executor, progress: as for `sweep`. `progress` counts each configuration separately.
 
-    Faults strike at random moments of the nodes' timers. Raises ValueError if there is nothing to compare with; and what
-    `sweep` raises.
+    Fault times are randomised relative to the nodes' timers. Raises ValueError if there is no variant, and any
+    exception that `sweep` raises.
     """
     a = load(a)
     if not find >= 0:
@@ -214,7 +236,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     designs: dict[str, tuple[Scenario, str | None]]
     if b is None:
         if len(a.coordination) != 2 or coordination:
-            raise ValueError(f"{a.name} has one side to compare: name a second scenario, or one with two coordinations")
+            raise ValueError(f"{a.name}: expected two configurations to compare; pass a variant as b, or a scenario "
+                             "with two metadata modes and no coordination argument")
         designs = {one: (a, one) for one in a.coordination}
     else:
         several = isinstance(b, Mapping) and "version" not in b  # which every scenario has
@@ -222,7 +245,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
         designs = {name: (one, coordination) for name, one in {"a": a, **others}.items()}
         for one, _ in designs.values():
             if len(one.coordination) > 1 and not coordination:
-                raise ValueError(f"{one.name} is for {' and '.join(one.coordination)}: choose one with coordination=")
+                raise ValueError(f"{one.name}: expected one metadata mode, got {' and '.join(one.coordination)}; "
+                                 "choose one with coordination=")
     designs = {name: (random_start(one), of) for name, (one, of) in designs.items()}
     deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)

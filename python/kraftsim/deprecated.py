@@ -56,7 +56,7 @@ def _run_numbers(sweep: Sweep, table: Table) -> list[int]:
 
 
 def _run_column(numbers: list[int]) -> Column:
-    return _core.column("run", "", "the row of its run in Sweep.runs", numbers)
+    return _core.column("run", "", "the run's row in Sweep.runs", numbers)
 
 
 def batches(sweep: Sweep) -> Table:

@@ -20,6 +20,9 @@ if TYPE_CHECKING:
 STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
     ("#e69f00", (0, (8, 2))), ("#56b4e9", (0, (3, 1, 1, 1))), ("black", (0, (1, 3))))
+METRIC_LABELS = {  # other metrics are labelled with their names
+    "unavailable_controller": "controller unavailability", "unavailable_changes": "metadata write unavailability",
+    "unavailable_partitions_longest": "longest partition outage", "operation_latency": "metadata operation latency"}
 
 
 class Line(NamedTuple):
@@ -77,12 +80,12 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     plt = pyplot()
     unit, per = unit_of(metric)
     if not lines:
-        raise ValueError(f"there is no {metric} in this sweep")
+        raise ValueError(f"this sweep has no values of {metric}")
     finite = numpy.concatenate([line.lowest().values for line in lines])
     finite = finite[numpy.isfinite(finite)]
     in_ms = unit == "ns" and finite.max() < 1
     if len(lines) > len(STYLES):
-        raise ValueError(f"{len(lines)} lines cannot be told apart; choose some of them, such as {fewer}")
+        raise ValueError(f"expected at most {len(STYLES)} lines, got {len(lines)}; select fewer, as in {fewer}")
     runs = f" in {lines[0].runs} runs" if len({line.runs for line in lines}) == 1 else ""
     with plt.rc_context({"font.size": TEXT, "axes.linewidth": 0.6, "xtick.major.width": 0.6, "ytick.major.width": 0.6}):
         if axes is None:
@@ -96,15 +99,15 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
         if in_ms:
             axes.xaxis.set_major_formatter(lambda value, _: f"{1000 * value:g}")
         shown_unit = {"ns": " (ms)" if in_ms else " (s)", "partition ns": " (partition s)"}.get(unit, "")
-        axes.set(ylim=(0, 1.02), xlabel=metric.replace("_", " ") + shown_unit,
-                 ylabel=f"share of {'batche' if per == 'batch' else per}s{runs}")
+        axes.set(ylim=(0, 1.02), xlabel=METRIC_LABELS.get(metric, metric.replace("_", " ")) + shown_unit,
+                 ylabel=f"fraction of {'batche' if per == 'batch' else per}s{runs}")
         if varied:
             axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)
         axes.spines[["top", "right"]].set_visible(False)
         for line, (colour, dashes) in zip(lines, styles_of(lines)):
             draw_line(axes, line, colour, dashes)
         axes.figure.draw_without_rendering()  # only now is known how large the axes are
-        never = "failed" if per == "operation" else "never"
+        never = "failed" if per == "operation" else "not reached"
         place_names(axes, lines, [says(line, unit, never, brief=len(lines) > 3, runs=not runs) for line in lines])
     return axes
 
@@ -118,7 +121,7 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:
         if name not in sides:
-            raise KeyError(f"'{name}'; this sweep has {', '.join(sides)}")
+            raise KeyError(f"expected one of the filters {', '.join(sides)}, got '{name}'")
     values: dict[tuple[Any, ...], list[float]] = {}
     seeds: dict[tuple[Any, ...], set[int]] = {}
     bounds: dict[tuple[Any, ...], list[float]] = {}
@@ -137,7 +140,7 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
     for (name, side), (other_name, other) in combinations(zip(names, kept), 2):
         if all(digests[side]) and digests[side] == digests[other]:
             warnings.warn(f"'{name}' and '{other_name}' have identical runs: the setting that distinguishes them has no "
-                          "effect there", stacklevel=4)
+                          "effect in this scenario", stacklevel=4)
     lines = [Line(name, numpy.sort(values[side]), len(seeds[side]), tuple(bounds.get(side, ())), [*digests].index(side))
              for name, side in zip(names, kept)]
     return lines, [sides[i] for i in varied if sides[i] != "coordination"]
@@ -183,10 +186,10 @@ def says(line: Line, unit: str, never: str, brief: bool, runs: bool) -> list[str
         return "> " * (value != line.quantile(share)) + (duration(value) if unit.endswith("ns") else f"{value:g}")
 
     missing = sum(math.isinf(value) for value in line.values) - len(line.bounds)
-    last = "p99" if len(line.values) >= 100 else "most"  # of fewer, the 99th percentile is the last one
+    last = "p99" if len(line.values) >= 100 else "max"  # of fewer, the 99th percentile is the last one
     facts = [shown(0.5)] if brief else [f"median {shown(0.5)}", f"{last} {shown(0.99)}"]
     facts += [f"{line.runs} runs"] * runs + [f"{missing} {never}"] * bool(missing)
-    facts += [f"{len(line.bounds)} not ended"] * bool(line.bounds)
+    facts += [f"{len(line.bounds)} unfinished"] * bool(line.bounds)
     name = [line.name] * bool(line.name)
     return ["\n".join([*name, ", ".join(facts)]), "\n".join([*name, *facts])]
 

@@ -32,7 +32,7 @@ class ExecutorError(RuntimeError):
 def work(version: str, scenario: Scenario, seeds: list[Stretch], coordination: str | None) -> list[Any]:
     """One unit, in a worker."""
     if version != _BUILD:
-        raise RuntimeError(f"the worker has kraftsim {_BUILD}, and this side {version}: they must be the same")
+        raise RuntimeError(f"expected kraftsim {version} on the worker, got {_BUILD}; install the same build there")
     frames, stopped = _core.sweep(scenario._checked, seeds, 1, coordination, None)
     if stopped:
         raise stopped
@@ -52,7 +52,7 @@ def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tel
             future = executor.submit(work, _BUILD, plan.points[unit.point].scenario, plan.some(unit),
                                      plan.coordination)
         except Exception as error:
-            raise ExecutorError(f"the executor takes no more work: {error!r}") from error
+            raise ExecutorError(f"the executor rejected a task: {error!r}") from error
         under_way[future] = unit, attempt
         future.add_done_callback(ended.put)
 

@@ -1,4 +1,4 @@
-"""Why something happened in a run."""
+"""Root-cause analysis of a run."""
 from __future__ import annotations
 
 import json
@@ -11,20 +11,22 @@ from .results import Interrupted
 from .scenarios import Source, load_for
 from .simulate import checked_jobs
 
+_DEFAULT_RERUNS = 20
+
 
 class Explanation:
-    """Which faults, settings or bad luck something needed. `str()` of it, or `print`, has it in words."""
+    """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report."""
 
     def __init__(self, text: str, result: str) -> None:
         self._text, self._result = text, result
 
     @property
     def answer(self) -> str:
-        """The causes in one sentence; empty if none was found."""
+        """The causes in one sentence, or an empty string if none was found."""
         return self.to_dict()["answer"]
 
     def to_dict(self) -> dict[str, Any]:
-        """What `kraftsim explain --format json` prints: the effect, the steps to it, and what was tried."""
+        """Returns the output of `kraftsim explain --format json`: the symptom, its causal chain and the reruns."""
         return json.loads(self._result)
 
     def __str__(self) -> str:
@@ -35,27 +37,38 @@ class Explanation:
 
 
 def explain(scenario: Source, seed: int | None = None, *, what: str | None = None, at: Duration | None = None,
-            metric: str | None = None, coordination: str | None = None, lucks: int = 20,
-            jobs: int | None = None) -> Explanation:
-    """Tells why something happened in a run, and shows it by running the scenario again without each fault.
+            metric: str | None = None, coordination: str | None = None, reruns: int | None = None,
+            lucks: int | None = None, jobs: int | None = None) -> Explanation:
+    """Finds the root cause of a symptom in a run by rerunning the scenario without each fault.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
 
-    scenario: what `load` accepts. seed: of the run; None: the run in the scenario's "replay", or seed 1.
-    coordination: "kraft" or "zookeeper"; None: the first that the
-    scenario names. What is explained: the broken promise, or what was missing for longest; with `at` what was going on
-    then ("11s", a timedelta or seconds), with `what` an entry of the story of that kind ("controller_lost"), with
-    `metric` its worst value. lucks: with so many other seeds everything is tried. jobs: threads; None: one for each CPU.
+    By default the symptom is the invariant violation, or else the longest outage. `at`, `what` and `metric` select a
+    different one.
 
-    Raises ValueError if the run has nothing of that kind, and ScenarioError. Ctrl-C raises Interrupted; its `result` is
-    the explanation as far as it got.
+    - scenario: any source that `load` accepts.
+    - seed: the seed of the run. Default: the run in the scenario's "replay" section, or seed 1.
+    - at: explain the symptom at this time ("11s", a timedelta or seconds).
+    - what: explain an entry of this kind in the event narrative, such as "controller_lost".
+    - metric: explain the worst value of this metric.
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - reruns: the number of additional seeds for each counterfactual. Default: 20.
+    - lucks: an earlier name for `reruns`.
+    - jobs: the number of threads. Default: one per CPU.
+
+    Raises ValueError if the run has no such symptom, TypeError if both `reruns` and `lucks` are given, and
+    ScenarioError for an invalid scenario. Ctrl-C raises Interrupted with the partial explanation.
     """
+    if reruns is not None and lucks is not None:
+        raise TypeError("expected either reruns or its alias lucks, got both")
+    if reruns is None:
+        reruns = _DEFAULT_RERUNS if lucks is None else lucks
     scenario = load_for(scenario, coordination)
     at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
     seed = None if seed is None else checked(seed)
     text, result, stopped = _core.explain(
-        scenario.text, scenario.path, seed, coordination, what, at_ns, metric, lucks, checked_jobs(jobs))
+        scenario.text, scenario.path, seed, coordination, what, at_ns, metric, reruns, checked_jobs(jobs))
     found = Explanation(text, result)
     if stopped:
-        raise Interrupted("explained as far as it got", found) from stopped
+        raise Interrupted("the explanation is incomplete", found) from stopped
     return found

@@ -46,7 +46,7 @@ def to_xarray(sweep: Sweep) -> Any:
     variables = {}
     verdicts = numpy.full(shape, "", dtype=object)
     verdicts[rows(sweep.runs)] = list(sweep.runs["verdict"])
-    variables["verdict"] = (names, verdicts, {"long_name": "held, violated or inconclusive; empty: not run"})
+    variables["verdict"] = (names, verdicts, {"long_name": "held (passed), violated or inconclusive; empty if not run"})
     for name, unit, _, what, _ in _core.metrics():
         table = next(table for table in sweep.timeline.values() if name in table)
         column = numpy.asarray(table[name], dtype=float)

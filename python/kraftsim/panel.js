@@ -21,14 +21,14 @@ export default {
     const now = make("output"), nodes = make("div", {style: row});
     const said = make("p", {role: "status", style: "min-height: 1.4em"});
     const until = make("input", {type: "number", min: 0, step: 0.1, style: "width: 6em", ariaLabel: "seconds"});
-    const deed = make("select", {ariaLabel: "A click on a node"},
+    const deed = make("select", {ariaLabel: "Clicking a node"},
         ...Object.entries(model.get("deeds")).map(([value, text]) => make("option", {value}, text)));
-    const long = make("select", {ariaLabel: "For how long"},
+    const long = make("select", {ariaLabel: "Fault duration"},
         ...["1s", "3s", "10s", "30s"].map((value) => make("option", {}, value)));
     long.value = "10s";
     const go = (seconds) => ask({do: "go", to_s: seconds});
     const further = (seconds) => () => go(model.get("told").time_ns / 1e9 + seconds);
-    const frame = make("iframe", {title: "The run", srcdoc: model.get("page"),
+    const frame = make("iframe", {title: "Run report", srcdoc: model.get("page"),
                                   style: `width: 100%; height: ${model.get("height")}px; border: 0`});
     el.classList.add("kraftsim-panel");
     el.append(
@@ -39,18 +39,18 @@ export default {
             .kraftsim-panel option { background: Canvas; color: CanvasText }`}),
         make("div", {style: row}, button("Next event", () => ask({do: "step"})), button("0.1 s", further(0.1)),
             button("1 s", further(1)), button("10 s", further(10)), "until", until, "s",
-            button("Run until then", () => go(Number(until.value))), now),
-        make("div", {style: row}, "A click on a node", deed, "for", long), nodes, said, frame);
+            button("Run to this time", () => go(Number(until.value))), now),
+        make("div", {style: row}, "Clicking a node", deed, "for", long), nodes, said, frame);
 
     const tell = () => {
       const told = model.get("told");
-      now.textContent = `${(told.time_ns / 1e9).toFixed(3)} s${told.over ? ", over" : ""}`;
+      now.textContent = `${(told.time_ns / 1e9).toFixed(3)} s${told.over ? ", finished" : ""}`;
       said.textContent = told.said;
       nodes.replaceChildren(...Object.entries(told.nodes).map(([name, [process, role, epoch]]) => {
         const state = process !== "up" ? process : (name === told.active ? "active controller, " : "") +
             [role?.toLowerCase(), epoch !== null && `epoch ${epoch}`].filter(Boolean).join(", ");
         const node = button("", () => ask({do: deed.value, node: name, for: long.value}));
-        node.append(make("b", {}, name), make("br"), state || "runs");
+        node.append(make("b", {}, name), make("br"), state || "running");
         node.disabled = told.over;
         return node;
       }));

@@ -14,7 +14,7 @@ from . import _core
 if TYPE_CHECKING:
     from .simulation import Simulation
 
-DEEDS = {"crash": "kills it", "pause": "pauses it", "partition": "cuts it off"}
+DEEDS = {"crash": "kills it", "pause": "pauses it", "partition": "isolates it"}
 
 
 class Panel(anywidget.AnyWidget):

@@ -48,7 +48,7 @@ class Plan:
         self.stretches = list(stretches(seeds))
         self.seeds = sum(last - first + 1 for first, last in self.stretches)
         if not self.seeds:
-            raise ValueError("no seeds")
+            raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
         names = _core.column_names(list(self.grid))
         self.points = []
         for indices in _core.grid_indices([len(values) for values in self.grid.values()]):
@@ -68,7 +68,7 @@ class Plan:
     def shard(self, number: int, of: int) -> list[Gap]:
         """One of so many parts that are as equal as can be."""
         if not 1 <= number <= of:
-            raise ValueError(f"shard {number}/{of}: the first is 1/{of}, the last {of}/{of}")
+            raise ValueError(f"shard: expected (i, n) with i from 1 to n, got ({number}, {of})")
         return [Gap(*gap) for gap in _core.shard(len(self.points), self.seeds, number, of)]
 
     def upto(self, seeds: int) -> Plan:
@@ -114,7 +114,7 @@ class Plan:
     def expect_same_simulator(self, other: Plan) -> None:
         """Raises ValueError unless the runs of both may be mixed."""
         if self.simulator != other.simulator:
-            raise ValueError("these runs were made by different versions of the simulator, and cannot be mixed")
+            raise ValueError("cannot combine runs from different versions of the simulator")
 
     def _same_question(self, other: Plan) -> bool:
         return (self.grid == other.grid and self.coordination == other.coordination
@@ -126,7 +126,7 @@ def stretches(seeds: Iterable[int] | str) -> Iterator[Stretch]:
     if isinstance(seeds, str):
         said = re.fullmatch(r"(\d+)(?:-(\d+))?", seeds)
         if not said:
-            raise ValueError(f"seeds '{seeds}': write a number or a range, 1-100")
+            raise ValueError(f"seeds: expected a number or a range such as \"1-100\", got '{seeds}'")
         seeds = range(int(said[1]), int(said[2] or said[1]) + 1)
     if isinstance(seeds, range) and seeds.step == 1 and seeds:
         yield checked(seeds[0]), checked(seeds[-1])
@@ -148,5 +148,5 @@ def checked(seed: int) -> int:
     if not isinstance(seed, numbers.Integral):
         raise TypeError(f"seed: expected an integer, got {seed!r}")
     if not 0 <= seed < 2**64:
-        raise ValueError(f"seed {seed}: it must be from 0 to 2**64 - 1")
+        raise ValueError(f"seed: expected 0 to 2**64 - 1, got {seed}")
     return seed

@@ -117,7 +117,7 @@ def plot_run(run: Run, from_s: float | None, to_s: float | None, width: float) -
                                     (heights["operations"] - 0.06) / height], sharex=axes)
             axes.tick_params(axis="x", labelbottom=False)
             draw_operations(last, operations)
-        last.set_xlabel("seconds since the start of the scenario")
+        last.set_xlabel("simulated time (s)")
     return axes
 
 
@@ -129,7 +129,7 @@ def pyplot() -> Any:
     try:
         import matplotlib.pyplot
     except ImportError as error:
-        raise ImportError("plots need Matplotlib: pip install matplotlib") from error
+        raise ImportError("plotting requires Matplotlib; run: pip install matplotlib") from error
     return matplotlib.pyplot
 
 
@@ -171,7 +171,8 @@ def stretch(run: Run, from_s: float | None, to_s: float | None) -> tuple[float, 
     if from_s is not None and to_s is None and end <= start:
         end = over
     if not start < end:
-        raise ValueError(f"there is nothing to plot from {start:g} s to {end:g} s: the run lasted until {over:g} s")
+        raise ValueError(f"from_s, to_s: expected a non-empty time range within the run's {over:g} s, "
+                         f"got {start:g} s to {end:g} s")
     return start, end
 
 
@@ -201,7 +202,7 @@ def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
         f"{row['role']}, epoch {row['epoch']}", *[row["role"]] * (look_of(row) in ("candidate", "prospective")),
         f"epoch {row['epoch']}", f"{row['epoch']}"))
     brokers: dict[str, list[Bar]] = {}
-    fenced = "taken for dead" if run.coordination == "zookeeper" else "fenced"
+    fenced = "deregistered" if run.coordination == "zookeeper" else "fenced"
     for layer in (bars(terms, "controller", lambda row: "active", active),
                   bars(tables.fencings.to_dicts(), "broker", lambda row: "fenced", lambda row: (fenced,)),
                   bars(tables.processes.to_dicts(), "node", lambda row: row["state"], lambda row: (row["state"],))):
@@ -225,8 +226,8 @@ def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
 
 def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
-    names = {"controller": "no controller acts", "changes": "no changes", "partitions": "no leader",
-             "writing": "no writing", "reading": "no reading"}
+    names = {"controller": "no active controller", "changes": "no metadata writes", "partitions": "offline partitions",
+             "writing": "not writable", "reading": "not readable"}
     lanes: dict[str, list[Bar]] = {name: [] for name in names.values()}
     for row in sorted(run.timeline.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
         began, ended = seconds(row["from_ns"], 0), seconds(row["to_ns"], end_of(run))
@@ -419,6 +420,6 @@ def draw_operations(axes: Any, operations: list[dict[str, Any]]) -> None:
         axes.set(yscale="log", ylim=(10**low, 10**high))
     axes.yaxis.set_major_formatter(lambda value, _: f"{value:g} s" if value >= 1 else f"{1000 * value:g} ms")
     axes.minorticks_off()
-    axes.set_ylabel("changes took", labelpad=2)
+    axes.set_ylabel("operation\nlatency", labelpad=2)
     if any(row["error"] for row in operations):
         axes.legend(handles=[axes.lines[-1]], labels=["failed"], borderpad=0.3, handlelength=1, handletextpad=0.3)

@@ -17,17 +17,17 @@ if TYPE_CHECKING:
 class Interval(NamedTuple):
     """A quantile with its 95 % confidence interval."""
 
-    value: int | None  #: the quantile of the samples; None: there are none
-    low: int | None    #: the lower bound; None: too few runs for one
-    high: int | None   #: the upper bound; None: too few runs for one
+    value: int | None  #: the quantile of the samples; None if there are no samples
+    low: int | None    #: the lower bound; None if there are too few runs
+    high: int | None   #: the upper bound; None if there are too few runs
 
     @property
     def lower_bound(self) -> bool:
-        """Whether `value` is only a lower bound, because of outages that had not ended with their runs."""
+        """True if `value` is only a lower bound, because some outages had not ended when their runs did."""
         return False
 
     def within(self, share: float) -> bool:
-        """Whether both bounds are known and no further from the value than this share of it: 0.05 is 5 %."""
+        """Returns True if both bounds are known and within the fraction `share` of the value; 0.05 is 5 %."""
         return _core.interval_within(self.value, self.low, self.high, share)
 
 
@@ -68,9 +68,10 @@ def goals_of(until: Mapping[str, float]) -> list[Goal]:
     for text, within in until.items():
         said = re.fullmatch(r"(\w+)(?: p(\d{1,2}(?:\.\d+)?))?", text)
         if not said or not 0 < float(said[2] or 50) < 100:
-            raise ValueError(f"until '{text}': write a metric, or a metric and a quantile: 'commit_latency p99'")
+            raise ValueError(f"until: expected a metric and an optional quantile, as in 'commit_latency p99', "
+                             f"got '{text}'")
         if not 0 < within < 1:
-            raise ValueError(f"until {text}: {within}: write a share, 0.05 for 5 %")
+            raise ValueError(f"until['{text}']: expected a fraction between 0 and 1, such as 0.05, got {within}")
         goals.append(Goal(said[1], float(said[2] or 50) / 100, within))
     return goals
 
@@ -98,5 +99,5 @@ def reach(plan: Plan, parts: list[Part], until: Mapping[str, float],
     sweep.reached = not missed
     if missed:
         names = dict.fromkeys(f"{goal}{' (only a lower bound)' * known.lower_bound}" for goal, _, known in missed)
-        warnings.warn(f"after all {seeds:,} seeds not known so well as was wanted: {', '.join(names)}", stacklevel=3)
+        warnings.warn(f"target precision not reached after {seeds:,} seeds: {', '.join(names)}", stacklevel=3)
     return sweep

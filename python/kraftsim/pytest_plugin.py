@@ -1,10 +1,10 @@
-"""The pytest plugin: `*.kraftsim.json` files are tests, and a test that fails leaves a small scenario behind.
+"""The pytest plugin: collects `*.kraftsim.json` files as tests and saves a shrunk scenario for each failure.
 
-pytest loads it wherever kraftsim is installed. A scenario is one test per coordination, however many seeds it is run
-with; `--kraftsim-per-test` divides them. Whatever fails with kraftsim.NotHeld, a scenario or a test function, is shrunk
-once, when the test is over: Hypothesis calls a function that fails hundreds of times.
+pytest loads the plugin wherever kraftsim is installed. A scenario gives one test per metadata mode, regardless of the
+number of seeds; `--kraftsim-per-test` splits it. A scenario or test function that fails with kraftsim.NotHeld is shrunk
+once, after the test ends, because Hypothesis calls a failing function hundreds of times.
 
-Written for pytest 7 to 9 and for pytest-xdist, whose workers each collect the same tests.
+Supports pytest 7 to 9 and pytest-xdist, whose workers each collect the same tests.
 """
 from __future__ import annotations
 
@@ -23,23 +23,22 @@ import pytest
 import kraftsim
 from kraftsim import _core
 
-SEEDS = 100  #: that a scenario is run with if nobody says otherwise
+SEEDS = 100  #: the default number of seeds per scenario
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("kraftsim", "kraftsim: simulated clusters")
     group.addoption("--kraftsim-seeds", metavar="A-B", help=(
-        f"run each scenario with these seeds, both included; 'commit': with {SEEDS} that follow from the hash of the "
-        f"commit; 'commit:1000': with so many. Default: 1-{SEEDS}, or 'commit' where the variable CI is set"))
+        f"seeds for each scenario: an inclusive range, 'commit' for {SEEDS} seeds derived from the commit hash, or "
+        f"'commit:N' for N such seeds. Default: 1-{SEEDS}, or 'commit' if the environment variable CI is set"))
     group.addoption("--kraftsim-per-test", metavar="N", type=int, help=(
-        "put so many seeds into a test: for pytest-xdist, or with 1 for a line per seed. Default: all into one"))
+        "number of seeds per test, for example for pytest-xdist; 1 reports each seed. Default: all seeds"))
     group.addoption("--kraftsim-shard", metavar="I/N", help=(
-        "take only the I-th of N equal parts of the seeds: for the jobs of a CI matrix"))
+        "run only shard I of N equal shards of the seeds, for example in a CI matrix"))
     group.addoption("--kraftsim-shrink", metavar="SECONDS", type=float, default=10.0, help=(
-        "look so long for a smaller scenario that fails in the same way, after each test that failed; 0: do not. "
-        "Default: 10"))
+        "time limit for shrinking the scenario of each failed test; 0 disables shrinking. Default: 10"))
     group.addoption("--kraftsim-out", metavar="FOLDER", default=".kraftsim", help=(
-        "where a test that failed leaves its scenario and what happened. Default: .kraftsim in pytest's rootdir"))
+        "directory for the scenarios and reports of failed tests. Default: .kraftsim in pytest's rootdir"))
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -65,13 +64,14 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
 
 @pytest.fixture(scope="session", name="kraftsim")
 def _kraftsim(pytestconfig: pytest.Config) -> Session:
-    """The module kraftsim, with the seeds of this pytest run: `kraftsim.sweep(scenario)` takes them, `kraftsim.seeds`
-    is their range."""
+    """The kraftsim module, bound to the seeds of this pytest session. `kraftsim.sweep(scenario)` uses these seeds by
+    default, and `kraftsim.seeds` is their range.
+    """
     return pytestconfig.stash[SESSION]
 
 
 class Session:
-    """The module, and what the options say. It is what the fixture `kraftsim` gives."""
+    """The value of the `kraftsim` fixture: the kraftsim module and the plugin's options."""
 
     def __init__(self, config: pytest.Config) -> None:
         self._shrink_seconds: float = config.getoption("kraftsim_shrink")
@@ -84,18 +84,18 @@ class Session:
                 self._shard = _shard(shard)
                 which, parts = self._shard
                 self.seeds = self.seeds[len(self.seeds) * (which - 1) // parts:len(self.seeds) * which // parts]
-                self.described += f", part {shard}: {_text(self.seeds)}"
+                self.described += f", shard {shard}: {_text(self.seeds)}"
         except ValueError as error:
             raise pytest.UsageError(str(error)) from None
         self.per_test: int = config.getoption("kraftsim_per_test") or max(1, len(self.seeds))
         if self.per_test < 1:
-            raise pytest.UsageError(f"--kraftsim-per-test {self.per_test}: it must be at least 1")
+            raise pytest.UsageError(f"--kraftsim-per-test: expected at least 1, got {self.per_test}")
 
     def __getattr__(self, name: str) -> Any:
         return getattr(kraftsim, name)
 
     def sweep(self, scenario: kraftsim.scenarios.Source, seeds: Any = None, **options: Any) -> kraftsim.Sweep:
-        """kraftsim.sweep, by default with the seeds of this pytest run."""
+        """Calls `kraftsim.sweep`, by default with the seeds of this pytest session."""
         scenario = kraftsim.load(scenario)
         if seeds is None and self._shard and any(_is_over_sweep(scenario, mode) for mode in scenario.coordination):
             seeds, options = self._all_seeds, {"shard": self._shard, **options}  # so that it knows that it is incomplete
@@ -122,7 +122,7 @@ class Session:
         try:
             _core.write_files([(str(path), content) for path, content in files.items()])
         except OSError as error:
-            failure.commands = [*commands, f"# nothing was kept: {error}"]
+            failure.commands = [*commands, f"# no files were saved: {error}"]
 
     def _shrunk(self, failure: kraftsim.NotHeld) -> kraftsim.Scenario | None:
         """The smaller scenario, of which the failure then tells."""
@@ -132,10 +132,10 @@ class Session:
         try:
             found = kraftsim.shrink(run.scenario, run.seed, coordination=run.coordination, seconds=seconds)
         except TimeoutError:
-            failure.shrunk = f"No smaller scenario was found within {seconds:g} s; --kraftsim-shrink gives it longer."
+            failure.shrunk = f"No smaller scenario was found within {seconds:g} s; increase --kraftsim-shrink."
             return None
-        hurried = "" if found.minimal else f" There may be a smaller one: {seconds:g} s were over (--kraftsim-shrink)."
-        failure.shrunk = (f"It also happens with {found.after}, where there were {found.before}.{hurried}\n"
+        hurried = "" if found.minimal else f" It may not be minimal: --kraftsim-shrink timed out after {seconds:g} s."
+        failure.shrunk = (f"The shrunk scenario has {found.after} (originally {found.before}).{hurried}\n"
                           f"{found.scenario.text.rstrip()}")
         return found.scenario
 
@@ -171,8 +171,8 @@ class ScenarioTest(pytest.Item):
         seeds = None if self.seeds == session.seeds else self.seeds
         kraftsim.check(session.sweep(self.scenario, seeds, coordination=self.coordination))
         if missing := self._never_met():
-            pytest.fail(f"Not decided: with seeds {_text(self.seeds)} no run met {', '.join(missing)}, which the scenario "
-                        "names under \"sometimes\"", pytrace=False)
+            pytest.fail(f"Inconclusive: no run with seeds {_text(self.seeds)} hit these coverage markers, which the "
+                        f"scenario lists under \"sometimes\": {', '.join(missing)}", pytrace=False)
 
     def _never_met(self) -> list[str]:
         """The markers that are to be met in some run and were not."""
@@ -219,13 +219,13 @@ def _seeds(asked: str | None, folder: Path) -> tuple[range, str]:
     """The seeds, and a sentence about them. Raises ValueError."""
     said = re.fullmatch(r"(\d+)(?:-(\d+))?|commit(?::(\d+))?", asked or "commit")
     if not said or said[2] and int(said[2]) < int(said[1]):
-        raise ValueError(f"--kraftsim-seeds {asked}: write a range, 1-100, or 'commit'")
+        raise ValueError(f"--kraftsim-seeds: expected a range such as 1-100 or 'commit', got '{asked}'")
     if said[1]:
         seeds = range(int(said[1]), int(said[2] or said[1]) + 1)
         return seeds, f"seeds {_text(seeds)}"
     commit = _commit(folder) if asked or os.environ.get("CI") else ""
     if asked and not commit:
-        raise ValueError(f"--kraftsim-seeds {asked}: there is no commit here; write a range, 1-100")
+        raise ValueError(f"--kraftsim-seeds {asked}: cannot determine the Git commit; use a range such as 1-100")
     if not commit:
         return range(1, SEEDS + 1), f"seeds 1-{SEEDS}"
     count = int(said[3] or SEEDS)
@@ -254,7 +254,7 @@ def _shard(shard: str) -> tuple[int, int]:
     """I and N of "I/N". Raises ValueError."""
     said = re.fullmatch(r"(\d+)/(\d+)", shard)
     if not said or not 1 <= int(said[1]) <= int(said[2]):
-        raise ValueError(f"--kraftsim-shard {shard}: write 3/16 for the third of sixteen parts")
+        raise ValueError(f"--kraftsim-shard: expected I/N with I from 1 to N, such as 3/16, got '{shard}'")
     return int(said[1]), int(said[2])
 
 

@@ -1,4 +1,4 @@
-"""What comes of a run: a plain value that can be pickled, compared and shown."""
+"""The result of a run, a plain value that can be pickled, compared and displayed."""
 from __future__ import annotations
 
 import html
@@ -17,18 +17,20 @@ if TYPE_CHECKING:
 
 
 class Interrupted(KeyboardInterrupt):
-    """Ctrl-C was pressed. `result` holds what was finished by then; a notebook still has it in `sys.last_value.result`."""
+    """Raised on Ctrl-C. `result` holds the partial result; in a notebook it remains available afterwards as
+    `sys.last_value.result`.
+    """
 
     def __init__(self, text: str, result: Any) -> None:
         super().__init__(text, result)
         self.result = result
 
     def __str__(self) -> str:
-        return f"{self.args[0]} (kept in the exception's .result; later, in a notebook, in sys.last_value.result)"
+        return f"{self.args[0]} (the partial result is the exception's .result; in a notebook, sys.last_value.result)"
 
 
 class Shown:
-    """A page in a notebook's cell."""
+    """An HTML report that a notebook displays in a cell."""
 
     def __init__(self, page: str, height: int) -> None:
         self.page, self.height = page, height
@@ -39,12 +41,12 @@ class Shown:
 
 
 class Run:
-    """The result of one run. The same scenario, coordination and seed always give the same result, except for `wall_ns`.
+    """The result of one run. Except for `wall_ns`, it depends only on the scenario, the metadata mode and the seed.
 
-        run.summary                    what clients went through, in one sentence
-        print(run)                     what happened, with its times
-        run.show()                     the same as a picture, in a notebook
-        run.timeline                   what happened to whom, as tables
+        run.summary                    the client-visible impact
+        print(run)                     the event narrative
+        run.show()                     the HTML report, in a notebook
+        run.timeline                   the events as tables
         run.samples("commit_latency")  every value of a metric
     """
 
@@ -65,12 +67,12 @@ class Run:
         return self.to_dict()["runs"][0]
 
     def to_dict(self) -> dict[str, Any]:
-        """The result object of `kraftsim run --format json`, with this run alone in "runs"."""
+        """Returns the output of `kraftsim run --format json`, with only this run in "runs"."""
         return json.loads(self._result)
 
     @property
     def coordination(self) -> Literal["kraft", "zookeeper", "migration"]:
-        """"kraft" or "zookeeper"."""
+        """The metadata mode: "kraft", "zookeeper" or "migration"."""
         return self._facts["coordination"]
 
     @property
@@ -80,42 +82,47 @@ class Run:
 
     @property
     def verdict(self) -> Literal["held", "violated", "inconclusive"]:
-        """"held", "violated" or "inconclusive"."""
+        """The verdict: "held" (the run passed), "violated" or "inconclusive"."""
         return self._facts["verdict"]
 
     @property
+    def passed(self) -> bool:
+        """True if the verdict is "held"; False if the run has a violation or is inconclusive."""
+        return self.verdict == "held"
+
+    @property
     def invariant(self) -> str | None:
-        """The promise that was broken, by name, or None."""
+        """The name of the violated invariant, or None."""
         return self._facts["invariant"]
 
     @property
     def detail(self) -> str:
-        """How the promise was broken, or why the run is inconclusive; otherwise empty."""
+        """A description of the violation, or the reason why the run is inconclusive. Empty if the run passed."""
         return self._facts["detail"] or ""
 
     @property
     def digest(self) -> str:
-        """16 hex digits computed from every event: equal runs have equal digests."""
+        """A hash of all events, as 16 hex digits. Identical runs have the same digest."""
         return self._facts["digest"]
 
     @property
     def events(self) -> int:
-        """How many events were simulated."""
+        """The number of simulated events."""
         return self._facts["events"]
 
     @property
     def simulated_ns(self) -> int:
-        """How much time was simulated, from the start of the cluster."""
+        """The simulated time since the cluster started."""
         return self._facts["simulated_ns"]
 
     @property
     def wall_ns(self) -> int:
-        """How long the simulation took on this machine, in real time."""
+        """The wall-clock time that the simulation took."""
         return self._facts["wall_ns"]
 
     @property
     def summary(self) -> str:
-        """What clients went through, in one sentence."""
+        """A one-line summary of the client-visible impact."""
         return self._facts["summary"]
 
     @property
@@ -125,37 +132,58 @@ class Run:
 
     @property
     def not_modelled(self) -> list[dict[str, str]]:
-        """Behaviour of Kafka that this run depends on and the simulator lacks, as dicts with mechanism and text."""
+        """Kafka behaviour that this run depends on but is not modelled, as dicts with the keys mechanism and text."""
         return self._facts["not_modelled"]
 
     @property
     def story(self) -> list[dict[str, Any]]:
-        """What happened, in order of time. Each entry is a dict: at_ns, kind, nodes (their names), text, cause (the index
-        of the entry that caused it, or None), duration_ns (or None), open (True: the duration is a lower bound), count,
-        total, and reasons (the timeouts and errors behind it, with their configuration keys and error codes)."""
+        """The event narrative in chronological order. Each entry is a dict with these keys:
+
+        - at_ns, kind, text, count, total.
+        - nodes: the names of the nodes involved.
+        - cause: the index of the entry that caused this one, or None.
+        - duration_ns: the duration, or None.
+        - open: True if the duration is a lower bound.
+        - reasons: the timeouts and errors involved, with their configuration keys and error codes.
+        """
         return self._facts["story"]
 
     @property
+    def narrative(self) -> list[dict[str, Any]]:
+        """An alias of `story`."""
+        return self.story
+
+    @property
     def failovers(self) -> list[dict[str, Any]]:
-        """Each failover as a dict, in order of time: fault, fault_at_ns, cause, epochs, elections (the epochs that had a
-        candidate), leader, and phases: nanoseconds from the fault until each phase was reached, or None."""
+        """The failovers in chronological order. Each is a dict with these keys:
+
+        - fault, fault_at_ns, cause, epochs, leader.
+        - elections: the epochs that had a candidate.
+        - phases: for each phase, the nanoseconds from the fault until it was reached, or None.
+        """
         return self._facts["failovers"]
 
     @property
     def unavailable_ns(self) -> dict[str, int]:
-        """Outages, in nanoseconds.
+        """Outage durations in nanoseconds, with these keys:
 
-        "controller": no controller could commit. "changes": clients asked for metadata changes, and none succeeded.
-        "partitions": partitions had no working leader; the sum over all of them. "controller_longest",
-        "changes_longest", "partitions_longest": the longest single outage of each kind. "write_gap": the longest time
-        between two changes that succeeded. "commits" is a deprecated name of "controller". An outage that had not
-        ended counts up to the end of the run; see `lower_bounds`.
+        - controller: the time in which no controller could commit.
+        - changes: the time in which clients requested metadata operations and none succeeded.
+        - partitions: the time without an available leader, summed over all partitions.
+        - controller_longest, changes_longest, partitions_longest: the longest single outage of each type.
+        - write_gap: the longest time between two successful metadata operations.
+        - commits: a deprecated name for controller.
+
+        An unfinished outage is counted up to the end of the run; see `lower_bounds`.
         """
         return self._facts["unavailable_ns"]
 
     def samples(self, metric: str) -> Column:
-        """Every value of a metric, in order of time: `kraftsim.metrics` lists the metrics, and says whether one has a
-        value per failover, per committed batch, per operation or per run. Raises KeyError for an unknown metric."""
+        """Returns every value of a metric in chronological order.
+
+        `kraftsim.metrics` lists the metrics and whether each has one value per failover, committed batch, operation or
+        run. Raises KeyError for an unknown metric.
+        """
         return self.timeline.samples(metric)
 
     def column(self, metric: str) -> Column:
@@ -168,39 +196,40 @@ class Run:
         return self.timeline.trace
 
     def plot(self, from_s: Duration | None = None, to_s: Duration | None = None, *, width: float = 7.0) -> Axes:
-        """Draws the run on one time axis: each node's role, when it was down, paused or fenced, the faults, and what
-        clients could not do.
+        """Plots the run's timeline: node roles, downtime, pauses, fencing, faults and client-visible outages.
 
-        from_s, to_s: the part to show, in seconds or as "11s" or a timedelta; by default from the first fault until
-        the cluster works again. width: of the picture in inches; 7 fits two columns of a paper, 3.4 fits one.
+        - from_s, to_s: the time range, in seconds, as a string such as "11s" or as a timedelta. Default: from the first
+          fault until the cluster has recovered.
+        - width: the figure's width in inches. 7 fits two columns of a paper, and 3.4 fits one.
 
-        A broker is drawn only if something happened to it. Returns the Matplotlib Axes that show the nodes; its `figure`
-        also has the Axes with the clients' operations. Raises ImportError if Matplotlib is not installed; ValueError if
+        Unaffected brokers are omitted. Returns the Matplotlib Axes with the nodes; its `figure` also contains the Axes
+        with the latency of metadata operations. Raises ImportError if Matplotlib is not installed, and ValueError if
         `to_s` is not after `from_s`.
         """
         from .plots import plot_run
         return plot_run(self, in_seconds("from_s", from_s), in_seconds("to_s", to_s), width)
 
     def to_html(self) -> str:
-        """The run as one HTML page that needs nothing else; `kraftsim run --html` writes the same. With `trace=True` the
-        run's events are in it, each with what caused it."""
+        """Returns the self-contained HTML report that `kraftsim run --html` writes. If the run was started with
+        `trace=True`, the report includes every event and its cause.
+        """
         return _core.page(self.scenario._checked, self._result, self.reproduce, self._events)
 
     def to_perfetto(self) -> str:
-        """A trace for ui.perfetto.dev, as `kraftsim run --format perfetto` prints it. The run is repeated for it."""
+        """Repeats the run and returns a trace for ui.perfetto.dev, as `kraftsim run --format perfetto` does."""
         return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, True)
 
     def to_openmetrics(self) -> str:
-        """Kafka's metrics, as `kraftsim run --format openmetrics` prints them. The run is repeated for them."""
+        """Repeats the run and returns Kafka's metrics, as `kraftsim run --format openmetrics` does."""
         return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, False)
 
     def show(self, height: int = 700) -> Shown:
-        """The page in a notebook's cell, so many pixels high: the story, and a picture to look around in."""
+        """Displays the HTML report in a notebook cell, `height` pixels high."""
         return Shown(self.to_html(), height)
 
     @property
     def reproduce(self) -> str:
-        """A shell command that makes this run again."""
+        """A shell command that reproduces this run."""
         if not os.path.basename(self.scenario.path).startswith("<"):
             return self._reproduce
         ties = " --shuffle-ties" * self._shuffle_ties
@@ -211,9 +240,9 @@ class Run:
         return f"{self.summary}\n{self._told}".rstrip()
 
     def __repr__(self) -> str:
-        verdict = f"{self.verdict} {self.invariant}" if self.invariant else self.verdict
+        verdict = f"{self.verdict} {self.invariant}" if self.invariant else "passed" if self.passed else self.verdict
         return (f"<run {self.scenario.name} {self.coordination} seed {self.seed}: {verdict}, {len(self.failovers)} "
-                f"failovers, {self.events} events, digest {self.digest}>")
+                f"failover{'s' * (len(self.failovers) != 1)}, {self.events} events, digest {self.digest}>")
 
     def _repr_html_(self) -> str:
         rows = "".join(f"<tr><td>{entry['at_ns'] / 1e9:.1f} s</td><td style='text-align:left'>"

@@ -1,4 +1,4 @@
-"""Scenarios: reading, checking and changing them."""
+"""Loading, validating and modifying scenarios."""
 from __future__ import annotations
 
 import json
@@ -11,18 +11,19 @@ from .arguments import plain
 
 
 class Diagnostic(NamedTuple):
-    """One mistake in a scenario, and its place."""
+    """One error in a scenario, with its location."""
 
-    path: str        #: the file; "<dict>" or "<text>" if there is none
-    line: int        #: from 1; 0 if the mistake is in no line
-    column: int      #: from 1, in characters
+    path: str        #: the file, or "<dict>" or "<text>"
+    line: int        #: the line, starting at 1; 0 if the error has no location
+    column: int      #: the column in characters, starting at 1
     pointer: str     #: JSON pointer (RFC 6901); "" is the whole document
-    message: str     #: what is wrong
+    message: str     #: the error message
     suggestion: str  #: the nearest valid name, or ""
 
 
 class ScenarioError(ValueError):
-    """The scenario has mistakes: `errors` lists them, and `str()` gives a line for each."""
+    """Raised for an invalid scenario. `errors` has a Diagnostic for each error, and `str()` gives one line per error.
+    """
 
     def __init__(self, text: str, errors: Iterable[tuple[str, int, int, str, str, str]]) -> None:
         self.errors = [Diagnostic(*error) for error in errors]
@@ -33,7 +34,7 @@ class ScenarioError(ValueError):
 
 
 class Scenario:
-    """A checked scenario, made by `load`. It cannot be changed; `with_` makes a changed copy."""
+    """A validated, immutable scenario. `load` creates one, and `with_` returns a modified copy."""
 
     def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...] = ()) -> None:
         self._text, self._path, self._settings = text, path, settings
@@ -44,53 +45,54 @@ class Scenario:
 
     @property
     def name(self) -> str:
-        """Its name, or that of its file."""
+        """The scenario's name, which defaults to the name of its file."""
         return self._checked.name
 
     @property
     def description(self) -> str:
-        """What it is about."""
+        """The scenario's description."""
         return self._checked.description
 
     @property
     def path(self) -> str:
-        """The file that it was read from, or "<dict>" or "<text>"."""
+        """The file that the scenario was loaded from, or "<dict>" or "<text>"."""
         return self._path
 
     @property
     def hash(self) -> str:
-        """16 hex digits computed from its text."""
+        """A hash of the scenario's text, as 16 hex digits."""
         return self._checked.hash
 
     @property
     def duration_ns(self) -> int:
-        """How long a run lasts, in simulated time."""
+        """The simulated duration of a run."""
         return self._checked.duration_ns
 
     @property
     def coordination(self) -> tuple[str, ...]:
-        """The coordinations that it names: "kraft", "zookeeper" or both."""
+        """The scenario's metadata modes, such as "kraft" and "zookeeper"."""
         return self._checked.coordination
 
     @property
     def warnings(self) -> list[str]:
-        """Settings that do not fit each other or the network: a text for each."""
+        """Warnings about settings that are inconsistent with each other or with the network."""
         return self._checked.warnings
 
     @property
     def text(self) -> str:
-        """The scenario as JSON text, to be written to a file."""
+        """The scenario as JSON text, ready to be written to a file."""
         return _core.document(self._text, self._settings)
 
     def to_dict(self) -> dict[str, Any]:
-        """The scenario as `json.load` gives it."""
+        """Returns the scenario as a dict, as `json.load` would."""
         return json.loads(self.text)
 
     def with_(self, values: Mapping[str, Any]) -> Scenario:
-        """Returns a copy with other values in some places.
+        """Returns a copy of the scenario with some values replaced.
 
-        values: the new values, by JSON pointer: `{"/cluster/controllers/count": 5}`. Missing objects on the way are
-        created; "-" or an index one past the end of a list appends to it. Raises ScenarioError if the result has mistakes.
+        `values` maps JSON pointers to new values, as in `{"/cluster/controllers/count": 5}`. Missing parent objects are
+        created. The index "-", or an index one past the end, appends to a list. Raises ScenarioError if the result is
+        invalid.
         """
         settings = self._settings
         try:
@@ -125,13 +127,19 @@ Source = Union[Scenario, Mapping[str, Any], str, "os.PathLike[str]"]
 
 
 def load(source: Source) -> Scenario:
-    """Reads and checks a scenario.
+    """Loads and validates a scenario.
 
-    source: the path of a file; or the name of a built-in scenario, "demo" (`kraftsim list scenarios` lists them); or a
-    dict, as `json.load` returns it; or JSON text that starts with "{"; or a Scenario, which is returned unchanged.
+    `source` is one of:
 
-    Raises ScenarioError with every mistake, also if the file cannot be read; lines in messages about a dict are those of
-    `json.dumps(source, indent=2)`. Raises TypeError or ValueError for a dict that cannot be written as JSON.
+    - the path of a file;
+    - the name of a built-in scenario, such as "demo" (see `kraftsim list scenarios`);
+    - a dict, as `json.load` returns it;
+    - JSON text that starts with "{";
+    - a Scenario, which is returned unchanged.
+
+    Raises ScenarioError, listing every error, if the scenario is invalid or the file cannot be read. For a dict, line
+    numbers refer to `json.dumps(source, indent=2)`. Raises TypeError or ValueError if a dict cannot be serialised as
+    JSON.
     """
     if isinstance(source, Scenario):
         return source

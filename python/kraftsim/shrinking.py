@@ -1,4 +1,4 @@
-"""Scenarios made from runs: the smallest that still fails, and one without random choices."""
+"""Deriving scenarios from runs: a minimal failing scenario, or one with its random choices fixed."""
 from __future__ import annotations
 
 import os
@@ -12,7 +12,7 @@ from .scenarios import Scenario, Source, load_for
 
 
 class Size(NamedTuple):
-    """How large a scenario is."""
+    """The size of a scenario."""
 
     faults: int
     nodes: int  #: controllers, or ZooKeeper servers, and brokers
@@ -24,34 +24,35 @@ class Size(NamedTuple):
 
 @dataclass(frozen=True, repr=False)
 class Shrunk:
-    """A smaller scenario that still fails. Write `scenario.text` to a file to keep it."""
+    """The result of `shrink`: a smaller scenario with the same failure. To save it, write `scenario.text` to a file."""
 
-    scenario: Scenario  #: its "replay" holds the seed, so `kraftsim replay FILE` runs it again
-    run: Run            #: its run, which fails in the same way
-    before: Size
-    after: Size
-    minimal: bool       #: True: take away any fault, node or setting, and it no longer fails; False: not known
-    runs: int           #: how many runs the search took
+    scenario: Scenario  #: the shrunk scenario; it stores the seed, so `kraftsim replay FILE` reproduces the failure
+    run: Run            #: the failing run of the shrunk scenario
+    before: Size        #: the size of the original scenario
+    after: Size         #: the size of the shrunk scenario
+    minimal: bool       #: True if removing any fault, node or setting removes the failure; False if that is unknown
+    runs: int           #: the number of runs in the search
 
     def __repr__(self) -> str:
-        least = "" if self.minimal else ", perhaps not the smallest"
+        least = "" if self.minimal else ", possibly not minimal"
         return f"<shrunk {self.before} -> {self.after}{least}: {self.run.invariant}: {self.run.detail}>"
 
 
 def shrink(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
            seconds: Duration | None = 60) -> Shrunk:
-    """Takes away from a failing scenario whatever it does not need to fail in the same way.
+    """Reduces a failing scenario to the faults, nodes and settings that its failure requires.
 
-    scenario: what `load` accepts. seed: a seed with which it fails; None: the one under "replay" in the scenario, or 1.
-    coordination: "kraft" or "zookeeper"; None: the first that the scenario names. seconds: the longest time to search;
-    None: until nothing more can be taken away.
+    - scenario: any source that `load` accepts.
+    - seed: a failing seed. Default: the seed in the scenario's "replay" section, or 1.
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - seconds: the time limit. None continues until nothing more can be removed.
 
-    "In the same way" means: it breaks the same promise. Or it misses the same expectation for the same cause, which is
-    the reason for the longest time without a controller (the column "why" of `run.timeline.unavailable`). If there was
-    no such time, missing the same expectation is enough.
+    A smaller scenario has the same failure if it violates the same invariant, or fails the same expectation with the
+    same cause. The cause is the reason for the longest controller outage (the column "why" of
+    `run.timeline.unavailable`). If there was no such outage, failing the same expectation is sufficient.
 
-    Raises ValueError if the run does not fail; TimeoutError if `seconds` was too short for the first run; ScenarioError.
-    Ctrl-C raises Interrupted; its `result` is the smallest scenario found so far.
+    Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `seconds`, and ScenarioError for
+    an invalid scenario. Ctrl-C raises Interrupted with the smallest scenario found so far.
     """
     scenario = load_for(scenario, coordination)
     path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
@@ -67,16 +68,16 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     if stopped:
         raise stopped
     if not decided:
-        raise TimeoutError(f"{scenario.name}, seed {found.run.seed}: not decided within {seconds} s")
-    raise ValueError(f"{scenario.name}, seed {found.run.seed}: the run does not fail ({found.run.verdict}), so there is "
-                     "nothing to shrink")
+        raise TimeoutError(f"{scenario.name}, seed {found.run.seed}: the first run did not finish within {seconds} s")
+    raise ValueError(f"{scenario.name}, seed {found.run.seed}: nothing to shrink; expected a run with a violation, "
+                     f"got one that {'passed' if found.run.passed else 'is inconclusive'}")
 
 
 def materialise(scenario: Source, seed: int | None = None, *, coordination: str | None = None) -> Scenario:
-    """Writes out what was random in one run: each fault gets the time, the nodes and the length that it had.
+    """Returns a scenario in which each fault has the time, nodes and duration that it had in one run.
 
-    The new scenario gives the same run with the same seed, and can be edited. The arguments are those of `shrink`.
-    Raises ScenarioError.
+    With the same seed, the new scenario reproduces that run, and it can be edited. The arguments are the same as for
+    `shrink`. Raises ScenarioError for an invalid scenario.
     """
     scenario = load_for(scenario, coordination)
     path = _beside(scenario, "<materialised>")

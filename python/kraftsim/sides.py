@@ -20,10 +20,15 @@ class Expectation(NamedTuple):
 
     coordination: str
     settings: dict[str, Any]  #: the values of the grid, by JSON pointer
-    held: bool | None  #: None: inconclusive, because of a lower bound, missing runs or no samples
+    held: bool | None  #: whether it passed; None if inconclusive because of a lower bound, missing runs or no samples
     observed_ns: int | None
     lower_bound: bool  #: the observed value is only a lower bound
     text: str  #: the result as a sentence
+
+    @property
+    def passed(self) -> bool | None:
+        """An alias of `held`."""
+        return self.held
 
 
 class Side:

@@ -1,4 +1,4 @@
-"""Running scenarios: once, or with many seeds."""
+"""Running a scenario with one seed or many."""
 from __future__ import annotations
 
 import os
@@ -16,28 +16,30 @@ if TYPE_CHECKING:
 
 
 class Metric(NamedTuple):
-    """Something that is measured. `Run.samples` and `Sweep.samples` give its values, by its name."""
+    """The description of a metric. Pass its name to `Run.samples` or `Sweep.samples` to get its values."""
 
     name: str
     unit: str   #: "ns" (of simulated time), "partition ns" or "count"
-    per: str    #: what has one value: each "failover", "broker", "fencing", "batch", "operation" or "run"
-    what: str   #: its meaning in one sentence
-    kafka: str  #: the name of Kafka's own metric for it, or ""
+    per: str    #: one value per "failover", "broker", "fencing", "batch", "operation" or "run"
+    what: str   #: a one-sentence description
+    kafka: str  #: the name of the corresponding Kafka metric, or ""
 
 
 def metrics() -> list[Metric]:
-    """Every metric, as `kraftsim list metrics` shows them."""
+    """Returns all metrics, as `kraftsim list metrics` does."""
     return [Metric(*metric) for metric in _core.metrics()]
 
 
 def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, trace: bool = False) -> Run:
     """Runs a scenario once.
 
-    scenario: what `load` accepts. seed: 0 to 2**64 - 1. coordination: "kraft" or "zookeeper"; None: the first that the
-    scenario names. trace: keep every event, in `Run.trace`; there are many.
+    - scenario: any source that `load` accepts.
+    - seed: an integer from 0 to 2**64 - 1.
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - trace: record every event in `Run.trace`, which can be large.
 
-    A broken promise is no exception: see `Run.verdict`. Raises ScenarioError; ValueError for a seed out of range or an
-    unknown coordination.
+    An invariant violation does not raise an exception; check `Run.passed` or `Run.verdict`. Raises ScenarioError for an
+    invalid scenario, and ValueError for a seed out of range or an unknown metadata mode.
     """
     scenario = load_for(scenario, coordination)
     return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace))
@@ -47,51 +49,52 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
           jobs: int | None = None, coordination: str | None = None, progress: Callable[[int, int], object] | None = None,
           until: Mapping[str, float] | None = None, executor: Executor | None = None,
           shard: tuple[int, int] | None = None, resume: Sweep | None = None) -> Sweep:
-    """Runs a scenario with many seeds, and with each combination of some settings.
+    """Runs a scenario with many seeds, optionally for every combination of values in a parameter grid.
 
         kraftsim.sweep("demo", "1-200", grid={"/cluster/controllers/count": [3, 5]})
 
-    What is run:
+    These arguments select the runs:
 
-    - scenario: what `load` accepts.
-    - seeds: "1-100", both included; or any iterable of seeds, `range(1, 101)`. None: "1-100". A tuple of two is two
-      seeds, not a range, and gives a warning.
-    - grid: values to try, by JSON pointer. Every combination runs with the same seeds. The tables get a column for each
-      pointer, named by its last part, or by the whole pointer if that name is taken.
-    - coordination: "kraft" or "zookeeper"; None: each that the scenario names.
-    - until: stop as soon as some quantiles are known well enough. `{"controller_failover": 0.05}` wants the median within
-      5 %, `{"commit_latency p99": 0.1}` the 99th percentile within 10 %; for each coordination and each combination.
-      `seeds` are then the most that may run; None: "1-100000". The interval holds with 95 % confidence, although the sweep
-      looks at the results several times before it stops. `reached` of the result says whether it got there.
+    - scenario: any source that `load` accepts.
+    - seeds: an inclusive range such as "1-100" (the default), or any iterable of seeds. A tuple of two means two seeds,
+      not a range, and causes a warning.
+    - grid: a mapping of JSON pointers to lists of values. Every combination runs with the same seeds. The tables get a
+      column for each pointer, named after its last segment, or after the whole pointer if that name is taken.
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
+    - until: stop when quantiles reach a target precision in every mode and at every grid point.
+      `{"controller_failover": 0.05}` requires the median within 5 %, and `{"commit_latency p99": 0.1}` the 99th
+      percentile within 10 %. `seeds` is then an upper limit, by default "1-100000". The 95 % confidence level accounts
+      for the interim analyses. `Sweep.reached` reports whether the target was met.
 
-    Where it runs; the result and its `digest` are the same in each case:
+    These arguments distribute the work, and do not affect the results or the digest:
 
-    - jobs: threads on this machine; None: one for each CPU that this process may use.
-    - executor: any `concurrent.futures.Executor`, for example Dask's `client.get_executor()`. Its workers need the same
-      version of kraftsim. If a worker dies, its seeds run again.
-    - shard: `(3, 16)` runs the third of sixteen parts, for machines that do not know each other. `merge` joins the parts.
-    - resume: an earlier, interrupted sweep of the same scenario: only what it lacks is run. `seeds` may be more than it had,
-      if they begin with the same ones.
+    - jobs: the number of local threads. Default: one per CPU available to this process.
+    - executor: any `concurrent.futures.Executor`, such as Dask's `client.get_executor()`. Its workers need the same
+      version of kraftsim. The seeds of a failed worker are retried.
+    - shard: `(3, 16)` runs the third of 16 shards, for independent machines. `merge` combines the shards.
+    - resume: an earlier, interrupted sweep of the same scenario. Only the missing runs are executed. `seeds` may extend
+      the earlier seeds, but must start with them.
 
-    progress: a function that is called as progress(done, planned), a few times a second and at the end. If it raises an
-    exception, the sweep ends.
+    `progress(done, planned)` is called a few times per second and at the end. If it raises an exception, the sweep
+    stops.
 
-    A broken promise is no exception: see `sweep.runs["verdict"]`. Raises ScenarioError; ValueError for no seeds, a seed out
-    of range, jobs < 1, or an unknown coordination. Ctrl-C raises Interrupted, and a broken executor
-    Unfinished; their `result` is a sweep with the runs that were done, which `resume` takes.
+    An invariant violation does not raise an exception; check `sweep.runs["verdict"]`. Raises ScenarioError for an
+    invalid scenario, and ValueError for empty seeds, a seed out of range, `jobs` below 1 or an unknown metadata mode.
+    Ctrl-C raises Interrupted, and an executor failure raises Unfinished. The `result` of either holds the completed
+    runs and can be passed as `resume`.
     """
     scenario = load_for(scenario, coordination)
     if coordination is not None and coordination not in scenario.coordination:
-        raise ValueError(f"coordination '{coordination}': this scenario is for {', '.join(scenario.coordination)}")
+        raise ValueError(f"coordination: expected {' or '.join(scenario.coordination)}, got '{coordination}'")
     deprecated.warn_of_seed_pair(seeds)
     if until and shard:
-        raise ValueError("until needs all seeds, and a shard has only some: give one of them")
+        raise ValueError("expected either until or shard, got both; until needs the results of all seeds")
     plan = Plan(scenario, grid, seeds if seeds is not None else "1-100000" if until else "1-100", coordination)
     if resume:
         plan.expect_same_simulator(resume.plan)
     if resume and not plan.goes_on_from(resume.plan):
-        raise ValueError(f"{resume!r} cannot be resumed as this sweep: scenario, grid and coordination must be the same, "
-                         "and the seeds begin with the same ones")
+        raise ValueError("resume: expected a sweep with the same scenario, grid and coordination, whose seeds are a "
+                         f"prefix of the new seeds, got {resume!r}")
     threads = checked_jobs(jobs)
 
     def complete(plan: Plan, parts: list[Part]) -> Sweep:
@@ -115,10 +118,10 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
                 _fill(plan, gaps, threads, parts, tell)
         except KeyboardInterrupt as stopped:
             sweep = Sweep(plan, parts)
-            raise Interrupted(f"{len(sweep):,} of {planned:,} runs are done", sweep) from stopped
+            raise Interrupted(f"{len(sweep):,} of {planned:,} runs completed", sweep) from stopped
         except elsewhere.ExecutorError as error:
             sweep = Sweep(plan, parts)
-            raise Unfinished(f"{error}; {len(sweep):,} of {planned:,} runs are done, not {sweep.missing_text()}",
+            raise Unfinished(f"{error}; {len(sweep):,} of {planned:,} runs completed; missing {sweep.missing_text()}",
                              sweep) from error
         return Sweep(plan, parts)
 
@@ -152,5 +155,5 @@ def checked_jobs(jobs: int | None) -> int:
     if jobs is None:
         return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     if jobs < 1:
-        raise ValueError(f"jobs must be at least 1, not {jobs}")
+        raise ValueError(f"jobs: expected at least 1, got {jobs}")
     return jobs

@@ -1,4 +1,4 @@
-"""A run that is driven by hand: stop it, look at its nodes, inject faults, copy it, and finish it."""
+"""Interactive simulation: advance a run, inspect its nodes, inject faults and fork it."""
 from __future__ import annotations
 
 import json
@@ -14,16 +14,17 @@ from .scenarios import Scenario, Source, load_for
 
 
 class Node(NamedTuple):
-    """The state of one node at one moment. None: this kind of node has no such value, or does not know it."""
+    """The state of a node at one moment. A field is None if it does not apply to the node or the node does not know it.
+    """
 
     process: str                 #: "up", "down" or "paused"
-    role: str | None             #: as its protocol calls it: "leader", "follower"; of a broker its state: "RUNNING"
-    epoch: int | None            #: the latest that it knows
-    log_end_offset: int | None   #: ZooKeeper: the zxid of the last transaction in its log
-    high_watermark: int | None   #: what is committed, as far as it knows; ZooKeeper: the last zxid that it applied
-    controller: str | None       #: of a broker: the node that it believes to be the active controller
-    metadata_offset: int | None  #: of a broker: the offset up to which it has applied the metadata
-    fenced: bool | None          #: of a broker: whether the controller last said that it is fenced
+    role: str | None             #: the quorum role, such as "leader", or a broker's state, such as "RUNNING"
+    epoch: int | None            #: the latest epoch known to the node
+    log_end_offset: int | None   #: the log end offset; for ZooKeeper, the zxid of the last logged transaction
+    high_watermark: int | None   #: the high watermark known to the node; for ZooKeeper, the last applied zxid
+    controller: str | None       #: brokers only: the node that the broker considers the active controller
+    metadata_offset: int | None  #: brokers only: the offset up to which metadata has been applied
+    fenced: bool | None          #: brokers only: whether the controller last reported the broker as fenced
 
 
 class _Nodes(dict[str, Node]):
@@ -32,7 +33,7 @@ class _Nodes(dict[str, Node]):
     def __missing__(self, key: str) -> Node:
         node = self.get(key)
         if node is None:
-            raise KeyError(f"{key!r}; the nodes are {', '.join(self)}")
+            raise KeyError(f"unknown node {key!r}; expected one of {', '.join(self)}")
         return node
 
     def __contains__(self, key: object) -> bool:
@@ -43,19 +44,22 @@ class _Nodes(dict[str, Node]):
 
 
 class Simulation:
-    """A run that you drive yourself: it goes on only when you tell it to.
+    """An interactive run that advances only on request.
 
-        sim = kraftsim.Simulation("scenarios/demo.json", seed=7)
+        sim = kraftsim.Simulation("demo", seed=7)
         sim.run_until("12s")
         sim.inject({"crash": {"node": "active_controller", "restart_after": "10s"}})
         sim.run_until(lambda sim: sim.active_controller is not None)
         sim.nodes["controller 2"].role
         run = sim.finish()
 
-    It begins at the scenario's time 0, when the cluster is ready. scenario: what `load` accepts. seed: 0 to 2**64 - 1.
-    coordination: "kraft" or "zookeeper"; None: the first that the scenario names.
+    The simulation starts at the scenario's time 0, when the cluster is ready.
 
-    Raises ScenarioError; ValueError for a seed out of range or an unknown coordination.
+    - scenario: any source that `load` accepts.
+    - seed: an integer from 0 to 2**64 - 1.
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+
+    Raises ScenarioError for an invalid scenario, and ValueError for a seed out of range or an unknown metadata mode.
     """
 
     def __init__(self, scenario: Source, seed: int = 1, *, coordination: str | None = None) -> None:
@@ -68,33 +72,39 @@ class Simulation:
     # ---- where it stands ----
     @property
     def time_ns(self) -> int:
-        """The current time of the simulation. A fault that is injected now strikes at this time."""
+        """The current simulated time, at which `inject` applies a fault by default."""
         return self._live.time_ns
 
     @property
     def over(self) -> bool:
-        """True if nothing more will happen: the scenario's duration is over, or a promise was broken."""
+        """True if the run has ended, because the scenario's duration has elapsed or an invariant was violated."""
         return self._live.over
 
     @property
     def coordination(self) -> str:
-        """"kraft" or "zookeeper"."""
+        """The metadata mode, such as "kraft" or "zookeeper"."""
         return self._live.coordination
 
     @property
     def active_controller(self) -> str | None:
-        """The name of the active controller, "controller 2"; None while there is none."""
+        """The name of the active controller, such as "controller 2", or None if there is no active controller."""
         return self._live.active_controller
 
     @property
     def broken(self) -> str | None:
-        """The promise that was broken, and how; None while all are kept. The scenario's own expectations are judged only
-        at the end, by `finish`."""
+        """The violated invariant and a description of the violation, or None. The scenario's expectations are evaluated
+        only at the end, by `finish`.
+        """
         return self._state["broken"]
 
     @property
+    def violation(self) -> str | None:
+        """An alias of `broken`."""
+        return self.broken
+
+    @property
     def nodes(self) -> dict[str, Node]:
-        """Every controller (or ZooKeeper server) and broker as it stands now, by name: "broker 1" or "broker:1"."""
+        """The current state of every controller, ZooKeeper server and broker, by name: "broker 1" or "broker:1"."""
         return _Nodes({name: Node(**node) for name, node in self._state["nodes"].items()})
 
     @property
@@ -103,70 +113,71 @@ class Simulation:
 
     @property
     def scenario(self) -> Scenario:
-        """The scenario, including every fault that was injected. Running it gives this run again."""
+        """The scenario, including all injected faults. Running it reproduces this run."""
         text, path, _ = self._scenario.__reduce__()[1]
         return Scenario(text, path, tuple(self._live.settings))
 
     # ---- going on ----
     def run_until(self, end: Duration | Callable[[Simulation], object], *, most: Duration | None = None) -> bool:
-        """Goes on until a given time, or until a condition holds.
+        """Advances the simulation to a given time, or until a condition is true.
 
-        end: a time on the scenario's clock, which starts at 0: "12s", a timedelta or nanoseconds. Or a function: it is
-        called with this simulation after each event, and the simulation stops when it returns something true.
-        most: only with a function: the longest time to go on; None: until the run is over.
+        - end: a time since the scenario's time 0 ("12s", a timedelta or nanoseconds), or a predicate. A predicate is
+          called with the simulation after each event, and the simulation stops when it returns a true value.
+        - most: the maximum simulated time to wait for a predicate. Default: until the run ends.
 
-        Returns True if it got there, and False if the run was over first, or `most` had passed. Ctrl-C stops the
-        simulation; it can go on from there. Raises ValueError if a text is not a duration.
+        Returns True if `end` was reached, and False if the run ended or `most` elapsed first. Ctrl-C stops the
+        simulation, which can then be continued. Raises ValueError for an invalid duration.
         """
         if callable(end):
             latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
             return self._told(self._live.run_until_it_holds(latest_ns, lambda: bool(end(self))))
         if most is not None:
-            raise ValueError("most goes with a function; a moment needs none")
+            raise ValueError(f"most: requires a predicate as end, got the time {end!r}")
         end_ns = nanoseconds("end", end)
         self._live.run_until(end_ns)
         return self._told(self.time_ns >= end_ns)
 
     def step(self) -> str:
-        """Processes one event. Returns its line of the trace, or "" if the run is over."""
+        """Processes one event and returns its trace line, or "" if the run has ended."""
         return self._told(self._live.step())
 
     def inject(self, fault: Mapping[str, Any]) -> str:
-        """Injects a fault now, and returns what it did.
+        """Injects a fault and returns a description of its effect.
 
-        fault: written as in a scenario's "faults": `{"pause": {"node": "controller:1", "for": "8s"}}`. `kraftsim list
-        faults` lists all of them. With "at" the fault strikes later, at that time; "every", "times" and "until" work as
-        in a scenario. Raises ScenarioError if the fault is wrong, or if its time is past or after the scenario's end.
-        A node can also be named as in `nodes`: "controller 1".
+        `fault` has the format of an entry in a scenario's "faults", such as
+        `{"pause": {"node": "controller:1", "for": "8s"}}`; `kraftsim list faults` lists the types. The fault is
+        injected immediately unless it has an "at" time. "every", "times" and "until" work as in a scenario. Nodes can
+        also be named as in `nodes`, such as "controller 1".
+
+        Raises ScenarioError if the fault is invalid, or if its time is in the past or after the end of the scenario.
         """
         return self._told(self._live.inject(json.dumps(_with_targets(plain(fault)), allow_nan=False)))
 
     def fork(self) -> Simulation:
-        """Returns a copy that goes on independently. Both draw the same random numbers from here on."""
+        """Returns an independent copy of the simulation. Both continue with the same random number sequence."""
         other = object.__new__(Simulation)
         other._scenario, other.seed, other._live = self._scenario, self.seed, self._live.fork()
         other._panels = []
         return other
 
     def finish(self) -> Run:
-        """Goes on to the end of the scenario and returns the result.
+        """Runs to the end of the scenario and returns the result.
 
-        `kraftsim.run(run.scenario, run.seed, coordination=run.coordination)` makes the same run again, with the same digest.
+        `kraftsim.run(run.scenario, run.seed, coordination=run.coordination)` reproduces the run, with the same digest.
         """
         scenario = self.scenario
         return self._told(Run(scenario, *self._live.finish(scenario._checked)))
 
     def show(self, height: int = 600) -> Any:
-        """Buttons in a notebook's cell: go on, kill, pause or cut off a node; and a picture of the run so far, so many pixels
-        high. It also follows what other cells do with this simulation.
+        """Displays the run in a notebook cell, with controls to advance it and to kill, pause or isolate a node.
 
-        Tried in JupyterLab and marimo; VS Code shows such widgets, too. Raises ImportError unless anywidget is installed:
-        `pip install anywidget`.
+        The report is `height` pixels high and also updates when other cells change the simulation. Tested in JupyterLab
+        and marimo; VS Code also supports such widgets. Raises ImportError if anywidget is not installed.
         """
         try:
             from .panel import Panel
         except ImportError as error:
-            raise ImportError("Simulation.show needs anywidget: pip install anywidget") from error
+            raise ImportError("Simulation.show requires anywidget; run: pip install anywidget") from error
         self._panels.append(Panel(self, height))
         return self._panels[-1]
 
@@ -178,9 +189,9 @@ class Simulation:
     def __repr__(self) -> str:
         leads = f"{self.active_controller} is active" if self.active_controller else "no active controller"
         absent = [f"{name} {node.process}" for name, node in self.nodes.items() if node.process != "up"]
-        broken = [self.broken.partition(":")[0] + " broken"] if self.broken else []
+        broken = [self.broken.partition(":")[0] + " violated"] if self.broken else []
         return (f"<simulation {self._scenario.name} {self.coordination} seed {self.seed} at {self.time_ns / 1e9:g}s"
-                f"{', over' if self.over else ''}: {', '.join([*broken, leads, *absent])}>")
+                f"{', finished' if self.over else ''}: {', '.join([*broken, leads, *absent])}>")
 
 
 def _target(text: str) -> str:

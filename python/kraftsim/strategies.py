@@ -1,4 +1,4 @@
-"""Hypothesis strategies: clusters, workloads, faults and whole scenarios, as dicts in the scenario's own words.
+"""Hypothesis strategies that generate clusters, workloads, faults and scenarios as dicts in the scenario format.
 
     from hypothesis import given
     import kraftsim
@@ -8,11 +8,11 @@
     def test_five_controllers_survive(scenario, seed):
         kraftsim.check(kraftsim.run(scenario, seed))
 
-Hypothesis tries small clusters with few faults first, so a failure shrinks to such a one. Make the seed the last argument:
-then Hypothesis changes it last.
+Failures shrink towards small clusters with few faults. Make the seed the last argument, so that Hypothesis changes it
+last.
 
-These strategies need Hypothesis (`pip install hypothesis`). The faults come from the JSON Schema of scenarios, so a new
-fault is drawn without a change here.
+This module requires Hypothesis (`pip install hypothesis`). Fault types are read from the scenario JSON Schema, so new
+types are generated automatically.
 """
 from __future__ import annotations
 
@@ -32,15 +32,16 @@ Lists = st.SearchStrategy[list[dict[str, Any]]]
 
 
 def seeds() -> st.SearchStrategy[int]:
-    """Seeds, from 1 to 2**64 - 1."""
+    """Generates seeds from 1 to 2**64 - 1."""
     return st.integers(1, 2**64 - 1)
 
 
 def clusters(*, controllers: int = 5, brokers: int = 3, coordination: str | Collection[str] = "kraft") -> Dicts:
-    """The "cluster" of a scenario.
+    """Generates the "cluster" section of a scenario.
 
-    controllers: the most controllers or ZooKeeper servers; there is at least one. brokers: the most brokers; with ZooKeeper
-    there is at least one. coordination: the same as in the scenario.
+    - controllers: the maximum number of controllers or ZooKeeper servers. The minimum is one.
+    - brokers: the maximum number of brokers. In ZooKeeper mode the minimum is one.
+    - coordination: the metadata modes, as in the scenario.
     """
     roles = {"kraft": "controllers", "zookeeper": "zookeeper"}
     named = [coordination] if isinstance(coordination, str) else coordination
@@ -50,7 +51,7 @@ def clusters(*, controllers: int = 5, brokers: int = 3, coordination: str | Coll
 
 
 def workloads(scenario: Source) -> Lists:
-    """The "workload" of a scenario: clients that create topics, or nothing. scenario: what `kraftsim.load` accepts."""
+    """Generates a "workload" section for `scenario`: either empty, or clients that create topics."""
     brokers = load(scenario).to_dict().get("cluster", {}).get("brokers", {}).get("count", 3)
     topics = st.fixed_dictionaries({"every": _durations(50, 2_000)},
                                    optional={"partitions": st.integers(1, 3), "replication": st.integers(1, brokers)})
@@ -60,14 +61,15 @@ def workloads(scenario: Source) -> Lists:
 @st.composite
 def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), most: int = 8,
            lost_writes: bool = False) -> list[dict[str, Any]]:
-    """The "faults" of a scenario, in order of time.
+    """Generates the "faults" section of a scenario, in chronological order.
 
-    scenario: what `kraftsim.load` accepts; its own faults are ignored. acts: the kinds of faults to draw, ["crash",
-    "pause"]; by default all that `kraftsim list faults` shows. most: the largest number of faults. lost_writes: True also
-    draws faults that make a disk lose what it had reported as written. Raft promises nothing then, so some runs are
-    inconclusive.
+    - scenario: any source that `kraftsim.load` accepts. Its own faults are ignored.
+    - acts: the fault types to generate, such as ["crash", "pause"]. Default: all types in `kraftsim list faults`.
+    - most: the maximum number of faults.
+    - lost_writes: also generate faults in which a disk loses acknowledged writes. Raft's guarantees do not cover these
+      faults, so some runs are inconclusive.
 
-    Raises ScenarioError; ValueError for an unknown kind of fault.
+    Raises ScenarioError for an invalid scenario, and ValueError for an unknown fault type.
     """
     checked = load(scenario)
     document = checked.to_dict()
@@ -81,12 +83,13 @@ def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), mos
 
 @st.composite
 def scenarios(draw: st.DrawFn, given: Mapping[str, Any] = {}, **options: Any) -> dict[str, Any]:
-    """A whole scenario that lasts half a minute.
+    """Generates a complete scenario, 30 s long by default.
 
-    given: parts of the scenario that are fixed: `{"cluster": {...}, "duration": "1m"}`; the rest is drawn to fit them.
-    options: the arguments of `faults`.
+    - given: the fixed parts of the scenario, such as `{"cluster": {...}, "duration": "1m"}`. The other parts are
+      generated to match them.
+    - options: keyword arguments for `faults`.
 
-    Unless `given` has a "liveness" of its own, the cluster must also work again once the faults are over.
+    Unless `given` has its own "liveness" section, a KRaft cluster must also recover after the faults end.
     """
     scenario = {"version": 1, "name": "drawn", "description": "Drawn by kraftsim.strategies.", "duration": "30s", **given}
     if "cluster" not in given:
@@ -131,7 +134,7 @@ def _acts(frame: str, only: tuple[str, ...]) -> Dicts:
     known = json.loads(_core.schema())["$defs"]
     acts = [name for name in known["fault"]["properties"] if known.get(name, {}).get("type") == "object"]
     if unknown := set(only).difference(acts):
-        raise ValueError(f"no fault is called {', '.join(sorted(unknown))}; there are {', '.join(acts)}")
+        raise ValueError(f"acts: unknown fault type {', '.join(sorted(unknown))}; expected one of {', '.join(acts)}")
     names = [name.replace("<n>", str(number)) for name in _core.targets() if "<name>" not in name
              for number in range(1, 10 if "<n>" in name else 2)]
     span = _durations(1, 8_000)

@@ -1,4 +1,4 @@
-"""The swarm: a random scenario for each of many seeds, in search of a broken promise."""
+"""Swarm testing: generating a random scenario from each seed to search for invariant violations."""
 from __future__ import annotations
 
 import json
@@ -14,40 +14,40 @@ from .simulate import checked_jobs
 
 
 class Failure(NamedTuple):
-    """A seed whose run broke a promise."""
+    """A seed whose run violated an invariant."""
 
     seed: int
-    invariant: str  #: the promise
+    invariant: str  #: the name of the violated invariant
     detail: str
     digest: str
     coordination: str = "kraft"
 
     @property
     def scenario(self) -> Scenario:
-        """The scenario that this seed draws; `shrink` takes it."""
+        """The scenario generated from this seed, which can be passed to `shrink`."""
         return Scenario(_core.draw(self.seed, self.coordination), f"<swarm seed {self.seed}>")
 
 
 class Swarm:
-    """The result of a swarm. Of runs that held, only their number is kept."""
+    """The result of `swarm`. Runs that passed are only counted."""
 
     def __init__(self, result: str, coordination: str = "kraft") -> None:
         self._result = json.loads(result)
         self._coordination = coordination
 
     def to_dict(self) -> dict[str, Any]:
-        """The result object of `kraftsim swarm --format json`."""
+        """Returns the output of `kraftsim swarm --format json`."""
         return self._result
 
     @property
     def failures(self) -> list[Failure]:
-        """The seeds that broke a promise, in order."""
+        """The seeds that violated an invariant, in order."""
         return [Failure(int(one["seed"]), one["invariant"], one["detail"], one["digest"], self._coordination)
                 for one in self._result["failures"]]
 
     @property
     def digest(self) -> str:
-        """16 hex digits computed from all runs."""
+        """A hash of all runs, as 16 hex digits."""
         return self._result["digest"]
 
     def __len__(self) -> int:
@@ -58,32 +58,34 @@ class Swarm:
 
     def __repr__(self) -> str:
         first = f", first seed {self.failures[0].seed}: {self.failures[0].invariant}" if self.failures else ""
-        return (f"<swarm of {len(self):,} runs: {self._result['held']:,} held, {self._result['violated']:,} violated"
+        return (f"<swarm of {len(self):,} runs: {self._result['held']:,} passed, {self._result['violated']:,} violated"
                 f"{first}>")
 
 
 def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
           stop_at_first: bool = False, coordination: str = "kraft",
           progress: Callable[[int, int], object] | None = None) -> Swarm:
-    """Draws a scenario from each seed, runs it and looks for broken promises, as `kraftsim swarm` does.
+    """Generates and runs a random scenario for each seed to find invariant violations, as `kraftsim swarm` does.
 
-    seeds: a range, or text such as "1-10000"; None: "1-10000", or with `seconds` as many as there is time for. seconds:
-    how long to go on at most. stop_at_first: stop at the first seed that breaks a promise.
-    coordination: "kraft" or "zookeeper". jobs, progress: as for `sweep`.
+    - seeds: a range, or a string such as "1-10000". Default: "1-10000", or as many seeds as fit in `seconds`.
+    - seconds: the time limit.
+    - stop_at_first: stop at the first violation.
+    - coordination: the metadata mode, "kraft" or "zookeeper".
+    - jobs, progress: as for `sweep`.
 
-    `kraftsim.shrink(swarm.failures[0].scenario)` makes a small scenario of a failure. Raises ValueError; Ctrl-C raises
-    Interrupted, whose `result` is the swarm so far.
+    `kraftsim.shrink(swarm.failures[0].scenario)` reduces a failure to a small scenario. Raises ValueError for an
+    invalid argument. Ctrl-C raises Interrupted with the partial result.
     """
     seconds = in_seconds("seconds", seconds)
     if seeds is None:
         seeds = "1-10000" if seconds is None else "1-100000000"
     some = list(stretches(seeds))
     if len(some) != 1:
-        raise ValueError("seeds: a swarm takes one range of them, 1-10000")
+        raise ValueError(f'seeds: expected one range such as "1-10000", got {seeds!r}')
     result, stopped = _core.swarm(*some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress)
     if isinstance(stopped, KeyboardInterrupt):
         swarm = Swarm(result, coordination)
-        raise Interrupted(f"{len(swarm):,} runs are done", swarm) from stopped
+        raise Interrupted(f"{len(swarm):,} runs completed", swarm) from stopped
     if stopped:
         raise stopped
     return Swarm(result, coordination)

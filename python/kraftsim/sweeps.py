@@ -1,4 +1,4 @@
-"""The results of sweeps: tables of many runs, and how parts of a sweep are merged."""
+"""The results of sweeps, and merging of partial sweeps."""
 from __future__ import annotations
 
 import json
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class Unfinished(RuntimeError):
-    """The executor failed. `result` is a sweep with the runs that were done by then."""
+    """Raised if the executor of a sweep fails. `result` is a sweep with the completed runs."""
 
     def __init__(self, text: str, result: Sweep) -> None:
         super().__init__(text, result)
@@ -39,33 +39,35 @@ class Part(NamedTuple):
 
 
 class Sweep:
-    """The results of many runs, as tables. Rows are sorted by the grid's values, then by seed, then by coordination. To
-    see one of the runs in full, give its scenario and seed to `kraftsim.run`.
+    """The results of many runs, as tables.
 
-        sweep.runs, sweep.failovers, sweep.timeline     tables, with a column for each value that a grid varies
+        sweep.runs, sweep.failovers, sweep.timeline     tables, with a column for each grid parameter
         sweep.samples("controller_failover")            every value of a metric
         sweep.interval("controller_failover", 0.99)     a quantile with its confidence interval
+
+    Rows are sorted by grid point, then seed, then metadata mode. To inspect one run in full, pass its scenario and seed
+    to `kraftsim.run`.
     """
 
     def __init__(self, plan: Plan, parts: Iterable[Part], reached: bool | None = None) -> None:
         self.plan = plan
         self.parts = _joined(parts)
-        #: whether the wanted precision was reached; None: `until` was not given
+        #: whether the target precision was reached; None if `until` was not given
         self.reached = reached
 
     @property
     def scenario(self) -> Scenario:
-        """The scenario, without the values of the grid."""
+        """The base scenario, without the grid's values."""
         return self.plan.scenario
 
     @property
     def grid(self) -> dict[str, list[Any]]:
-        """The values that were tried, by JSON pointer."""
+        """The values of each grid parameter, by JSON pointer."""
         return self.plan.grid
 
     @cached_property
     def timeline(self) -> Timeline:
-        """All tables."""
+        """All tables of the sweep."""
         parts = [part.tables for part in self.parts]
         if not parts:
             nothing, _ = _core.sweep(self.scenario._checked, [], 1, None, None)
@@ -77,17 +79,22 @@ class Sweep:
 
     @property
     def runs(self) -> Table:
-        """One row per run: verdict, digest, and every metric that has one value per run."""
+        """One row per run, with its verdict, digest and per-run metrics."""
         return self.timeline.runs
 
     @property
     def failovers(self) -> Table:
-        """One row per failover. A phase is the time from the fault until it was reached; missing if it never was."""
+        """One row per failover. A phase column holds the time from the fault to that phase, and is missing if the phase
+        was not reached.
+        """
         return self.timeline.failovers
 
     def samples(self, metric: str, **where: Any) -> Column:
-        """Every value of a metric (`kraftsim.metrics`). where: as for `interval`; by default all runs, whatever their
-        coordination and grid point. Warns if some are only lower bounds. Raises KeyError for an unknown metric."""
+        """Returns every value of a metric (see `kraftsim.metrics`).
+
+        `where` filters the runs as for `interval`; by default all metadata modes and grid points are pooled. Warns if
+        some values are only lower bounds. Raises KeyError for an unknown metric.
+        """
         if not where:
             return self.timeline.samples(metric)
         table = self.timeline.table_of(metric)
@@ -104,12 +111,12 @@ class Sweep:
 
     @property
     def caveats(self) -> list[str]:
-        """Sentences on lost records or metadata, then on behaviour that the runs depend on and the model lacks."""
+        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
         return sides.caveats((side.label, side) for side in sides.sides_of(self))
 
     @property
     def different_roles(self) -> list[str]:
-        """A sentence for each fault that hits different roles in the metadata modes, so that they are not comparable."""
+        """A warning for each fault that affects different roles in the metadata modes, making them not comparable."""
         return sides.different_roles(sides.sides_of(self))
 
     def column(self, metric: str) -> Column:
@@ -128,8 +135,9 @@ class Sweep:
 
     @property
     def digest(self) -> str:
-        """16 hex digits computed from all runs: equal for equal sweeps, however the work was divided, and equal to what
-        `kraftsim sweep` prints."""
+        """A hash of all runs, as 16 hex digits. It does not depend on how the work was distributed, and equals the
+        digest that `kraftsim sweep` prints.
+        """
         runs: dict[tuple[Any, ...], list[tuple[int, str]]] = {}
         for *side, coordination, seed, digest in zip(*(self.runs[name] for name in self.plan.points[0].labels),
                                                      *(self.runs[name] for name in ("coordination", "seed", "digest"))):
@@ -138,12 +146,12 @@ class Sweep:
 
     @property
     def missing(self) -> list[tuple[dict[str, Any], list[range]]]:
-        """The runs that an interrupted sweep or a shard does not have: pairs of the grid's values and the seeds."""
+        """The runs that an interrupted sweep or a shard lacks, as pairs of grid values and seed ranges."""
         return [(self.plan.points[gap.point].settings, [range(low, high + 1) for low, high in self.plan.some(gap)])
                 for gap in self.gaps()]
 
     def missing_text(self) -> str:
-        """The same for people: "seeds 57-64 and 90-100 with count=5"."""
+        """Returns `missing` as text, such as "seeds 57-64, 90-100 with /cluster/controllers/count = 5"."""
         texts = []
         for settings, seeds in self.missing[:5]:
             ranges = [f"{some[0]}-{some[-1]}" if len(some) > 1 else f"{some[0]}" for some in seeds[:5]]
@@ -152,7 +160,7 @@ class Sweep:
         return "; ".join(texts) + " ..." * (len(self.missing) > 5)
 
     def gaps(self, within: list[Gap] | None = None) -> list[Gap]:
-        """What no part has; of these, if they are given."""
+        """Returns the ranges of planned runs that have no results, optionally restricted to `within`."""
         gaps = []
         for gap in self.plan.gaps() if within is None else within:
             place = gap.first
@@ -165,22 +173,23 @@ class Sweep:
         return [gap for gap in gaps if gap.first < gap.last]
 
     def interval(self, metric: str, quantile: float = 0.5, **where: Any) -> Interval:
-        """A quantile of a metric, with its 95 % confidence interval.
+        """Returns a quantile of a metric with its 95 % confidence interval.
 
-        where: which runs to use: `coordination="kraft"`, or a value of the grid by its column, `count=5`; by default all.
+        `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid column (`count=5`). By default all
+        runs are used.
 
-        The interval allows for values of the same run being similar. A bound is None if there are too few runs for it.
-        If outages that had not ended could raise the quantile, `lower_bound` of the result is True and `high` is None.
-        Raises KeyError for an unknown metric, ValueError for a value that the grid does not have.
+        The interval accounts for correlation between values of the same run. A bound is None if there are too few runs.
+        If unfinished outages could raise the quantile, the result's `lower_bound` is True and its `high` is None.
+        Raises KeyError for an unknown metric, and ValueError for a value that is not in the grid.
         """
         return precision.observed_interval(list(self.observed_by_run(metric, where).values()), quantile)
 
     def seeds_for(self, metric: str, within: float = 0.05, quantile: float = 0.5, **where: Any) -> int | None:
-        """Estimates how many seeds are needed to know a quantile this well.
+        """Estimates the number of seeds needed to determine a quantile to a given precision.
 
-        within: how far the bounds of its 95 % interval may be from it: 0.05 is 5 %. The estimate is made from the runs
-        of this sweep, so it is rough if they are few. None: they are too few for an estimate, or the quantile is
-        only a lower bound.
+        `within` is the maximum relative distance from the quantile to the bounds of its 95 % confidence interval; 0.05
+        is 5 %. The estimate is based on this sweep, so it is rough if the sweep has few runs. Returns None if there are
+        too few runs or the quantile is only a lower bound.
         """
         runs = self.observed_by_run(metric, where)
         if precision.observed_interval(list(runs.values()), quantile).lower_bound:
@@ -189,21 +198,26 @@ class Sweep:
         return None if needed is None else math.ceil(needed / len({key[:-1] for key in runs}))
 
     def by_side(self, metric: str) -> list[list[list[int]]]:
-        """The values of a metric, a list per run, for each coordination and point; without coordinations that never have
-        one."""
+        """Returns the values of a metric as nested lists: one list per metadata mode and grid point, containing one
+        list per run. Modes without any value are omitted.
+        """
         return _by_side(self.by_run(metric))
 
     def observed_by_side(self, metric: str) -> list[list[list[Observed]]]:
-        """The same with lower bounds, as `observed_by_run` has them."""
+        """Like `by_side`, but with the (value, open) pairs of `observed_by_run`."""
         return _by_side(self.observed_by_run(metric))
 
     def by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[int]]:
-        """The values of a metric by labels, coordination and seed, also for runs that have none."""
+        """Returns the values of a metric for each run, keyed by grid values, metadata mode and seed. Runs without a
+        value have an empty list.
+        """
         table = self.timeline.table_of(metric)
         return self._by_run(table, table[metric], where)
 
     def observed_by_run(self, metric: str, where: Mapping[str, Any] = {}) -> dict[tuple[Any, ...], list[Observed]]:
-        """The same as pairs (value, open), with the waits that had not ended. If `open`, the value is a lower bound."""
+        """Like `by_run`, but includes unfinished intervals. Each item is a pair (value, open); if `open` is true, the
+        value is a lower bound.
+        """
         table = self.timeline.table_of(metric)
         return self._by_run(table, observed(table, metric), where)
 
@@ -211,9 +225,9 @@ class Sweep:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
         for name in where:
             if name not in names[:-1]:
-                raise KeyError(f"'{name}'; this sweep has {', '.join(names[:-1])}")
+                raise KeyError(f"expected one of the filters {', '.join(names[:-1])}, got '{name}'")
             if where[name] not in (there := list(dict.fromkeys(self.runs[name]))):
-                raise ValueError(f"{name} is {' or '.join(map(repr, there))} in this sweep, never {where[name]!r}")
+                raise ValueError(f"{name}: expected {' or '.join(map(repr, there))}, got {where[name]!r}")
         runs: dict[tuple[Any, ...], list[Any]] = {key: [] for key in zip(*(self.runs[name] for name in names))}
         for key, value in zip(zip(*(table[name] for name in names)), values):
             if value is not None:
@@ -222,24 +236,26 @@ class Sweep:
                 if all(key[names.index(name)] == value for name, value in where.items())}
 
     def plot(self, metric: str, *, ax: Axes | None = None, **where: Any) -> Axes:
-        """Draws the distribution of a metric (`kraftsim.metrics`): a line for each coordination and each value of the grid.
+        """Plots the cumulative distribution of a metric, with one line per metadata mode and grid point.
 
-        ax: the Matplotlib Axes to draw on; None: new ones, as wide as a column of a paper. where: which lines to draw:
-        `coordination="kraft"`, or a value of the grid by its column; by default all.
+        - metric: a name from `kraftsim.metrics`.
+        - ax: the Matplotlib Axes to draw on. Default: a new figure as wide as one column of a paper.
+        - where: selects lines by metadata mode (`coordination="kraft"`) or by grid column. Default: all lines.
 
-        A line shows which share of the values is at most so large. It ends below 1 if some runs never got there;
-        a quantile that is only a lower bound is written as "> 49.9 s". The dot is
-        the median, the triangle the 99th percentile. The band holds the whole true line with 95 % confidence.
+        The dot marks the median, the triangle marks the 99th percentile, and the shading is a 95 % confidence band for
+        the whole distribution. A line ends below 1 if some runs never reached the measured state. A quantile that is
+        only a lower bound is labelled as in "> 49.9 s".
 
-        Returns the Axes. Raises KeyError for an unknown metric; ValueError if there is nothing to draw, or too many lines
-        to tell apart; ImportError if Matplotlib is not installed.
+        Returns the Axes. Raises KeyError for an unknown metric, ValueError if there are no values or too many lines,
+        and ImportError if Matplotlib is not installed.
         """
         from .distributions import plot_sweep
         return plot_sweep(self, metric, ax, where)
 
     def to_html(self) -> str:
-        """The sweep as one HTML page that needs nothing else: a dot for each run, and some runs to look into. Raises
-        ValueError if there is no run."""
+        """Returns a self-contained HTML report that plots every run and embeds example runs. Raises ValueError if the
+        sweep has no runs.
+        """
         if not self.runs.rows:
             raise ValueError("this sweep has no runs")
         found = [side for side in sides.sides_of(self) if side.runs]
@@ -249,21 +265,23 @@ class Sweep:
         return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
 
     def show(self, height: int = 700) -> Shown:
-        """The page in a notebook's cell, so many pixels high."""
+        """Displays the HTML report in a notebook cell, `height` pixels high."""
         return Shown(self.to_html(), height)
 
     def scenario_at(self, row: int) -> Scenario:
-        """The scenario of a row of `runs`, with the grid's values in it: run it with the row's seed to see that run."""
+        """Returns the scenario for a row of `runs`, with its grid values applied. Running it with the row's seed and
+        metadata mode reproduces that run.
+        """
         rows = [next(table.rows for table in part.tables if table.name == "runs") for part in self.parts]
         place = next(place for place in range(len(rows)) if row < sum(rows[:place + 1]))
         return self.plan.points[self.parts[place].gap.point].scenario
 
     def to_xarray(self) -> Any:
-        """An xarray.Dataset. Its dimensions are the grid's pointers, the coordination and the seed.
+        """Returns an xarray.Dataset whose dimensions are the grid parameters, the metadata mode and the seed.
 
-        Its variables are the verdict and each metric; if a run has several values of a metric, their mean. A metric
-        that is only a lower bound in some runs also has the variable `NAME_at_least`, which is NaN in the others. Raises
-        ImportError if xarray is not installed.
+        The variables are the verdict and the metrics. A metric with several values per run is averaged. A metric that
+        is only a lower bound in some runs also has the variable `NAME_at_least`, which is NaN for the other runs.
+        Raises ImportError if xarray is not installed.
         """
         return grid.to_xarray(self)
 
@@ -279,7 +297,7 @@ class Sweep:
         of = f" of {len(self) + missing}" if missing else ""
         return "\n".join([
             *self.caveats, *(result.text for result in self.expectations),
-            f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} held, {self.failovers.rows} failovers>"])
+            f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} passed, {self.failovers.rows} failovers>"])
 
 
 def _by_side(runs: Mapping[tuple[Any, ...], list[Any]]) -> list[list[list[Any]]]:
@@ -297,7 +315,7 @@ def _joined(parts: Iterable[Part]) -> list[Part]:
     for part in sorted(parts, key=lambda part: part.gap):
         before = groups[-1][-1].gap if groups else None
         if before and before.point == part.gap.point and part.gap.first < before.last:
-            raise ValueError("some runs are there twice")
+            raise ValueError("cannot merge sweeps that contain the same run")
         if before and before.point == part.gap.point and part.gap.first == before.last:
             groups[-1].append(part)
         else:
@@ -308,17 +326,17 @@ def _joined(parts: Iterable[Part]) -> list[Part]:
 
 
 def merge(sweeps: Iterable[Sweep]) -> Sweep:
-    """Joins parts of one sweep: shards, or an interrupted sweep and its rest.
+    """Combines parts of one sweep: shards, or an interrupted sweep and its remaining runs.
 
-    `missing` of the result says which runs are still not there. Raises ValueError if they are parts of different sweeps, or
-    if two of them have the same run.
+    The result's `missing` lists any runs that are still absent. Raises ValueError if the parts belong to different
+    sweeps or contain the same run.
     """
     sweeps = list(sweeps)
     if not sweeps:
-        raise ValueError("nothing to merge")
+        raise ValueError("sweeps: expected at least one sweep to merge, got none")
     for sweep in sweeps[1:]:
         sweep.plan.expect_same_simulator(sweeps[0].plan)
         if sweep.plan != sweeps[0].plan:
-            raise ValueError(f"{sweep!r} is no part of the same sweep as {sweeps[0]!r}: scenario, grid, coordination and "
-                             "seeds must be the same")
+            raise ValueError("expected parts of one sweep, with the same scenario, grid, coordination and seeds, got "
+                             f"{sweeps[0]!r} and {sweep!r}")
     return Sweep(sweeps[0].plan, [part for sweep in sweeps for part in sweep.parts])

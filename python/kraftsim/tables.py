@@ -1,4 +1,4 @@
-"""Tables: the results of runs as columns, which pandas, polars, pyarrow and DuckDB read."""
+"""Results as columnar tables that pandas, polars, pyarrow and DuckDB can read."""
 from __future__ import annotations
 
 import html
@@ -15,14 +15,14 @@ if TYPE_CHECKING:
 
 
 class Table(Mapping[str, Column]):
-    """Columns of equal length, by name and in a fixed order.
+    """An ordered mapping of names to columns of equal length.
 
         table["elected"]                     one column
         table.to_pandas()                    a pandas.DataFrame
-        polars.DataFrame(table)              and pyarrow.table(table), DuckDB: numbers are not copied
+        polars.DataFrame(table)              no copy of numeric columns; also pyarrow.table(table) and DuckDB
 
-    All times are nanoseconds since the scenario's time 0. Where an outage had not ended with its run, the metric is only
-    a lower bound: the column `NAME_at_least` then holds that bound, and is missing otherwise.
+    Times are nanoseconds since the scenario's time 0. If an outage had not ended when its run did, the metric is only a
+    lower bound. The column `NAME_at_least` holds that bound, and is missing in all other rows.
     """
 
     def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
@@ -52,12 +52,14 @@ class Table(Mapping[str, Column]):
         return len(next(iter(self._columns.values())))
 
     def to_dicts(self) -> list[dict[str, Any]]:
-        """A list with a dict for each row."""
+        """Returns the rows as a list of dicts."""
         return [dict(zip(self._columns, row)) for row in zip(*self._columns.values())]
 
     def to_pandas(self) -> pandas.DataFrame:
-        """A pandas.DataFrame. Columns with missing numbers have the type Int64 and NA, since floats would round
-        nanoseconds. Raises ImportError if pandas is not installed.
+        """Returns a pandas.DataFrame.
+
+        Numeric columns with missing values use Int64 and NA, because floats would round nanoseconds. Raises ImportError
+        if pandas is not installed.
         """
         import numpy
         import pandas
@@ -95,7 +97,7 @@ class Table(Mapping[str, Column]):
 
 
 class Timeline(Mapping[str, Table]):
-    """Every table of a run or of a sweep, by name: `timeline["roles"]` or `timeline.roles`."""
+    """All tables of a run or sweep, accessible as `timeline["roles"]` or `timeline.roles`."""
 
     runs: Table
     story: Table
@@ -122,8 +124,9 @@ class Timeline(Mapping[str, Table]):
     def _table(self, name: str) -> Table:
         if name.startswith("_") or name not in self._tables:
             if name == "trace":
-                raise AttributeError("there is no trace: start the run with trace=True")
-            raise AttributeError(f"there is no table '{name}'; there are {', '.join(self.__dict__.get('_tables', ()))}")
+                raise AttributeError("no trace was recorded; start the run with trace=True")
+            known = ", ".join(self.__dict__.get("_tables", ()))
+            raise AttributeError(f"unknown table '{name}'; expected one of {known}")
         return self._tables[name]
 
     if not TYPE_CHECKING:  # so that a type checker rejects a misspelt table
@@ -142,14 +145,15 @@ class Timeline(Mapping[str, Table]):
         return "\n".join(f"{table.name:12} {table.rows:9,} rows  {table.what}" for table in self.values())
 
     def samples(self, metric: str) -> Column:
-        """Every value of a metric, in order, without missing ones. Warns if some are only lower bounds. Raises KeyError
-        for an unknown metric."""
+        """Returns every value of a metric in order, omitting missing values. Warns if some values are only lower
+        bounds. Raises KeyError for an unknown metric.
+        """
         table = self.table_of(metric)
         warn_of_lower_bounds(table, metric, stacklevel=3)
         return table[metric].drop_missing()
 
     def table_of(self, metric: str) -> Table:
-        """The table that has a metric. Raises KeyError for an unknown metric."""
+        """Returns the table that contains a metric. Raises KeyError for an unknown metric."""
         known_metric(metric)
         return next(table for table in self.values() if metric in table)
 
@@ -160,7 +164,7 @@ def known_metric(metric: str) -> str:
     if metric not in known:
         like = [name for name in known if metric in name] or get_close_matches(metric, known)
         hint = f"did you mean {' or '.join(like[:3])}?" if like else "kraftsim.metrics() lists them"
-        raise KeyError(f"there is no metric '{metric}': {hint}")
+        raise KeyError(f"unknown metric '{metric}'; {hint}")
     return metric
 
 

@@ -1,6 +1,6 @@
-"""`check`: makes a test fail if a run broke something, and says what happened.
+"""`check` fails a test with a report unless a run or sweep passed.
 
-It does not need pytest. The plugin (pytest_plugin.py) adds a smaller scenario, and files.
+It does not require pytest. The plugin (pytest_plugin.py) also shrinks the scenario and saves reports.
 """
 from __future__ import annotations
 
@@ -15,26 +15,32 @@ Result = TypeVar("Result", bound=Union[Run, Sweep])
 
 
 class NotHeld(AssertionError):
-    """A promise was broken, an expectation was missed, or the run was inconclusive. `run` is that run; `str()` says what
-    happened in it, and how to see it again."""
+    """Raised by `check` for an invariant violation, a failed expectation or an inconclusive run.
+
+    `run` is the failing run. `str()` gives the failure, the event narrative and a command that reproduces the run.
+    `CheckFailed` is an alias of this class.
+    """
 
     __module__ = "kraftsim"
 
     def __init__(self, run: Run, others: str = "") -> None:
         super().__init__(run, others)
         self.run = run
-        self.others = others       #: of a sweep: how many seeds failed beside this one
-        self.shrunk = ""           #: what is known of a smaller scenario that fails as well
+        self.others = others       #: for a sweep, text that gives the number of failed runs
+        self.shrunk = ""           #: the result of shrinking, as text
         self.commands: list[str] = [run.reproduce]
 
     def __str__(self) -> str:
         run = self.run
         lines = [_what_broke(run), f"in {run.scenario.name}, {run.coordination}, seed {run.seed}{self.others}"]
         lines += run.scenario.warnings
-        lines += ["", f"What happened: {run}"]
+        lines += ["", f"Impact and timeline: {run}"]
         if self.shrunk:
             lines += ["", self.shrunk]
-        return "\n".join([*lines, "", "See it again:", *(f"  {command}" for command in self.commands)])
+        return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
+
+
+CheckFailed = NotHeld
 
 
 class _SweepNotHeld(NotHeld):
@@ -46,20 +52,20 @@ class _SweepNotHeld(NotHeld):
         self.expectation = expectation
 
     def __str__(self) -> str:
-        verdict = "Not decided" if self.expectation.held is None else "Expectation missed"
+        verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
         return "\n".join([f"{verdict}: {self.expectation.text}", f"in {self.run.scenario.name}", "",
-                          f"What happened with seed {self.run.seed}: {self.run}", "", "See it again:",
+                          f"Impact and timeline of seed {self.run.seed}: {self.run}", "", "To reproduce:",
                           *(f"  {command}" for command in self.commands)])
 
 
 def check(result: Result) -> Result:
-    """Raises NotHeld unless every promise and every expectation held. NotHeld is an AssertionError that says what happened.
+    """Raises NotHeld, an AssertionError, unless the run or sweep satisfies all invariants and expectations.
 
-    result: a run or a sweep. Of a sweep, the first run that broke something is shown, and its expectations with
-    `"over": "sweep"` must pass too; a shard cannot pass them. The result is returned, so that you can write
+    For a sweep, the error reports the first failing run. Expectations with `"over": "sweep"` must also pass, which is
+    not possible for a single shard. Returns its argument, so that calls can be chained:
     `check(kraftsim.run(scenario)).failovers`.
 
-    An inconclusive run fails as well. If a property test should ignore such runs, leave them out with
+    An inconclusive run also fails. To skip such runs in a property test, use
     `hypothesis.assume(run.verdict != "inconclusive")`.
     """
     __tracebackhide__ = True  # pytest shows the line that called this
@@ -87,7 +93,7 @@ def check(result: Result) -> Result:
 
 def _what_broke(run: Run) -> str:
     if run.verdict == "inconclusive":
-        return f"Not decided: {run.detail}"
+        return f"Inconclusive: {run.detail}"
     if run.invariant == "Expectation":
-        return f"Expectation missed: {run.detail}"
-    return f"Promise broken: {run.invariant}: {run.detail}"
+        return f"Expectation failed: {run.detail}"
+    return f"Invariant violated: {run.invariant}: {run.detail}"
