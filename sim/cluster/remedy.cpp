@@ -64,7 +64,7 @@ RemedyText remedy_text(Remedy remedy) {
               "when the node has caught up, run add-controller on it"};
     case Remedy::kRestoreMajority:
       return {"restore-majority", "the voter that returns has its metadata log intact",
-              "first bring back {0}, or start {1} on its previous disk, until a majority of the voters is running; "
+              "first restore {0}, or start {1} on its previous disk, until a majority of the voters is running; "
               "do not format any node"};
     case Remedy::kAddVoter:
       return {"add-voter", "the quorum is dynamic (kraft.version 1) and has a leader",
@@ -115,7 +115,7 @@ RemedyText remedy_text(Remedy remedy) {
               "kill the process after 30 s, and start it again on the same metadata directory"};
     case Remedy::kRollBackBeforeCopy:
       return {"roll-back-before-copy",
-              "the copy has not begun (ZkMigrationState is 2, and /controller belongs to a broker)",
+              "the metadata copy has not started (ZkMigrationState is 2, and /controller belongs to a broker)",
               "follow these steps in order"};
     case Remedy::kRollBackDualWrite:
       return {"roll-back-dual-write",

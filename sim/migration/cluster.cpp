@@ -49,13 +49,13 @@ zookeeper::BrokerConfig client_config(const cluster::ClusterSpec& spec) {
 }
 
 std::string has_a_part_of(const std::string& topic) {
-  return "of topic " + topic + " ZooKeeper has only a part, since its creation was interrupted";
+  return "topic " + topic + " is incomplete in ZooKeeper because its creation was interrupted";
 }
 
 cluster::MigrationStuck stuck(const node::ChangeLeftOut& change) {
-  cluster::MigrationStuck told{.why = "its session with ZooKeeper expired", .left_out = change.partitions};
+  cluster::MigrationStuck told{.why = "its ZooKeeper session expired", .left_out = change.partitions};
   if (change.refused) told.why = has_a_part_of(change.topic);
-  if (!change.refused && !change.topic.empty()) told.why += " while it created topic " + change.topic + " there";
+  if (!change.refused && !change.topic.empty()) told.why += " while it was creating topic " + change.topic;
   if (!change.topic.empty()) told.topics.push_back(change.topic);
   return told;
 }
@@ -64,13 +64,15 @@ cluster::MigrationStuck stuck(const node::ChangeLeftOut& change) {
 cluster::MigrationStuck stuck(const node::MigrationStuck& how, bool has_lost_answers) {
   using Why = node::MigrationStuck::Why;
   switch (how.why == Why::kTopicExisted && has_lost_answers ? Why::kWritten : how.why) {
-    case Why::kNotRead: return {.why = "its session with ZooKeeper expired when it had just been elected"};
-    case Why::kClaimed: return {.why = "it has taken /controller and does not know it, because the answer was lost"};
+    case Why::kNotRead: return {.why = "its ZooKeeper session expired just after it was elected"};
+    case Why::kClaimed: return {.why = "it claimed /controller, but ZooKeeper's response was lost"};
     case Why::kWritten:
-      return {.why = "it takes its own last write, whose answer was lost, for another controller's"};
+      return {.why = "the response to its last write was lost, and it mistakes that write for another controller's"};
     case Why::kTopicExisted:
-      return {.why = "it takes its own last write for another controller's, since a broker with ZooKeeper had already "
-                     "begun to create topic " + how.topic};
+      return {.why =
+                  "it mistakes its last write for another controller's, because a ZooKeeper-mode broker had already "
+                  "started to create topic " +
+                  how.topic};
     case Why::kIncompleteTopic: break;
   }
   return {.why = has_a_part_of(how.topic), .topics = {how.topic}};

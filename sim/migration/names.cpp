@@ -181,7 +181,7 @@ metadata::ZnodeAnswer Names::answer(const metadata::ZnodeRequest& asked, const z
     case zookeeper::Error::kNodeExists: answer.error = Error::kNodeExists; break;
     case zookeeper::Error::kBadVersion: answer.error = Error::kBadVersion; break;
     case zookeeper::Error::kSessionExpired:
-    case zookeeper::Error::kSessionMoved: ENSURE(false, "these are the client's affair"); break;
+    case zookeeper::Error::kSessionMoved: ENSURE(false, "session errors are handled by the client"); break;
   }
   const auto* read = get_if<metadata::ZnodeRead>(&asked);
   if (read == nullptr || !answer.ok()) return answer;

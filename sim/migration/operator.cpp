@@ -17,8 +17,9 @@ namespace {
 /// "; 3 topics are lost ..."; empty: none.
 std::string lost(std::int64_t topics) {
   if (topics == 0) return {};
-  return fmt::format("; {} lost that clients had created: ZooKeeper never got {}",
-                     topics == 1 ? "a topic is" : fmt::format("{} topics are", topics), topics == 1 ? "it" : "them");
+  return fmt::format("; {} lost because {} never written to ZooKeeper",
+                     topics == 1 ? "1 client-created topic is" : fmt::format("{} client-created topics are", topics),
+                     topics == 1 ? "it was" : "they were");
 }
 
 /// The scenario says that this node does not get the setting.
@@ -35,15 +36,15 @@ Operator::Operator(const cluster::ClusterSpec& spec, std::uint64_t seed)
   const cluster::MigrationPlan& plan = spec.migration;
   const auto wait = [&](Duration length) { tasks_.push_back({.what = What::kWait, .length = length}); };
   wait(plan.controllers);
-  tasks_.push_back({.what = What::kStartControllers, .says = "the KRaft controllers start, ready for the move"});
+  tasks_.push_back({.what = What::kStartControllers, .says = "the KRaft controllers start with migration enabled"});
   if (plan.last >= Step::kMigratingBrokers) {
     wait(plan.brokers);
-    add_roll(spec, Mode::kMigrating, "restarts, ready for the move");
+    add_roll(spec, Mode::kMigrating, "restarts with migration enabled");
     tasks_.push_back({.what = What::kAwaitDualWrite});
   }
   if (plan.last >= Step::kKraftBrokers) {
     wait(plan.kraft);
-    add_roll(spec, Mode::kKraft, "restarts with KRaft");
+    add_roll(spec, Mode::kKraft, "restarts in KRaft mode");
   }
   if (plan.last >= Step::kFinalize) {
     wait(plan.finalize);
@@ -64,17 +65,17 @@ Operator::Operator(const cluster::ClusterSpec& spec, std::uint64_t seed)
     add_second_try(spec);
   }
   tasks_.push_back({.what = What::kRest,
-                    .says = plan.again                     ? "the operator has done what he was to do"
-                            : plan.roll_back               ? "the cluster is back with ZooKeeper alone"
-                            : plan.last == Step::kFinalize ? "the move is complete: nobody needs ZooKeeper any more"
-                                                           : "the operator leaves it at that, as planned"});
+                    .says = plan.again                     ? "the operator has completed all planned steps"
+                            : plan.roll_back               ? "rollback is complete: the cluster runs in ZooKeeper mode"
+                            : plan.last == Step::kFinalize ? "the migration is complete: ZooKeeper is no longer needed"
+                                                           : "the operator stops at this phase, as planned"});
 }
 
 void Operator::add_second_try(const cluster::ClusterSpec& spec) {
   tasks_.push_back(
-      {.what = What::kStartControllers, .anew = true, .says = "new KRaft controllers start, on empty disks"});
+      {.what = What::kStartControllers, .anew = true, .says = "new KRaft controllers start with empty disks"});
   tasks_.push_back({.what = What::kWait, .length = spec.migration.brokers});
-  add_roll(spec, Mode::kMigrating, "restarts, ready for the move");
+  add_roll(spec, Mode::kMigrating, "restarts with migration enabled");
   tasks_.push_back({.what = What::kAwaitDualWrite});
 }
 
@@ -91,15 +92,15 @@ void Operator::add_roll(const cluster::ClusterSpec& spec, Mode mode, const std::
 void Operator::add_roll_back(const cluster::ClusterSpec& spec) {
   const cluster::MigrationPlan& plan = spec.migration;
   if (plan.last == Step::kKraftBrokers) {
-    add_roll(spec, Mode::kMigrating, "restarts with ZooKeeper, still ready for the move");
+    add_roll(spec, Mode::kMigrating, "restarts in ZooKeeper mode with migration still enabled");
   }
-  tasks_.push_back({.what = What::kStopControllers, .says = "the KRaft controllers are taken away"});
+  tasks_.push_back({.what = What::kStopControllers, .says = "the KRaft controllers are deprovisioned"});
   if (plan.last == Step::kControllers) return;
   tasks_.push_back({.what = What::kWait, .length = plan.delete_controller});
   tasks_.push_back({.what = What::kDeleteController,
-                    .says = plan.forget_migration ? "/controller is deleted, and /migration left behind"
+                    .says = plan.forget_migration ? "/controller is deleted, but /migration is not"
                                                   : "/controller and /migration are deleted"});
-  add_roll(spec, Mode::kZookeeper, "restarts with ZooKeeper alone");
+  add_roll(spec, Mode::kZookeeper, "restarts in ZooKeeper mode with migration disabled");
 }
 
 void Operator::look(MigrationCluster& cluster) {

@@ -68,7 +68,7 @@ class Calibration {
   explicit Calibration(const CalibrateOptions& options) : options_(options) {
     const auto source = scenario::find_profile(options.base, std::nullopt);
     if (!source) {
-      throw BadRequest(fmt::format("there is no profile '{}'; kraftsim has {}", options.base,
+      throw BadRequest(fmt::format("unknown profile '{}'; expected one of: {}", options.base,
                                    fmt::join(scenario::profile_names(std::nullopt), " ")));
     }
     profile_ = Document::parse(source->text);
@@ -80,8 +80,8 @@ class Calibration {
     for (const auto& file : {options_.round_trips, options_.syncs, options_.gc_log}) {
       if (file) files.push_back(file->filename().string());
     }
-    profile_["description"] = fmt::format("Calibrated from {}; the rest is that of {}.", fmt::join(files, ", "),
-                                          options_.base);
+    profile_["description"] =
+        fmt::format("Calibrated from {}; other values are from the {} profile.", fmt::join(files, ", "), options_.base);
     if (options_.round_trips) network(*options_.round_trips);
     if (options_.syncs) disk(*options_.syncs);
     if (options_.gc_log) pauses(*options_.gc_log);
@@ -94,7 +94,7 @@ class Calibration {
     Samples samples = read_round_trips(path, options_.unit);
     for (Duration& time : samples.times) time /= 2;
     Document& network = profile_["network"];
-    network["latency"] = points_of(path, samples, "round trips, half of each");
+    network["latency"] = points_of(path, samples, "round trips, halved for one-way latency");
     if (samples.lost_millionths > 0) network["loss"] = samples.lost_millionths / 2e6;
     if (!samples.note.empty()) result_.findings.back() += " " + samples.note;
     note_source(network, "Latency");
@@ -109,21 +109,22 @@ class Calibration {
 
   /// Where the new numbers come from, before where the others do.
   void note_source(Document& part, std::string_view what) {
-    part["source"] = fmt::format("{}: {} The rest is that of {}: {}", what, result_.findings.back(), options_.base,
-                                 part.value("source", ""));
+    part["source"] = fmt::format("{}: {} Other values are from the {} profile: {}", what, result_.findings.back(),
+                                 options_.base, part.value("source", ""));
   }
 
   Document points_of(const fs::path& path, const Samples& samples, std::string_view what) {
     const std::string name = path.filename().string();
     const auto all = static_cast<std::size_t>(samples.count);
     if (all < kFewestSamples) {
-      throw FileError(fmt::format("{}: {} are too few for a distribution; take a thousand", path.string(),
-                                  count(all, "samples")));
+      throw FileError(fmt::format("{}: too few samples to fit a distribution, got {}; collect about 1,000",
+                                  path.string(), count(all, "samples")));
     }
     warn_of_tail(name, all);
     if (samples.times.empty()) {
-      result_.findings.push_back(fmt::format(
-          "{}, {}, of which only the percentiles are known: none could be held back.", name, count(all, what)));
+      result_.findings.push_back(
+          fmt::format("{}, {}. Only percentiles are available, so the fit was not validated on held-out samples.", name,
+                      count(all, what)));
       return distribution(samples.summary);
     }
     const std::string quality = compare_halves(name, samples.times);
@@ -137,29 +138,33 @@ class Calibration {
     const double apart = distance(fit(parts.kept), parts.held);
     const double chance = by_chance(parts);
     if (apart > 2 * chance) {
-      result_.warnings.push_back(fmt::format(
-          "{}: what it says changes while it goes on, by more than chance would have it. Measure for longer, and when "
-          "the machines are as busy as they will be.", name));
+      result_.warnings.push_back(
+          fmt::format("{}: the distribution changes during the measurement by more than chance explains. Measure for "
+                      "longer, under representative load.",
+                      name));
     }
-    return fmt::format("Fitted to every other of 20 blocks, it is {:.3f} from those held back (Kolmogorov-Smirnov; "
-                       "chance alone: up to {:.3f}).", apart, chance);
+    return fmt::format(
+        "Fitted to alternate blocks out of 20; Kolmogorov-Smirnov distance to the held-out blocks: {:.3f} (up to "
+        "{:.3f} expected by chance).",
+        apart, chance);
   }
 
   void warn_of_tail(const std::string& name, std::size_t all) {
     // Ten samples beyond a quantile tell it to a third or so.
     const double known = 100 * (1 - 10 / static_cast<double>(all));
-    result_.warnings.push_back(fmt::format(
-        "{}: {} say nothing of what is rarer than one in {}, and little beyond p{:.{}f}. The longest that was seen is "
-        "the longest that will be drawn.", name, count(all, "samples"), all, known,
-        std::max(0, static_cast<int>(std::ceil(std::log10(static_cast<double>(all)))) - 3)));
+    result_.warnings.push_back(
+        fmt::format("{}: {} cannot show events rarer than 1 in {}, and are unreliable beyond p{:.{}f}. Simulated "
+                    "values never exceed the largest sample.",
+                    name, count(all, "samples"), all, known,
+                    std::max(0, static_cast<int>(std::ceil(std::log10(static_cast<double>(all)))) - 3)));
   }
 
   void pauses(const fs::path& path) {
     const std::vector<LoggedPause> logged = read_pauses(path);
     const std::string name = path.filename().string();
     if (logged.size() < kFewestSamples) {
-      throw FileError(fmt::format("{}: {} are too few; give the log of some hours", path.string(),
-                                  count(logged.size(), "pauses")));
+      throw FileError(fmt::format("{}: too few GC pauses, got {}; provide a log that covers several hours",
+                                  path.string(), count(logged.size(), "pauses")));
     }
     std::vector<Duration> lengths;
     for (const LoggedPause& pause : logged) lengths.push_back(std::max(pause.length, Duration(1)));
@@ -182,19 +187,22 @@ class Calibration {
     const Duration span = end - logged.front().begins;
     leave_out_gap(name, gaps, after);
     const double uneven = clustering(gaps);
-    std::string said = fmt::format("{}, {} in {}, the longest {}. {} ", name, count(logged.size(), "pauses"),
-                                   text(span), text(sorted.back()), compare_halves(name, lengths));
-    if (least > Duration{}) said += fmt::format("Those below {} are left out. ", text(least));
+    std::string said = fmt::format("{}, {} in {}, maximum {}. {} ", name, count(logged.size(), "pauses"), text(span),
+                                   text(sorted.back()), compare_halves(name, lengths));
+    if (least > Duration{}) said += fmt::format("Pauses shorter than {} are omitted. ", text(least));
     if (uneven > 1.5) {
-      said += fmt::format("They come in clusters: their number in a while varies {:.1f} times as much as if each gap "
-                          "were drawn by itself. The profile keeps their order and spacing.", uneven);
+      said += fmt::format(
+          "The pauses are clustered: their count per interval varies {:.1f} times as much as with independent gaps. "
+          "The profile preserves their order and spacing.",
+          uneven);
     } else {
-      said += "One gap says little of the next; the profile keeps their order and spacing all the same.";
+      said += "The gaps between pauses are roughly independent. The profile preserves their order and spacing.";
     }
     result_.findings.push_back(said);
-    result_.warnings.push_back(fmt::format(
-        "{}: what did not happen in {} is not in it, such as a full collection once a week. Try one with the fault "
-        "\"pause\".", name, text(span)));
+    result_.warnings.push_back(
+        fmt::format("{}: the log covers only {} and may miss rare pauses, such as a weekly full GC. Use the \"pause\" "
+                    "fault to simulate one.",
+                    name, text(span)));
     profile_["pauses"] = {{"source", said}, {"after", std::move(after)}, {"for", std::move(length)}};
   }
 
@@ -209,8 +217,9 @@ class Calibration {
       next = std::max(next, *gap);
     }
     if (gaps.size() < 2 || *longest <= rest) return;
-    result_.warnings.push_back(fmt::format(
-        "{}: for {} there is nothing in it, longer than all the rest. That gap is left out.", name, text(*longest)));
+    result_.warnings.push_back(
+        fmt::format("{}: the log has a gap of {}, longer than all other gaps combined. This gap is omitted.", name,
+                    text(*longest)));
     after[static_cast<std::size_t>(longest - gaps.begin())] = text(next);
     *longest = next;
   }

@@ -164,14 +164,15 @@ class GcLog {
 
   void add(std::vector<LoggedPause>& to, std::optional<Duration> begins, Duration length) {
     if (!begins) {
-      throw FileError(fmt::format("{}:{}: this pause has no time; let the JVM log with the decorator time or uptime",
+      throw FileError(fmt::format("{}:{}: this pause has no timestamp; enable the JVM log decorator time or uptime",
                                   path_, number_));
     }
     // Stamps are exact to a millisecond, or to when the line was written.
     constexpr Duration kSlack = std::chrono::seconds(1);
     if (!to.empty() && *begins + length + kSlack < to.back().begins) {
-      throw FileError(fmt::format("{}:{}: the time goes back here, as where the log of another process begins; give "
-                                  "one of them", path_, number_));
+      throw FileError(fmt::format(
+          "{}:{}: the timestamp decreases, as if another process's log starts here; provide the log of one process",
+          path_, number_));
     }
     to.push_back({*begins, length});
   }
@@ -185,14 +186,14 @@ class GcLog {
 }  // namespace
 
 std::vector<LoggedPause> read_pauses(const std::filesystem::path& path) {
-  const scenario::TextFile file = scenario::read_text_file(path, kLargestLog, "log of a garbage collector");
+  const scenario::TextFile file = scenario::read_text_file(path, kLargestLog, "GC log");
   if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
   GcLog log(path.string());
   log.read(file.text);
   if (!log.stops.empty()) return std::move(log.stops);
   if (!log.collections.empty()) return std::move(log.collections);
   throw FileError(path.string() +
-                  ": there are no pauses of a garbage collector in it; Java 9 and later log them with "
+                  ": no GC pauses found; Java 9 and later log them with "
                   "-Xlog:gc*:file=…, Java 8 with -Xloggc:…");
 }
 

@@ -27,7 +27,7 @@ constexpr std::int64_t kMostBytes = std::int64_t{256} << 20;
 constexpr double kLongestNs = 1e15;  // eleven days
 
 std::string read(const std::filesystem::path& path) {
-  scenario::TextFile file = scenario::read_text_file(path, kMostBytes, "file of samples");
+  scenario::TextFile file = scenario::read_text_file(path, kMostBytes, "sample file");
   if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
   return std::move(file.text);
 }
@@ -68,8 +68,8 @@ Samples numbers(const std::filesystem::path& path, const std::string& text, cons
     if (!time) {
       const bool lacks_unit = unit.empty() && time_in(word, "ms");
       throw FileError(fmt::format("{}:{}: '{}' {}", path.string(), number, scenario::shown(word),
-                                  lacks_unit ? "has no unit; say --unit ms if all of them are milliseconds"
-                                             : "is no time; write one a line, like 0.25ms"));
+                                  lacks_unit ? "has no unit; use --unit ms if all values are in milliseconds"
+                                             : "is not a duration; expected one per line, such as 0.25ms"));
     }
     samples.times.push_back(*time);
   }
@@ -99,8 +99,7 @@ Samples read_round_trips(const std::filesystem::path& path, const std::string& u
     if (text.find("PING ") == std::string::npos && text.find("ping ") == std::string::npos) {
       return numbers(path, text, unit);
     }
-    throw FileError(fmt::format("{}: no reply in it tells its time. Run ping without -q, and with LC_ALL=C before it",
-                                path.string()));
+    throw FileError(fmt::format("{}: no round-trip times found; run ping with LC_ALL=C and without -q", path.string()));
   }
   Samples samples;
   std::int64_t below_1_ms = 0;
@@ -117,7 +116,7 @@ Samples read_round_trips(const std::filesystem::path& path, const std::string& u
       rest = rest.substr(0, unit_end == std::string_view::npos ? unit_end : rest.find_first_of(" \r", unit_end));
       const auto time = time_in(rest, {});
       if (!time) {
-        throw FileError(fmt::format("{}:{}: no time such as 'time=0.25 ms' can be read here", path.string(), number));
+        throw FileError(fmt::format("{}:{}: expected a round-trip time such as 'time=0.25 ms'", path.string(), number));
       }
       samples.times.push_back(*time);
       if (const auto sequence = line.find("icmp_seq="); sequence != std::string::npos) {
@@ -135,11 +134,11 @@ Samples read_round_trips(const std::filesystem::path& path, const std::string& u
     const std::int64_t lost = *sent - *received - (under_way ? 1 : 0);
     if (lost <= 0) continue;
     samples.lost_millionths = static_cast<std::uint32_t>(lost * 1'000'000 / *sent);
-    samples.note = fmt::format("{} of {} pings had no answer: half of them count as lost on the way there, half on the "
-                               "way back.", lost, *sent);
+    samples.note = fmt::format("{} of {} pings received no reply; the loss is split equally between both directions.",
+                               lost, *sent);
   }
   if (below_1_ms > 0) {
-    samples.note += fmt::format("{}{} replies took \"<1ms\", which is all that Windows tells: they count as 1 ms.",
+    samples.note += fmt::format("{}{} replies were reported as \"<1ms\" by Windows and are counted as 1 ms.",
                                 samples.note.empty() ? "" : " ", below_1_ms);
   }
   samples.count = std::ssize(samples.times);
@@ -155,15 +154,17 @@ Samples read_syncs(const std::filesystem::path& path, const std::string& unit) {
     return FileError(fmt::format("{}:{}: {}", path.string(), line, why));
   };
   const Document report = Document::parse(std::string_view(text).substr(begin), nullptr, false);
-  if (!report.is_object()) throw refuse("this JSON is cut short, or is none");
+  if (!report.is_object()) throw refuse("expected a JSON object; the file is truncated or invalid");
   std::vector<Document> with_syncs;
   for (const Document& job : report.value("jobs", Document::array())) {
     const Document times = job.value("/sync/lat_ns"_json_pointer, Document::object());
     if (times.value("N", 0) > 0 && times.contains("percentile")) with_syncs.push_back(times);
   }
   if (with_syncs.size() > 1) {
-    throw refuse(fmt::format("it has {} jobs with fsyncs, whose percentiles cannot be put together; run fio with "
-                             "--group_reporting, or one job", with_syncs.size()));
+    throw refuse(
+        fmt::format("found {} jobs with fsyncs, whose percentiles cannot be merged; run fio with "
+                    "--group_reporting, or one job",
+                    with_syncs.size()));
   }
   for (const Document& times : with_syncs) {
     Samples samples;
@@ -181,7 +182,7 @@ Samples read_syncs(const std::filesystem::path& path, const std::string& unit) {
     add(100, times.at("max"));
     return samples;
   }
-  throw refuse("there are no times of fsync in it; run fio with --fdatasync=1 --output-format=json");
+  throw refuse("no fsync latencies found; run fio with --fdatasync=1 --output-format=json");
 }
 
 }  // namespace kraftsim::tools

@@ -125,8 +125,7 @@ class Compose {
       deployment_.nodes.push_back({from_.at(name), std::move(settings)});
     }
     if (deployment_.nodes.size() == before) {
-      throw FileError(file_.string() +
-                      ": no service has KAFKA_PROCESS_ROLES, so none is a node of a cluster with KRaft");
+      throw FileError(file_.string() + ": no KRaft node found; expected a service with KAFKA_PROCESS_ROLES");
     }
     deployment_.has_all_nodes = true;
   }
@@ -143,7 +142,7 @@ class Compose {
       if (equals != std::string::npos) set(item.text.substr(0, equals), item.text.substr(equals + 1), settings);
     }
     if (environment.kind == Yaml::Kind::kText) {
-      throw FileError(environment.place + ": environment is a map, NAME: value, or a list of NAME=value");
+      throw FileError(environment.place + ": expected environment to be a map (NAME: value) or a list (NAME=value)");
     }
   }
 
@@ -171,7 +170,7 @@ class Compose {
     std::error_code error;
     if (fs::exists(path, error)) return read_properties(path, FileEncoding::kUtf8);
     throw FileError(
-        fmt::format("{}: {} is not there; copy it as well, or take this line out", where.place, path.string()));
+        fmt::format("{}: {} does not exist; copy it as well, or remove this line", where.place, path.string()));
   }
 
   Deployment& deployment_;

@@ -57,8 +57,7 @@ Deployment read_deployment(const std::vector<std::filesystem::path>& paths) {
         resources.push_back(std::move(document));
       } else if (document.kind != Yaml::Kind::kNothing) {
         throw FileError(document.place +
-                        ": this is neither a docker-compose file, which has services, nor a resource of "
-                        "Strimzi's, which has a kind");
+                        ": expected a Docker Compose file (with \"services\") or a Strimzi resource (with \"kind\")");
       }
     }
   }

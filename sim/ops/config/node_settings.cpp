@@ -48,13 +48,13 @@ class SettingsReader {
 
   void read_roles() {
     const std::vector<std::string> roles = properties_.list("process.roles");
-    if (roles.empty()) refuse("process.roles is missing: broker, controller, or broker,controller");
+    if (roles.empty()) refuse("process.roles is missing; expected broker, controller, or broker,controller");
     for (const std::string& role : roles) {
       bool& has = role == "controller" ? controller_ : broker_;
       if (role != "controller" && role != "broker") {
-        refuse("process.roles: there is no role '{}', but broker and controller", role);
+        refuse("process.roles: expected broker or controller, got '{}'", role);
       }
-      if (has) refuse("process.roles names the role '{}' twice", role);
+      if (has) refuse("process.roles lists the role '{}' twice", role);
       has = true;
     }
   }
@@ -62,10 +62,10 @@ class SettingsReader {
   kraft::NodeId node_id() const {
     const std::string old = properties_.value("broker.id");  // its name before KRaft
     const std::string text = properties_.contains("node.id") ? properties_.value("node.id") : old;
-    if (text.empty()) refuse("node.id is missing: a number that no other node of the cluster has");
+    if (text.empty()) refuse("node.id is missing; expected an integer that is unique in the cluster");
     const auto id = to_number<std::int32_t>(text);
-    if (!id || *id < 0) refuse("node.id is '{}'; it is a number, 0 or more", text);
-    if (!old.empty() && old != text) refuse("node.id is {} and broker.id {}: leave broker.id out", text, old);
+    if (!id || *id < 0) refuse("node.id: expected a non-negative integer, got '{}'", text);
+    if (!old.empty() && old != text) refuse("node.id is {}, but broker.id is {}; remove broker.id", text, old);
     return kraft::NodeId(*id);
   }
 
@@ -78,23 +78,24 @@ class SettingsReader {
       const std::size_t at = std::min(voter.find('@'), voter.size());
       const auto id = to_number<std::int32_t>(std::string_view(voter).substr(0, at));
       if (!id || !read_endpoint("", std::string_view(voter).substr(std::min(at + 1, voter.size())))) {
-        refuse("controller.quorum.voters: '{}' is no ID@HOST:PORT", voter);
+        refuse("controller.quorum.voters: expected ID@HOST:PORT, got '{}'", voter);
       }
       ids.insert(*id);
     }
     for (const std::string& server : servers) {
-      if (!read_endpoint("", server)) refuse("controller.quorum.bootstrap.servers: '{}' is no HOST:PORT", server);
+      if (!read_endpoint("", server))
+        refuse("controller.quorum.bootstrap.servers: expected HOST:PORT, got '{}'", server);
     }
     if (voters.empty() && servers.empty()) {
-      refuse("nothing says where the controllers are: set controller.quorum.bootstrap.servers=HOST:PORT,...");
+      refuse("no controller addresses are configured; set controller.quorum.bootstrap.servers=HOST:PORT,...");
     }
     const bool votes = ids.contains(self.value());
     if (controller_ && !ids.empty() && !votes) {
-      refuse("this controller is node {}, which controller.quorum.voters does not name: {}", self.value(),
+      refuse("this controller's node.id, {}, is not in controller.quorum.voters: {}", self.value(),
              fmt::join(voters, ","));
     }
     if (!controller_ && votes) {
-      refuse("controller.quorum.voters names node {}, and this is a broker: give it a node.id of its own",
+      refuse("this broker's node.id, {}, is in controller.quorum.voters; give the broker a unique node.id",
              self.value());
     }
     return !voters.empty();
@@ -104,7 +105,7 @@ class SettingsReader {
     const char* const key = properties_.contains("log.dirs") ? "log.dirs" : "log.dir";
     std::vector<std::string> dirs = properties_.list(key);
     if (!properties_.contains(key)) dirs = {"/tmp/kafka-logs"};
-    if (dirs.empty()) refuse("{} is empty: name at least one directory", key);
+    if (dirs.empty()) refuse("{} is empty; expected at least one directory", key);
     node.metadata_log_dir =
         properties_.contains("metadata.log.dir") ? properties_.value("metadata.log.dir") : dirs.front();
     node.log_dirs = {dirs.begin(), dirs.end()};
@@ -117,11 +118,11 @@ class SettingsReader {
       const std::size_t colon = text.find("://");
       const std::string name = in_capitals(text.substr(0, colon));
       const auto listener = colon == std::string::npos ? std::nullopt : read_endpoint(name, text.substr(colon + 3));
-      if (!listener) refuse("{}: '{}' is no NAME://HOST:PORT", key, text);
+      if (!listener) refuse("{}: expected NAME://HOST:PORT, got '{}'", key, text);
       listeners.push_back(*listener);
       if (!has_protocol(name)) {
         refuse(
-            "listener {} has no security protocol: add {}:PLAINTEXT, or what it speaks, to "
+            "listener {} has no security protocol; add {}:PLAINTEXT, or the protocol that it uses, to "
             "listener.security.protocol.map",
             name, name);
       }
@@ -140,7 +141,7 @@ class SettingsReader {
   void read_listeners() {
     controller_names_ = properties_.list("controller.listener.names");
     if (controller_names_.empty()) {
-      refuse("controller.listener.names is missing: the name of the controllers' listener, CONTROLLER as a rule");
+      refuse("controller.listener.names is missing; set it to the name of the controller listener, usually CONTROLLER");
     }
     read_protocols();
     listeners_ = listeners_in("listeners");
@@ -149,20 +150,21 @@ class SettingsReader {
     advertised_ = listeners_in("advertised.listeners");
     for (const std::string& name : controller_names_) {
       if (controller_ && !is_there(name)) {
-        refuse("controller.listener.names: listeners has no {}://HOST:PORT (names are in capitals)", name);
+        refuse("controller.listener.names: expected {}://HOST:PORT in listeners (listener names are upper case)", name);
       }
       if (!controller_ && is_there(name))
-        refuse("listener {} is the controllers', and this is a broker: leave it out", name);
+        refuse("listener {} is a controller listener, but this node is only a broker; remove it from listeners", name);
       if (!controller_ && !has_protocol(in_capitals(name))) {
         refuse(
-            "controller.listener.names is {0}, of which listener.security.protocol.map knows nothing: name the "
-            "controllers' listener as they do, and say there what it speaks, as in CONTROLLER:PLAINTEXT",
+            "controller listener {0} is not in listener.security.protocol.map; use the controllers' listener name and "
+            "map it to its protocol, as in CONTROLLER:PLAINTEXT",
             name);
       }
     }
     if (broker_) return check_broker_listeners();
     for (const Endpoint& listener : listeners_) {
-      if (!is_controllers(listener.name)) refuse("listener {} is for brokers, and this is a controller", listener.name);
+      if (!is_controllers(listener.name))
+        refuse("listener {} is a broker listener, but this node is only a controller", listener.name);
     }
   }
 
@@ -185,15 +187,16 @@ class SettingsReader {
     for (const Endpoint& listener : properties_.contains("advertised.listeners") ? advertised_ : listeners_) {
       if (is_controllers(listener.name)) continue;
       if (listener.host == "0.0.0.0") {
-        refuse("nobody can reach {0} at 0.0.0.0: say where, in advertised.listeners={0}://HOST:{1}", listener.name,
+        refuse("listener {0} cannot be advertised at 0.0.0.0; set advertised.listeners={0}://HOST:{1}", listener.name,
                listener.port);
       }
-      if (!is_there(listener.name)) refuse("advertised.listeners names {}, which is not in listeners", listener.name);
+      if (!is_there(listener.name))
+        refuse("advertised.listeners contains {}, which is not in listeners", listener.name);
       names.push_back(listener.name);
     }
     if (std::ranges::find(names, in_capitals(wanted)) != names.end()) return;
-    refuse("brokers talk to each other through listener {}, and this one has [{}]: set inter.broker.listener.name",
-           wanted, fmt::join(names, ", "));
+    refuse("the inter-broker listener is {}, but this broker advertises [{}]; set inter.broker.listener.name", wanted,
+           fmt::join(names, ", "));
   }
 
   /// Where nothing is said, there are the four by their names, and controllers have PLAINTEXT if nobody is secured.
@@ -221,7 +224,8 @@ class SettingsReader {
     const auto advertised = std::ranges::find(advertised_, name, &Endpoint::name);
     const bool is_advertised = advertised != advertised_.end();
     Endpoint found = is_advertised ? *advertised : *std::ranges::find(listeners_, name, &Endpoint::name);
-    if (is_advertised && found.host == "0.0.0.0") refuse("advertised.listeners: nobody can reach {} at 0.0.0.0", name);
+    if (is_advertised && found.host == "0.0.0.0")
+      refuse("advertised.listeners: expected a routable address for {}, got 0.0.0.0", name);
     if (found.host.empty() || found.host == "0.0.0.0") found.host = "localhost";
     return found;
   }

@@ -37,7 +37,7 @@ std::string RoleSettings::read(const std::string& key, const std::string& text, 
         return fmt::format("Kafka accepts {}={}; the nearest value that can be simulated, {}, is used", key, *number,
                            into[key]);
       }
-      return fmt::format("{} is no value from {} to {}; the default is used", key, known.key.min, known.key.max);
+      return fmt::format("{}: expected a value from {} to {}; the default is used", key, known.key.min, known.key.max);
     }
     into[key] = *number;
   }

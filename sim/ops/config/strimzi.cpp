@@ -25,7 +25,7 @@ std::int64_t number_at(const Yaml& resource, std::initializer_list<std::string_v
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error == std::errc() && end == text.data() + text.size() && number >= 0 && number <= kMost) return number;
   throw FileError(
-      fmt::format("{}: {} is a number from 0 to {}", value->place, std::data(keys)[keys.size() - 1], kMost));
+      fmt::format("{}: {}: expected a number from 0 to {}", value->place, std::data(keys)[keys.size() - 1], kMost));
 }
 
 class Strimzi {
@@ -38,7 +38,7 @@ class Strimzi {
       for (const Yaml& item : items->items) this->resource(item);
     } else if (kind == "Kafka") {
       if (kafka_ != nullptr)
-        throw FileError(resource.place + ": this is a second Kafka resource; import one at a time");
+        throw FileError(resource.place + ": found a second Kafka resource; import one cluster at a time");
       kafka_ = &resource;
     } else if (kind == "KafkaNodePool") {
       pools_.push_back(&resource);
@@ -51,18 +51,18 @@ class Strimzi {
 
   void finish() {
     if (kafka_ != nullptr && kafka_->find({"spec", "zookeeper"}) != nullptr && pools_.empty()) {
-      throw FileError(kafka_->place + ": clusters with ZooKeeper cannot be imported");
+      throw FileError(kafka_->place + ": ZooKeeper-mode Strimzi clusters cannot be imported");
     }
     if (kafka_ != nullptr || !pools_.empty()) add_nodes();
     add_topics();
-    if (!others_.empty())
-      deployment_.notes.push_back(fmt::format("resources left aside: {}", fmt::join(others_, ", ")));
+    if (!others_.empty()) deployment_.notes.push_back(fmt::format("ignored resources: {}", fmt::join(others_, ", ")));
   }
 
  private:
   void add_nodes() {
     if (pools_.empty()) {
-      throw FileError(kafka_->place + ": how many nodes there are say its KafkaNodePools; name their file, too");
+      throw FileError(kafka_->place +
+                      ": the node count is defined in the KafkaNodePool resources; provide them as well");
     }
     const std::size_t first = deployment_.nodes.size();
     for (const Yaml* pool : pools_) add_pool(*pool);
@@ -115,8 +115,7 @@ class Strimzi {
   void set_rack(Properties& settings) {
     if (kafka_ == nullptr || kafka_->find({"spec", "kafka", "rack"}) == nullptr) return;
     constexpr int kZones = 3;
-    if (brokers_ == 0)
-      deployment_.notes.emplace_back("how many zones the brokers are spread over is not said: three are assumed");
+    if (brokers_ == 0) deployment_.notes.emplace_back("the number of broker zones is not specified; assuming three");
     settings["broker.rack"] = fmt::format("zone-{}", brokers_++ % kZones + 1);
   }
 

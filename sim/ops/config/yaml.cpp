@@ -25,8 +25,9 @@ class YamlReader {
 
   Yaml read(const YAML::Node& node, int depth = 0) {
     Yaml value{.place = place(node.Mark())};
-    if (depth > kDeepest) throw FileError(value.place + ": more than 100 levels deep; does an alias contain itself?");
-    if (++values_ > kMostValues) throw FileError(value.place + ": the aliases up to here stand for too much");
+    if (depth > kDeepest)
+      throw FileError(value.place + ": nested more than 100 levels deep; check for a recursive alias");
+    if (++values_ > kMostValues) throw FileError(value.place + ": the aliases expand to too many values");
     if (node.IsScalar()) {
       value.kind = Yaml::Kind::kText;
       value.text = node.Scalar();
@@ -44,13 +45,13 @@ class YamlReader {
   void read_map(const YAML::Node& node, Yaml& value, int depth) {
     std::vector<Yaml> merged;
     for (const auto& entry : node) {
-      if (!entry.first.IsScalar()) throw FileError(place(entry.first.Mark()) + ": a key must be text");
+      if (!entry.first.IsScalar()) throw FileError(place(entry.first.Mark()) + ": expected a string as the key");
       const std::string& key = entry.first.Scalar();
       Yaml read_value = read(entry.second, depth + 1);
       if (key == "<<") {
         merged.push_back(std::move(read_value));
       } else if (!value.entries.emplace(key, std::move(read_value)).second) {
-        throw FileError(fmt::format("{}: \"{}\" is there twice", place(entry.first.Mark()), key));
+        throw FileError(fmt::format("{}: duplicate key \"{}\"", place(entry.first.Mark()), key));
       }
     }
     for (Yaml& each : merged) merge(std::move(each), value);
@@ -89,14 +90,14 @@ std::string Yaml::text_at(std::initializer_list<std::string_view> keys) const {
 }
 
 std::vector<Yaml> read_yaml(const std::filesystem::path& path) {
-  const scenario::TextFile file = scenario::read_text_file(path, kMaxYamlBytes, "such file");
+  const scenario::TextFile file = scenario::read_text_file(path, kMaxYamlBytes, "YAML file");
   if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
   YamlReader reader(path.string());
   std::vector<Yaml> documents;
   try {
     for (const YAML::Node& document : YAML::LoadAll(file.text)) documents.push_back(reader.read(document));
   } catch (const YAML::Exception& error) {
-    throw FileError(fmt::format("{}: this is no YAML: {}", reader.place(error.mark), error.msg));
+    throw FileError(fmt::format("{}: invalid YAML: {}", reader.place(error.mark), error.msg));
   }
   return documents;
 }

@@ -40,7 +40,7 @@ void Importer::read(const std::vector<fs::path>& paths) {
   }
   deployment_ = read_deployment(settings);
   if (const auto unread = add_settings_in_log_dirs(all, deployment_); !unread.empty()) {
-    note(fmt::format("found but not read: {}; name the file that the node uses",
+    note(fmt::format("found but not read: {}; specify the file that the node uses",
                      options_.anonymous ? "several configurations" : fmt::format("{}", fmt::join(unread, ", "))));
   }
   std::ranges::for_each(deployment_.notes, [&](const std::string& text) { note(text); });
@@ -97,7 +97,7 @@ void Importer::infer_stopped_brokers(ClusterState& state) {
       }
     }
   }
-  note("no broker is registered in ZooKeeper: the brokers that have replicas are assumed");
+  note("no broker is registered in ZooKeeper; assuming the brokers that have replicas");
 }
 
 /// An id that is missing or given twice, which is a problem of its own, becomes the next that is free.
@@ -129,7 +129,7 @@ void Importer::find_controllers() {
     count_addresses();
   }
   if (voters_ > 0) return;
-  note("nothing says how many controllers there are: three are assumed");
+  note("the number of controllers is not specified; assuming three");
   voters_ = 3;
 }
 
@@ -140,9 +140,10 @@ void Importer::count_addresses() {
     most = std::max(most, node.settings.list("controller.quorum.bootstrap.servers").size());
   }
   if (most == 1 || most <= voters_) return;
-  note(fmt::format("controller.quorum.bootstrap.servers names {} controllers: so many vote here, and those without "
-                   "settings are like the others",
-                   most));
+  note(
+      fmt::format("controller.quorum.bootstrap.servers lists {} controllers; assuming that all are voters, and that "
+                  "those without a configuration match the others",
+                  most));
   voters_ = most;
 }
 
@@ -167,7 +168,7 @@ void Importer::find_brokers() {
   }
   constexpr std::size_t kUsual = 3;
   if (are_voters || !described_.voters.empty() || brokers_.size() >= kUsual) return;
-  note("nothing says how many brokers there are: three are assumed");
+  note("the number of brokers is not specified; assuming three");
   assumed_brokers_ = kUsual - brokers_.size();
 }
 
@@ -180,7 +181,7 @@ bool Importer::is_combined() {
       std::equal(controllers_.begin(), controllers_.end(), brokers_.begin(), same_id)) {
     return true;
   }
-  note("some nodes are both controller and broker; here every controller has a process of its own");
+  note("some nodes run in combined mode (broker and controller); each controller is simulated as a separate process");
   return false;
 }
 

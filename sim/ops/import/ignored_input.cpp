@@ -38,9 +38,9 @@ void Importer::ignore_unless_known(const std::string& key) {
 
 void Importer::leave_aside() {
   if (options_.anonymous && !ignored_.empty()) {
-    note(fmt::format("{} settings that mean nothing here are left aside", ignored_.size()));
+    note(fmt::format("ignored {} settings that do not affect the simulation", ignored_.size()));
   } else if (!ignored_.empty()) {
-    note(fmt::format("settings left aside: {}", fmt::join(ignored_, ", ")));
+    note(fmt::format("ignored settings: {}", fmt::join(ignored_, ", ")));
   }
   if (state_ == nullptr) return;
   std::vector<std::string> fenced;
@@ -54,11 +54,12 @@ void Importer::leave_aside() {
     }));
   }
   if (lacking > 0) {
-    note(fmt::format("{} partitions had replicas out of sync; here all are in sync at first", lacking));
+    note(fmt::format("{} partitions were under-replicated; the simulation starts with all replicas in sync", lacking));
   }
-  if (!state_->topics.empty()) note("the load creates up to 20 topics more; without \"workload\" there are none");
+  if (!state_->topics.empty())
+    note("the workload creates up to 20 additional topics; remove \"workload\" to prevent this");
   if (!fenced.empty()) {
-    note(fmt::format("brokers that were fenced are alive here: node {}", fmt::join(fenced, ", ")));
+    note(fmt::format("fenced brokers are simulated as healthy: node {}", fmt::join(fenced, ", ")));
   }
   const kraft::metadata::Settings& settings = state_->settings;
   std::vector<std::string> kinds;
@@ -71,12 +72,12 @@ void Importer::leave_aside() {
     const bool taken = resource.type == ResourceType::kTopic && values.contains(cluster::kMinInsync);
     settings_of_one += values.size() - (taken ? 1 : 0);
   }
-  count("settings of single topics, brokers and groups", settings_of_one);
+  count("per-topic, per-broker and per-group settings", settings_of_one);
   count("quotas", settings.quotas.size());
-  count("access rules", settings.acls.size());
-  count("users' credentials", settings.credentials.size());
+  count("ACLs", settings.acls.size());
+  count("user credentials", settings.credentials.size());
   count("delegation tokens", settings.tokens.size());
-  if (!kinds.empty()) note(fmt::format("left aside: {}", fmt::join(kinds, ", ")));
+  if (!kinds.empty()) note(fmt::format("ignored metadata: {}", fmt::join(kinds, ", ")));
 }
 
 }  // namespace kraftsim::tools

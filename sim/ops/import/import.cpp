@@ -50,7 +50,7 @@ Imported Importer::run() {
   state_controller_min_isr(cluster);
   if (Document shapes = topics(); !shapes.empty()) cluster["topics"] = std::move(shapes);
   if (!exceptions_.empty()) cluster["nodes"] = std::move(exceptions_);
-  if (broker_count() == 0) note("no broker has registered: the controllers are alone");
+  if (broker_count() == 0) note("no broker has registered; the scenario contains only controllers");
   leave_aside();
   Document document{{"version", 1},
                     {"name", "imported"},

@@ -39,7 +39,7 @@ void Importer::write_settings(const RoleSettings& settings, std::string_view rol
   for (const auto& [id, values] : split.other) {
     const auto place = std::ranges::find(nodes, id);
     if (place == nodes.end()) {
-      note(fmt::format("node {} is no {} of this cluster; its own settings are left aside", id.value(), role));
+      note(fmt::format("node {} is not a {} of this cluster; its per-node settings are ignored", id.value(), role));
     } else {
       exceptions_[fmt::format("{}:{}", role, place - nodes.begin() + 1)]["config"] = values;
     }
@@ -91,7 +91,7 @@ void Importer::write_log_dirs(Document& into) {
   const std::size_t usual = std::ranges::max_element(counts, {}, how_often)->first;
   if (usual > 1) into["log_dirs"] = usual;
   if (counts.size() > 1) {
-    note(fmt::format("brokers have from {} to {} log directories; here each has {}", counts.begin()->first,
+    note(fmt::format("brokers have {} to {} log directories; each is simulated with {}", counts.begin()->first,
                      counts.rbegin()->first, usual));
   }
 }
@@ -122,7 +122,7 @@ Document Importer::servers() {
     if (count == 0) count = node.settings.list("zookeeper.connect").size();
   }
   if (count == 0) {
-    note("nothing says how many ZooKeeper servers there are: three are assumed");
+    note("the number of ZooKeeper servers is not specified; assuming three");
     count = 3;
   }
   return {{"count", count}};
@@ -139,7 +139,7 @@ Document Importer::brokers() {
   if (!racks.empty() && racks.size() == broker_count()) {
     result["racks"] = in_turn(std::move(racks));
   } else if (!racks.empty()) {
-    note("not every broker has a rack, as far as is known: racks are left aside");
+    note("not every broker has a known rack; racks are ignored");
   }
   write_log_dirs(result);
   write_settings(broker_settings_, "broker", ids, result);
@@ -159,8 +159,8 @@ void Importer::tell_ids(std::string_view role, const std::vector<NodeId>& ids) {
   }
   if (same) return;
   if (ids.size() > kMost) pairs.push_back("and so on");
-  note(fmt::format("nodes are numbered anew: {}", fmt::join(pairs, ", ")));
-  numbering_ += fmt::format(" Here {}.", fmt::join(pairs, ", "));
+  note(fmt::format("nodes are renumbered: {}", fmt::join(pairs, ", ")));
+  numbering_ += fmt::format(" Node mapping: {}.", fmt::join(pairs, ", "));
 }
 
 /// Topics of one shape are one entry.
@@ -192,8 +192,10 @@ Document Importer::topics() {
       add(static_cast<std::size_t>(topic.partitions), static_cast<std::size_t>(topic.replicas), topic.min_insync);
     }
   }
-  if (state_ == nullptr && shapes.empty()) note("no topics are known; the run creates some");
-  if (narrowed > 0) note(fmt::format("{} topics have more replicas than there are brokers; fewer here", narrowed));
+  if (state_ == nullptr && shapes.empty()) note("the input contains no topics; the run creates some");
+  if (narrowed > 0)
+    note(fmt::format("{} topics have more replicas than there are brokers; their replication factor is reduced",
+                     narrowed));
   Document result = Document::array();
   for (const auto& [shape, count] : shapes) {
     Document& entry = result.emplace_back(
@@ -240,20 +242,22 @@ std::string Importer::release() {
     });
     if (!differs) continue;
     const bool is_sure = !deployment_.releases.empty();
-    note(fmt::format("the cluster runs as Kafka {} would{}", each,
-                     is_sure ? "" : ", by its metadata.version; if its software is newer, change \"kafka\""));
+    note(fmt::format(
+        "simulating the behaviour of Kafka {}{}", each,
+        is_sure ? "" : ", inferred from metadata.version; change \"kafka\" if the cluster runs a newer release"));
     return each;
   }
   return {};
 }
 
 std::string Importer::about_it() const {
-  if (state_ == nullptr || options_.anonymous) return "A cluster like one that exists. Its active controller dies.";
+  if (state_ == nullptr || options_.anonymous)
+    return "Imported from an existing cluster. The active controller is killed.";
   if (zookeeper_) {
-    return fmt::format("A cluster like the one whose ZooKeeper data ends at zxid {:#x}. Its active controller dies.",
+    return fmt::format("Imported from ZooKeeper data up to zxid {:#x}. The active controller is killed.",
                        zookeeper_->last_zxid);
   }
-  return fmt::format("A cluster like the one whose metadata log ends at offset {}. Its active controller dies.",
+  return fmt::format("Imported from a metadata log that ends at offset {}. The active controller is killed.",
                      state_->end_offset);
 }
 

@@ -45,7 +45,7 @@ ClusterToMigrate read_cluster_to_migrate(const std::vector<fs::path>& given) {
   cluster.releases = std::move(deployment.releases);
   for (Deployment::Node& node : deployment.nodes) {
     if (node.settings.contains("process.roles")) {
-      throw FileError(node.from + ": process.roles is set, so this cluster runs with KRaft already");
+      throw FileError(node.from + ": process.roles is set, so this cluster already runs in KRaft mode");
     }
     if (const auto id = configured_broker_id(node)) {
       const bool again = std::ranges::count(cluster.brokers, *id) > 0;

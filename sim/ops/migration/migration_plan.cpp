@@ -67,34 +67,36 @@ class Planner : PlanContext {
                          cluster_.zookeeper->incomplete);
     }
     if (cluster_.knows_brokers && cluster_.knows_topics) return {};
-    return fmt::format("Not known: how many {} there are. Without them nothing is simulated, and no step has a length. "
-                       "Give a copy of ZooKeeper's data directory as well.",
-                       cluster_.knows_topics    ? "brokers"
-                       : cluster_.knows_brokers ? "topics and partitions"
-                                                : "brokers, topics and partitions");
+    return fmt::format(
+        "The number of {} is unknown, so the migration is not simulated and no durations are estimated. Provide a copy "
+        "of ZooKeeper's data directory as well.",
+        cluster_.knows_topics    ? "brokers"
+        : cluster_.knows_brokers ? "topics and partitions"
+                                 : "brokers, topics and partitions");
   }
 
-  /// "All of this cluster's metadata is 759 kB in Kafka's records; a"
+  /// "This cluster's metadata records take 759 kB. A"
   static std::string size_of_metadata(std::optional<std::int64_t> bytes) {
     constexpr std::int64_t kMegabyte = 1'000'000;
-    if (!bytes) return "How large this cluster's metadata is depends on its topics, which are not known. A";
-    return fmt::format("All of this cluster's metadata is {} in Kafka's records; a",
+    if (!bytes) return "The metadata size depends on the cluster's topics, which are unknown. A";
+    return fmt::format("This cluster's metadata records take {}. A",
                        *bytes < kMegabyte ? fmt::format("{} kB", std::max<std::int64_t>(*bytes / 1000, 1))
                                           : fmt::format("{} MB", *bytes / kMegabyte));
   }
 
   [[nodiscard]] std::vector<std::string> hardware(std::optional<std::int64_t> bytes) const {
     return {
-        fmt::format("{}, each on a machine and in a zone of its own, and on none of the brokers'.",
+        fmt::format("{}, each on a dedicated machine in a separate zone, not co-located with a broker.",
                     support::plural(std::ssize(controllers_), "controller", "controllers")),
-        "For each 5 GB of memory and 5 GB of disk, as Kafka's documentation says of a typical cluster.",
+        "5 GB of memory and 5 GB of disk per controller, as Kafka's documentation recommends for a typical cluster.",
         size_of_metadata(bytes) +
-            " controller keeps it in memory, and the last 100 MB of changes beside it (metadata.max.retention.bytes).",
-        "An SSD that nothing else writes to: every change waits until a majority of the controllers has it on disk.",
-        fmt::format("The network lets controllers reach one another, ZooKeeper's servers and the brokers' listener {}, "
-                    "and brokers the controllers' port 9093.",
+            " controller keeps the metadata in memory, and also retains the last 100 MB of changes "
+            "(metadata.max.retention.bytes).",
+        "A dedicated SSD: every metadata change waits until a majority of the controllers has flushed it to disk.",
+        fmt::format("Network access from the controllers to each other, to ZooKeeper and to the brokers' {} listener, "
+                    "and from the brokers to port 9093 on the controllers.",
                     security_.inter_broker),
-        "ZooKeeper's servers stay as they are until the end."};
+        "Keep the ZooKeeper servers unchanged until the migration is finalised."};
   }
 };
 

@@ -155,11 +155,12 @@ std::string PlanContext::controller_properties() const {
   std::vector<std::int32_t> others;
   for (std::size_t i = 1; i < controllers_.size(); ++i) others.push_back(controllers_[i].value());
   std::string settings = "process.roles=controller\n";
-  if (!others.empty()) settings += fmt::format("# {} on the others:\n", fmt::join(others, ", "));
-  settings += lines_of({property_line("node.id", line(controllers_.front())),
-                        property_line("listeners", security_.listener + "://:9093"),
-                        "# each controller's own host name, which all nodes resolve and any certificate contains:",
-                        property_line("advertised.listeners", security_.listener + "://controller-1:9093")});
+  if (!others.empty()) settings += fmt::format("# {} on the other controllers:\n", fmt::join(others, ", "));
+  settings +=
+      lines_of({property_line("node.id", line(controllers_.front())),
+                property_line("listeners", security_.listener + "://:9093"),
+                "# this controller's host name; all nodes must resolve it, and any certificate must contain it:",
+                property_line("advertised.listeners", security_.listener + "://controller-1:9093")});
   settings += way_to_controllers();
   settings += lines_of({"log.dirs=/var/lib/kafka/metadata", "zookeeper.metadata.migration.enable=true",
                         property_line("zookeeper.connect", zookeeper_),

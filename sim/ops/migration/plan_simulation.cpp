@@ -40,8 +40,8 @@ void refuse_kraft(const MigrationInput& given) {
   const auto named = scenario::read_text(given.text, given.path).coordination;
   if (std::ranges::any_of(named, [](auto each) { return each != scenario::Coordination::kKraft; })) return;
   throw FileError(given.path +
-                  ": this cluster runs with KRaft already. If yours has ZooKeeper, set \"coordination\": "
-                  "\"zookeeper\", and how many servers in cluster.zookeeper");
+                  ": this cluster already runs in KRaft mode; for a ZooKeeper-mode cluster, set \"coordination\": "
+                  "\"zookeeper\" and the number of servers in cluster.zookeeper");
 }
 
 }  // namespace
@@ -53,8 +53,7 @@ MigrationInput read_migration_input(std::vector<std::string> paths) {
                                                    [&](const std::string& path) { return is_scenario(path, alone); });
   const auto scenarios = scenarios_end - paths.begin();
   if (scenarios > 1) {
-    throw BadRequest(
-        fmt::format("plan migration: {} and {} are both scenarios, and one cluster has one", paths[0], paths[1]));
+    throw BadRequest(fmt::format("plan migration: expected at most one scenario, got {} and {}", paths[0], paths[1]));
   }
   const std::vector<std::filesystem::path> files(scenarios_end, paths.end());
   MigrationInput given;
@@ -63,7 +62,7 @@ MigrationInput read_migration_input(std::vector<std::string> paths) {
   if (scenarios == 1) {
     if (cluster.zookeeper) {
       throw BadRequest(
-          fmt::format("plan migration: ZooKeeper's data knows the cluster better than {}: leave that out", paths[0]));
+          fmt::format("plan migration: expected either ZooKeeper's data or a scenario, got both; omit {}", paths[0]));
     }
     given.text = scenario::scenario_text(paths[0]);
     given.path = paths[0];

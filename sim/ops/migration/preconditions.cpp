@@ -31,14 +31,14 @@ class Preconditions : PlanContext {
     };
     release(found);
     protocol_version(found);
-    add(CheckState::kUnknown, "Nobody changes metadata.version or inter.broker.protocol.version before the end.",
-        "Kafka does not support it meanwhile. Tell everybody who could.");
+    add(CheckState::kUnknown, "metadata.version and inter.broker.protocol.version stay unchanged during the migration.",
+        "Kafka does not support changing them until the migration is finalised. Inform all cluster administrators.");
     node_ids(found);
     cluster_id(found);
     left_behind(found);
     log_dirs(found);
     replicas(found);
-    add(CheckState::kUnknown, "ZooKeeper's servers are all well, and stay so until the end.",
+    add(CheckState::kUnknown, "All ZooKeeper servers are healthy throughout the migration.",
         "The command srvr (echo srvr | nc HOST PORT) shows each server's mode, and one must be the leader. It is "
         "enabled by default; mntr must be listed in 4lw.commands.whitelist. Until all brokers run in KRaft mode, "
         "partition leader changes need a majority of the ZooKeeper servers.");
@@ -49,14 +49,15 @@ class Preconditions : PlanContext {
     authorizer(found);
     principals(found);
     if (!setting("control.plane.listener.name").empty()) {
-      add(CheckState::kUnknown, "Brokers with KRaft have no listener of their own for the controller.",
-          "control.plane.listener.name is set, and they refuse it: take it out when they restart with KRaft.");
+      add(CheckState::kUnknown, "KRaft brokers have no control plane listener.",
+          "control.plane.listener.name is set, which KRaft brokers reject. Remove it when you restart the brokers in "
+          "KRaft mode.");
     }
-    add(CheckState::kHolds, "It is decided how the controllers' quorum is set up.",
+    add(CheckState::kHolds, "The type of controller quorum is chosen.",
         options_.static_quorum
-            ? "Static: controller.quorum.voters names them. Who votes cannot change before Kafka 4.1."
-            : "Dynamic (kraft.version 1): controllers can be added and replaced later. --static-quorum plans the "
-              "other.");
+            ? "Static: controller.quorum.voters lists the voters. The voter set cannot change before Kafka 4.1."
+            : "Dynamic (kraft.version 1): controllers can be added and replaced later. Use --static-quorum to plan a "
+              "static quorum.");
     majority(found);
     return found;
   }
@@ -78,17 +79,18 @@ class Preconditions : PlanContext {
   }
 
   void release(std::vector<PlanCheck>& found) const {
-    const std::string what = "Every broker runs Kafka 3.9, the newest patch of it.";
-    const std::string kafka_4 = "Kafka 4 has no ZooKeeper: it comes only after the end of the migration.";
+    const std::string what = "Every broker runs the latest patch release of Kafka 3.9.";
+    const std::string kafka_4 = "Kafka 4 does not support ZooKeeper, so upgrade only after finalising the migration.";
     std::set<std::string> others = cluster_.releases;
     others.erase("3.9");
     if (!others.empty()) {
-      found.push_back(
-          {CheckState::kProblem, what,
-           fmt::format("The files name {}. {} {}", fmt::join(others, ", "), kafka_4, see(KafkaDocs::kUpgrade))});
+      found.push_back({CheckState::kProblem, what,
+                       fmt::format("The input specifies Kafka {}. {} {}", fmt::join(others, ", "), kafka_4,
+                                   see(KafkaDocs::kUpgrade))});
     } else {
-      found.push_back({CheckState::kUnknown, what,
-                       "JMX of each broker: kafka.server:type=app-info,id=ID, attribute Version. " + kafka_4});
+      found.push_back(
+          {CheckState::kUnknown, what,
+           "On each broker, check the Version attribute of kafka.server:type=app-info,id=ID in JMX. " + kafka_4});
     }
   }
 
@@ -112,14 +114,14 @@ class Preconditions : PlanContext {
     const std::string what = "inter.broker.protocol.version is 3.9 on every broker.";
     if (!others.empty()) {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("It is {}{}. {}", fmt::join(others, ", "),
-                                   has_comment ? ": a comment needs a line of its own, or Kafka does not start" : "",
+                       fmt::format("Found {}{}. {}", fmt::join(others, ", "),
+                                   has_comment ? ": a comment must be on its own line, or Kafka does not start" : "",
                                    has_comment ? fix(Remedy::kCorrectConfig) : see(KafkaDocs::kUpgrade))});
     } else if (known == cluster_.settings.size() && has_all_configurations()) {
-      found.push_back({CheckState::kHolds, what, "So say their settings."});
+      found.push_back({CheckState::kHolds, what, "Verified in every broker's configuration."});
     } else {
-      found.push_back(
-          {CheckState::kUnknown, what, "See each server.properties; without it, it is the version of the software."});
+      found.push_back({CheckState::kUnknown, what,
+                       "Check each server.properties. If it is not set, it defaults to the broker's release."});
     }
   }
 
@@ -131,12 +133,12 @@ class Preconditions : PlanContext {
     }
     if (!without.empty()) {
       found.push_back(
-          {CheckState::kProblem, "Every broker's id is in its settings.",
+          {CheckState::kProblem, "Every broker has an explicit broker.id.",
            fmt::format("broker.id is missing in {}. {}", fmt::join(without, ", "), fix(Remedy::kPinBrokerId))});
     }
     if (!cluster_.twice.empty()) {
-      found.push_back({CheckState::kProblem, "Every broker has an id of its own.",
-                       fmt::format("{} stands in the settings of several.", line(cluster_.twice))});
+      found.push_back({CheckState::kProblem, "Broker ids are unique.",
+                       fmt::format("Found in more than one configuration: {}.", line(cluster_.twice))});
     }
     if (has_current_znodes()) {
       std::vector<NodeId> absent;
@@ -146,41 +148,42 @@ class Preconditions : PlanContext {
       }
       if (!absent.empty()) {
         const bool one = absent.size() == 1;
-        found.push_back({CheckState::kProblem, "Every broker of the settings is registered in ZooKeeper.",
-                         fmt::format("{} {} not, but the plan counts {}. {}", line(absent), one ? "is" : "are",
-                                     one ? "it" : "them", fix(Remedy::kStartMissingBroker))});
+        found.push_back({CheckState::kProblem, "Every configured broker is registered in ZooKeeper.",
+                         fmt::format("{} {} not registered, but the plan includes {}. {}", line(absent),
+                                     one ? "is" : "are", one ? "it" : "them", fix(Remedy::kStartMissingBroker))});
       }
     }
-    const std::string what = "No controller has a broker's id: they share one space with KRaft.";
+    const std::string what = "Controller ids differ from broker ids, because KRaft uses one id space for both.";
     if (has_all_broker_ids()) {
-      found.push_back(
-          {CheckState::kHolds, what,
-           fmt::format("Brokers are {}; the controllers become {}.", line(cluster_.brokers), line(controllers_))});
+      found.push_back({CheckState::kHolds, what,
+                       fmt::format("The broker ids are {}, and the plan assigns {} to the controllers.",
+                                   line(cluster_.brokers), line(controllers_))});
     } else {
-      found.push_back({CheckState::kUnknown, what,
-                       fmt::format("The controllers become {}: see that no broker is one of these.{}",
-                                   line(controllers_),
-                                   cluster_.brokers.empty() ? "" : " Known are " + line(cluster_.brokers) + ".")});
+      found.push_back(
+          {CheckState::kUnknown, what,
+           fmt::format("The plan assigns {} to the controllers. Verify that no broker uses these ids.{}",
+                       line(controllers_),
+                       cluster_.brokers.empty() ? "" : " Known broker ids: " + line(cluster_.brokers) + ".")});
     }
   }
 
   void cluster_id(std::vector<PlanCheck>& found) const {
-    const std::string what = "The controllers are formatted with the cluster's id.";
+    const std::string what = "The controllers are formatted with the existing cluster id.";
     if (!cluster_id().empty()) {
-      found.push_back({CheckState::kHolds, what, fmt::format("It is {}.", cluster_id())});
+      found.push_back({CheckState::kHolds, what, fmt::format("The cluster id is {}.", cluster_id())});
     } else {
-      found.push_back({CheckState::kUnknown, what, shell("get /cluster/id")});
+      found.push_back({CheckState::kUnknown, what, "To read it, run " + shell("get /cluster/id") + "."});
     }
   }
 
   /// A new quorum that finds a finished copy in /migration believes that ZooKeeper has what it has: nothing. One that
   /// cannot read /migration tries again and again (KRaftMigrationDriver).
   void left_behind(std::vector<PlanCheck>& found) const {
-    const std::string what = "No earlier migration has left its state behind.";
+    const std::string what = "ZooKeeper contains no state from an earlier migration.";
     const std::string deletion = fix(Remedy::kDeleteMigrationZnode, {shell()});
     const std::string if_null =
-        "A null /migration, as zookeeper-security-migration.sh leaves it, blocks the migration up to "
-        "Kafka 3.9.1; controllers of 3.9.2 recreate it (KAFKA-19480). ";
+        "A null /migration znode, which zookeeper-security-migration.sh creates, blocks the migration up to Kafka "
+        "3.9.1; Kafka 3.9.2 controllers recreate it (KAFKA-19480). ";
     if (cluster_.zookeeper && cluster_.zookeeper->kraft_controls) {
       found.push_back({CheckState::kProblem, what,
                        "A migration is under way or complete: /controller belongs to a KRaft controller. Do not "
@@ -188,13 +191,13 @@ class Preconditions : PlanContext {
                            see(KafkaDocs::kMigration)});
     } else if (cluster_.zookeeper && cluster_.zookeeper->migrated_up_to >= 0) {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("/migration says that everything was copied, up to offset {}. A new quorum would "
+                       fmt::format("/migration records a completed copy up to offset {}. A new quorum would "
                                    "overwrite ZooKeeper's topics with its own empty metadata. {}",
                                    cluster_.zookeeper->migrated_up_to, deletion)});
     } else if (!has_current_znodes()) {
       found.push_back({CheckState::kUnknown, what,
-                       shell("get /migration") +
-                           ": there is no such node, or its kraft_metadata_offset is -1. Else a new "
+                       "Run " + shell("get /migration") +
+                           ": the znode must be absent, or its kraft_metadata_offset must be -1. Otherwise a new "
                            "quorum overwrites ZooKeeper's topics with its own empty metadata. " +
                            if_null + deletion});
     } else if (cluster_.zookeeper->migration_is_empty) {
@@ -209,10 +212,10 @@ class Preconditions : PlanContext {
         cluster_.settings, [](const Deployment::Node& node) { return node.settings.list("log.dirs").size() > 1; });
     found.push_back(
         {CheckState::kUnknown, "Every log directory is healthy.",
-         fmt::format("JMX of each broker: kafka.log:type=LogManager,name=OfflineLogDirectoryCount is 0.{}",
-                     several
-                         ? " Brokers have several: until they run with KRaft, one that fails stops its whole broker."
-                         : "")});
+         fmt::format("On each broker, verify that kafka.log:type=LogManager,name=OfflineLogDirectoryCount is 0.{}",
+                     several ? " Some brokers have multiple log directories. Until such a broker runs in KRaft mode, "
+                               "one failed directory shuts it down."
+                             : "")});
   }
 
   void replicas(std::vector<PlanCheck>& found) const {
@@ -223,25 +226,28 @@ class Preconditions : PlanContext {
       }
     }
     if (single > 0) {
-      found.push_back({CheckState::kProblem, "Every partition has a second replica.",
-                       fmt::format("{} not: nobody can use them while their broker restarts, three times or so.",
-                                   single == 1 ? "One has" : fmt::format("{} have", single))});
+      found.push_back(
+          {CheckState::kProblem, "Every partition has at least two replicas.",
+           fmt::format(
+               "{} only one replica. Such partitions are offline whenever their broker restarts (about three times).",
+               single == 1 ? "1 partition has" : fmt::format("{} partitions have", single))});
     } else if (!cluster_.knows_topics) {
-      found.push_back({CheckState::kUnknown, "Every partition has a second replica.",
+      found.push_back({CheckState::kUnknown, "Every partition has at least two replicas.",
                        "kafka-topics.sh --describe shows each topic's ReplicationFactor."});
     }
     const std::string what = "Every replica is in sync.";
     if (!has_current_znodes() || cluster_.zookeeper->state.brokers.empty()) {
-      found.push_back({CheckState::kUnknown, what,
-                       fmt::format("JMX of each broker: {} is 0, and so is {} of the controller. A broker that is gone "
-                                   "for good and still has replicas keeps the migration from beginning.",
-                                   kSyncSign, controller_metric("OfflinePartitionsCount"))});
+      found.push_back(
+          {CheckState::kUnknown, what,
+           fmt::format("Verify that {} is 0 on each broker and that {} is 0 on the controller. A permanently removed "
+                       "broker that still has replicas assigned prevents the migration from starting.",
+                       kSyncSign, controller_metric("OfflinePartitionsCount"))});
       return;
     }
     if (const std::vector<NodeId> gone = gone_with_replicas(cluster_.zookeeper->state); !gone.empty()) {
       const bool one = gone.size() == 1;
-      found.push_back({CheckState::kProblem, "Every broker that has replicas is there.",
-                       fmt::format("{} {} not, and the migration would wait indefinitely. {}", line(gone),
+      found.push_back({CheckState::kProblem, "Every broker with assigned replicas is registered.",
+                       fmt::format("{} {} not registered, and the migration would wait indefinitely. {}", line(gone),
                                    one ? "is" : "are", fix(Remedy::kStartMissingBroker))});
     }
     std::size_t lagging = 0;
@@ -265,8 +271,8 @@ class Preconditions : PlanContext {
   /// What a controller with KRaft does by its own settings, and one from among the brokers did by theirs.
   void policies(std::vector<PlanCheck>& found) const {
     if (setting("create.topic.policy.class.name").empty() && setting("alter.config.policy.class.name").empty()) return;
-    found.push_back({CheckState::kUnknown, "The controllers have the classes of your policies.",
-                     "Controllers ask them now, not brokers: copy their jars."});
+    found.push_back({CheckState::kUnknown, "The policy classes are installed on the controllers.",
+                     "In KRaft mode, policies run on the controllers instead of the brokers. Copy the JAR files."});
     if (setting("alter.config.policy.class.name").empty()) return;
     found.push_back({CheckState::kUnknown, "The AlterConfigPolicy works with the input that KRaft gives it.",
                      "For incremental changes it receives different values than in ZooKeeper mode (KAFKA-19026). On "
@@ -278,7 +284,7 @@ class Preconditions : PlanContext {
     if (!has_all_configurations()) {
       found.push_back({CheckState::kUnknown,
                        "Every broker has an explicit broker.id and the settings that this plan uses.",
-                       "The input does not show the configuration of every broker. Give each server.properties, and "
+                       "The input does not include every broker's configuration. Provide each server.properties, and "
                        "ZooKeeper's data, which lists the brokers."});
     }
     for (const Deployment::Node& node : cluster_.settings) {
@@ -335,7 +341,7 @@ class Preconditions : PlanContext {
       for (const Deployment::Node& node : cluster_.settings) {
         const std::string value = node.settings.value(key);
         if (is_same_value(key, value, setting(key))) continue;
-        others[value.empty() ? "not set" : is_secret ? "another" : value].push_back(node.from);
+        others[value.empty() ? "not set" : is_secret ? "a different value" : value].push_back(node.from);
       }
       if (others.empty()) continue;
       std::vector<std::string> all;
@@ -343,10 +349,10 @@ class Preconditions : PlanContext {
       const std::string what = fmt::format("All brokers have the same {}.", key);
       const std::string is = fmt::format("{}", fmt::join(all, "; "));
       if (is_secret) {
-        found.push_back({CheckState::kUnknown, what, fmt::format("It is {}: copy the right one.", is)});
+        found.push_back({CheckState::kUnknown, what, fmt::format("It is {}. Copy the correct value.", is)});
       } else {
         found.push_back({CheckState::kProblem, what,
-                         fmt::format("It is {}; the other brokers have {}. Choose the value: the files below have "
+                         fmt::format("It is {}; the other brokers have {}. Choose one value: the files below have "
                                      "\"...\" for each setting that depends on it.",
                                      is, setting(key))});
       }
@@ -359,12 +365,12 @@ class Preconditions : PlanContext {
     const bool is_even = count % 2 == 0;
     const std::int32_t spare = (count - 1) / 2;
     if (spare > 0 && !is_even) return;
-    found.push_back({spare == 0 ? CheckState::kProblem : CheckState::kUnknown,
-                     "There are three controllers, or five.",
-                     fmt::format("Of {} {} may fail{}: without a majority no partition gets a new leader.",
-                                 support::plural(std::ssize(controllers_), "controller", "controllers"),
-                                 spare == 0 ? "none" : std::to_string(spare),
-                                 is_even ? fmt::format(", as of {}", count - 1) : "")});
+    found.push_back(
+        {spare == 0 ? CheckState::kProblem : CheckState::kUnknown, "The quorum has three or five controllers.",
+         fmt::format("A quorum of {} tolerates {}{}. Without a majority, no partition leaders can be elected.",
+                     support::plural(std::ssize(controllers_), "controller", "controllers"),
+                     spare == 0 ? "no failure" : support::plural(spare, "failure", "failures"),
+                     is_even ? fmt::format(", the same as a quorum of {}", count - 1) : "")});
   }
 
   void security(std::vector<PlanCheck>& found) const {
@@ -373,42 +379,43 @@ class Preconditions : PlanContext {
     };
     if (cluster_.settings.empty()) {
       open("The controllers have the brokers' security settings.",
-           "None are known here, and the files below have none: give the brokers' server.properties as well. "
-           "Otherwise see to it yourself that the controllers' listener is secured like the one between brokers, and "
-           "that the controllers have the brokers' ssl.*, sasl.* and zookeeper.* settings, and those of new topics, "
-           "which are theirs to make now: num.partitions, default.replication.factor, min.insync.replicas, "
-           "remote.log.storage.system.enable.");
+           "No broker configuration was provided, so the files below contain no security settings. Provide the "
+           "brokers' server.properties, or configure the controllers manually: secure the controller listener like the "
+           "inter-broker listener, and copy the brokers' ssl.*, sasl.* and zookeeper.* settings. Also copy the topic "
+           "defaults, because the controllers now create topics: num.partitions, default.replication.factor, "
+           "min.insync.replicas and remote.log.storage.system.enable.");
       return;
     }
     if (!security_.secrets.empty()) {
       open("The controllers have the brokers' secrets.",
-           fmt::format("They are not printed: the files below have \"...\" instead. Copy them from a broker: {}.",
+           fmt::format("The files below show \"...\" in place of secrets. Copy these values from a broker: {}.",
                        fmt::join(security_.secrets, ", ")));
     }
     if (security_.protocol.ends_with("SSL")) {
       open("Each controller has a certificate for its own host name, which the brokers trust.",
-           "ssl.keystore.location says where it lies.");
+           "Set its path in ssl.keystore.location.");
     }
     if (security_.replaces_scram) {
-      open("The controllers' listener has a login other than SCRAM.",
-           fmt::format("SCRAM's passwords are in the metadata, and controllers need a leader before they have it "
-                       "(KAFKA-15513). The files below use PLAIN there. Write {0}plain.sasl.jaas.config as "
-                       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"{1}\" "
-                       "password=\"...\" user_{1}=\"...\"; with the same password twice: the last says whom "
-                       "controllers let in.{2}",
+      open("The controller listener uses a SASL mechanism other than SCRAM.",
+           fmt::format("SCRAM credentials are stored in the metadata log, which controllers cannot read until they "
+                       "have elected a leader (KAFKA-15513). The files below use PLAIN on this listener. Set "
+                       "{0}plain.sasl.jaas.config to org.apache.kafka.common.security.plain.PlainLoginModule required "
+                       "username=\"{1}\" password=\"...\" user_{1}=\"...\"; with the same password in both places. The "
+                       "last option defines the user that the controllers accept.{2}",
                        security_.prefix, plain_user(),
-                       security_.protocol == "SASL_SSL" ? "" : " Without TLS, PLAIN shows passwords to the network."));
+                       security_.protocol == "SASL_SSL" ? "" : " Without TLS, PLAIN sends passwords in clear text."));
     }
     if (!security_.mechanism.empty() && !security_.has_login) {
-      open("The controllers log in to the brokers as these do to each other.",
-           "The login is in no server.properties: then it is in the file that KAFKA_OPTS names "
-           "(java.security.auth.login.config). Start the controllers with it, too, or the migration stands still once "
-           "they are to tell the brokers what they have taken over.");
+      open("The controllers authenticate to the brokers with the inter-broker credentials.",
+           "No server.properties contains the JAAS configuration, so it is in the file specified in KAFKA_OPTS "
+           "(java.security.auth.login.config). Start the controllers with the same file. Otherwise the migration "
+           "stalls when the active controller first sends metadata to the brokers.");
     }
     if (config_boolean(setting("zookeeper.set.acl")).value_or(false)) {
-      open("The controllers may change what the brokers have written into ZooKeeper.",
-           "zookeeper.set.acl protects it: the controllers, and zookeeper-shell.sh, must log in to ZooKeeper as the "
-           "brokers do, with the Client section of the same file in KAFKA_OPTS, or a certificate with the same name.");
+      open("The controllers have write access to the brokers' znodes.",
+           "zookeeper.set.acl is enabled. The controllers and zookeeper-shell.sh must authenticate to ZooKeeper as the "
+           "brokers do: with the Client section of the same JAAS file in KAFKA_OPTS, or with a certificate that has "
+           "the same name.");
     }
   }
 
@@ -424,40 +431,40 @@ class Preconditions : PlanContext {
         has_all_configurations() && std::ranges::all_of(cluster_.settings, [&](const Deployment::Node& node) {
           return controller_security(node.settings).principal == security_.principal;
         });
-    const std::string what = "Controllers and brokers are super users of the controllers.";
-    const std::string why = "Others may neither vote nor register before the rules are read.";
+    const std::string what = "The controller and broker principals are super users on the controllers.";
+    const std::string why = "Other principals cannot vote or register until the ACLs are loaded.";
     if (security_.principal == kAnonymous && !is_super_user() && !has_placeholder(setting("super.users"))) {
       found.push_back({CheckState::kProblem, what,
-                       fmt::format("{} Brokers speak to one another without a login, as {}, which is not a super "
+                       fmt::format("{} Inter-broker connections are unauthenticated and use {}, which is not a super "
                                    "user. Making it one gives every unauthenticated client full access. {}",
                                    why, kAnonymous, see(KafkaDocs::kAuthorization))});
     } else if (!security_.principal.empty() && share_principal) {
       found.push_back({CheckState::kHolds, what,
-                       fmt::format("They log in as {}, and controller.properties has it in super.users.",
+                       fmt::format("They authenticate as {}, which controller.properties lists in super.users.",
                                    security_.principal)});
     } else {
       found.push_back({CheckState::kUnknown, what,
-                       fmt::format("{} Put the names they log in with into super.users of controller.properties; the "
-                                   "controllers' into that of the brokers, too, before they restart.",
+                       fmt::format("{} Add both principals to super.users in controller.properties. Before restarting "
+                                   "the brokers, also add the controllers' principal to super.users on the brokers.",
                                    why)});
     }
   }
 
   void authorizer(std::vector<PlanCheck>& found) const {
     const std::string set = setting("authorizer.class.name");
-    const std::string what = "The authorizer can do without ZooKeeper.";
+    const std::string what = "The authorizer supports KRaft.";
     if (set == kAclAuthorizer) {
       const bool on_all =
           has_all_configurations() && std::ranges::all_of(cluster_.settings, [&](const Deployment::Node& node) {
             return node.settings.value("authorizer.class.name") == set;
           });
-      found.push_back(
-          {on_all ? CheckState::kHolds : CheckState::kUnknown, what,
-           "AclAuthorizer cannot, and StandardAuthorizer takes its place: on the controllers from the start, on "
-           "brokers when they restart with KRaft. Its rules are copied. Every broker must use this authorizer today."});
+      found.push_back({on_all ? CheckState::kHolds : CheckState::kUnknown, what,
+                       "StandardAuthorizer replaces AclAuthorizer, which requires ZooKeeper: on the controllers from "
+                       "the start, and on each broker when it restarts in KRaft mode. Existing ACLs are migrated. "
+                       "Every broker must currently use AclAuthorizer."});
     } else if (has_placeholder(set)) {
       found.push_back({CheckState::kUnknown, what,
-                       fmt::format("A placeholder hides the class. In KRaft mode, {} replaces AclAuthorizer.",
+                       fmt::format("The class name is a placeholder. In KRaft mode, {} replaces AclAuthorizer.",
                                    kStandardAuthorizer)});
     } else if (!set.empty() && set != kStandardAuthorizer) {
       found.push_back({CheckState::kProblem, what,
@@ -472,7 +479,7 @@ class Preconditions : PlanContext {
                        acl_count() > 0 ? " (ZooKeeper contains ACLs, but they may be unused)" : "", kAclAuthorizer)});
     } else if (set.empty() && acl_count() > 0) {
       found.push_back(
-          {CheckState::kUnknown, "The ACLs in ZooKeeper are meant to be unenforced.",
+          {CheckState::kUnknown, "The ACLs in ZooKeeper are intentionally not enforced.",
            fmt::format("ZooKeeper contains {} {}, but the given brokers have no authorizer.class.name. The plan "
                        "enables no authorizer: one would deny every client that has no matching ACL.",
                        acl_count(), acl_count() == 1 ? "ACL" : "ACLs")});

@@ -87,7 +87,7 @@ class Page {
 };
 
 void add_checks(Page& page, const PlannedMigration& plan) {
-  page.heading("What must be so before", 2);
+  page.heading("Prerequisites", 2);
   std::vector<std::string> items;
   for (const PlanCheck& check : plan.checks) {
     const bool is_unknown = check.state == PlanCheck::State::kUnknown;  // "check" in JSON, whose values are stable
@@ -106,15 +106,14 @@ std::string restart_text(const engine::Quantiles& restart) {
 /// What the lengths rest on, and how near that was to a real cluster.
 std::string basis(const std::vector<tools::PlanTrials>& trials) {
   std::string text =
-      "They rest on the latencies of the scenario's profile and on machines that do nothing else. Slow ones take "
-      "longer: a real cluster, all of it on one machine with two cores, copied";
+      "The estimates assume the latencies of the scenario's profile and otherwise idle machines. Slower machines take "
+      "longer. For comparison, a real cluster on a single two-core machine migrated";
   for (const tools::PlanTrials& size : trials) {
-    text += fmt::format(
-        "{} {} in {} ({} to {} in {}; {} in simulations of it)", &size == &trials.front() ? "" : ",",
-        count_text(static_cast<std::uint64_t>(size.partitions), "partition", "partitions"),
-        duration_text(size.real[size.real.size() / 2].count()), duration_text(size.real.front().count()),
-        duration_text(size.real.back().count()), count_text(size.real.size(), "trial", "trials"),
-        duration_text(size.simulated.count()));
+    text += fmt::format("{} {} in {} ({} to {} in {}; simulated: {})", &size == &trials.front() ? "" : ",",
+                        count_text(static_cast<std::uint64_t>(size.partitions), "partition", "partitions"),
+                        duration_text(size.real[size.real.size() / 2].count()),
+                        duration_text(size.real.front().count()), duration_text(size.real.back().count()),
+                        count_text(size.real.size(), "trial", "trials"), duration_text(size.simulated.count()));
   }
   text += ".";
   return text;
@@ -122,8 +121,8 @@ std::string basis(const std::vector<tools::PlanTrials>& trials) {
 
 void add_timeline(Page& page, const PlannedMigration& plan) {
   page.heading("Timeline", 2);
-  const char* range = plan.runs >= kRunsForRange ? "in 90 % of all runs" : plan.runs > 1 ? "shortest to longest" : "";
-  std::vector<std::vector<std::string>> rows{{"step", "", "takes", range, "a way back?"}};
+  const char* range = plan.runs >= kRunsForRange ? "90 % of runs" : plan.runs > 1 ? "min to max" : "";
+  std::vector<std::vector<std::string>> rows{{"phase", "", "duration", range, "rollback"}};
   for (std::size_t i = 0; i < plan.steps.size(); ++i) {
     const PlanStep& step = plan.steps[i];
     const std::string none = step.is_simulated ? "not simulated" : "-";
@@ -136,15 +135,15 @@ void add_timeline(Page& page, const PlannedMigration& plan) {
   page.table(rows);
   if (plan.runs == 0) return;
   page.say(
-      fmt::format("So say {}, in which a node needs {} from its end to its next start: --restart takes yours. Waiting "
-                  "between the steps is not in it. Nor is the time in which restarted brokers fetch what was written "
-                  "meanwhile: the more clients write, the longer a roll takes.",
+      fmt::format("Durations are based on {}, with {} of downtime per node restart (set yours with --restart). They "
+                  "exclude waiting between phases and the time that restarted brokers need to catch up, so a rolling "
+                  "restart takes longer under heavier write load.",
                   count_text(plan.runs, "simulated run", "simulated runs"), restart_text(plan.restart)));
   if (!plan.trials.empty()) page.say(basis(plan.trials));
 }
 
 void add_step(Page& page, const PlanStep& step, std::size_t number) {
-  page.heading(fmt::format("{}. {}", number, step.title), 2);
+  page.heading(fmt::format("Phase {}: {}", number, step.title), 2);
   for (const std::string& sentence : step.what) page.say(sentence);
   for (const PlanStep::File& file : step.files) page.code(file.name, file.text, "properties");
   if (!step.commands.empty()) {
@@ -152,28 +151,28 @@ void add_step(Page& page, const PlanStep& step, std::size_t number) {
     for (const std::string& command : step.commands) commands += command + '\n';
     page.code("Commands", commands, "sh");
   }
-  page.say("Unavailable meanwhile:");
+  page.say("Availability impact:");
   std::vector<std::string> unavailable = step.unavailable;
   if (step.no_writes > cluster::Duration{}) {
-    unavailable.push_back(fmt::format("in the simulated runs some partitions took no writes for up to {}",
+    unavailable.push_back(fmt::format("in the simulated runs, some partitions were unavailable for writes for up to {}",
                                       duration_text(step.no_writes->count())));
   }
   page.items(unavailable);
   if (!step.signs.empty()) {
-    page.say("It has worked when:");
+    page.say("Verification:");
     std::vector<std::string> items;
     for (const PlanSign& sign : step.signs) {
-      items.push_back(sign.is_log ? fmt::format("the {} has logged: {}", sign.where, sign.what)
-                                  : fmt::format("{} of the {} is {}", sign.what, sign.where, sign.value));
+      items.push_back(sign.is_log ? fmt::format("{} log: {}", sign.where, sign.what)
+                                  : fmt::format("{}: {} is {}", sign.where, sign.what, sign.value));
     }
     page.items(items);
   }
   if (!step.if_not.empty()) {
-    page.say("If not:");
+    page.say("Troubleshooting:");
     page.items(step.if_not);
   }
   if (step.back.empty()) {
-    page.say("There is no way back to ZooKeeper.");
+    page.say("Rollback to ZooKeeper is no longer possible.");
   } else {
     const cluster::Advice& rollback = step.rollback;
     page.say(rollback.empty() ? "Rollback:"
@@ -185,7 +184,7 @@ void add_step(Page& page, const PlanStep& step, std::size_t number) {
 
 std::string page_of(const PlannedMigration& plan, bool markdown) {
   Page page(markdown);
-  page.heading("From ZooKeeper to KRaft", 1);
+  page.heading("ZooKeeper to KRaft migration plan", 1);
   std::vector<std::string> known;
   if (plan.brokers) known.push_back(count_text(*plan.brokers, "broker", "brokers"));
   known.push_back(count_text(plan.servers, "ZooKeeper server", "ZooKeeper servers"));
@@ -194,7 +193,7 @@ std::string page_of(const PlannedMigration& plan, bool markdown) {
   page.say(fmt::format("{}.", fmt::join(known, ", ")));
   if (!plan.unknown.empty()) page.say(plan.unknown);
   add_checks(page, plan);
-  page.heading("Hardware for the controllers", 2);
+  page.heading("Controller hardware", 2);
   page.items(plan.hardware);
   add_timeline(page, plan);
   for (std::size_t i = 0; i < plan.steps.size(); ++i) add_step(page, plan.steps[i], i + 1);

@@ -48,9 +48,9 @@ void find_refused_values(const Quorum& quorum, std::vector<cluster::Problem>& pr
     const auto& [what, certain] = value;
     const std::string where = fmt::format("{}: {}", fmt::join(names, ", "), what);
     if (certain) {
-      problems.push_back({"Kafka does not start on " + where, cluster::Advice(cluster::Remedy::kCorrectConfig)});
+      problems.push_back({"Kafka does not start with " + where, cluster::Advice(cluster::Remedy::kCorrectConfig)});
     } else {
-      problems.push_back({"some releases of Kafka do not start on " + where,
+      problems.push_back({"some Kafka releases do not start with " + where,
                           cluster::Advice(cluster::KafkaDocs::kConfiguration), cluster::Problem::Severity::kWarning});
     }
   }

@@ -329,8 +329,9 @@ std::int64_t Quorum::held_by_majority() const {
 std::vector<fs::path> look_into(const fs::path& path) {
   std::error_code error;
   if (path.extension() == ".cfg") {
-    throw FileError(path.string() + ": these are the settings of a ZooKeeper server; give the folder that they name as "
-                                    "dataDir, or a copy of it");
+    throw FileError(path.string() +
+                    ": expected a ZooKeeper data directory, got a ZooKeeper configuration file; provide its dataDir, "
+                    "or a copy of it");
   }
   if (!fs::is_directory(path, error) || is_log_dir(path) || is_zookeeper_data(path)) return {path};
   const fs::path plain = (path / "").parent_path();  // without a slash at its end
@@ -347,9 +348,10 @@ std::vector<fs::path> look_into(const fs::path& path) {
   }
   if (error) throw FileError(fmt::format("{}: {}", path.string(), error.message()));
   if (found.empty() && any) {
-    throw FileError(fmt::format("{}: neither this nor a folder in it is a log directory, which has meta.properties and "
-                                "{}, or ZooKeeper's data, which has version-2",
-                                path.string(), kMetadataLog));
+    throw FileError(
+        fmt::format("{}: expected a log directory (with meta.properties and {}) or a ZooKeeper data directory (with "
+                    "version-2), here or in a subdirectory",
+                    path.string(), kMetadataLog));
   }
   std::ranges::sort(found);
   return found.empty() ? std::vector{path} : found;
@@ -454,9 +456,8 @@ Quorum read_quorum(const std::vector<fs::path>& paths) {
       settings.push_back(path);
     } else {
       throw FileError(fmt::format("{}: {}", path.string(),
-                                  fs::exists(path, error)
-                                      ? "it is neither a log directory nor a .properties or .yaml file"
-                                      : "there is no such file"));
+                                  fs::exists(path, error) ? "expected a log directory, or a .properties or .yaml file"
+                                                          : "no such file or directory"));
     }
   }
   Deployment deployment = read_deployment(settings);

@@ -37,17 +37,18 @@ std::vector<cluster::Problem> missing_evidence(const Quorum& quorum) {
   const auto unknown_for = [&](const auto& subjects, const char* what, const char* why) {
     if (!subjects.empty()) unknown(fmt::format("{} {}: {}", what, fmt::join(subjects, ", "), why));
   };
-  if (quorum.voters.empty()) unknown("the voter set: no readable metadata log or configuration names it");
+  if (quorum.voters.empty()) unknown("the voter set: no readable metadata log or configuration specifies it");
   if (quorum.voters_are_assumed) unknown("the voter set: all registered controllers are assumed to be voters");
   if (quorum.voters_may_be_outdated) {
     unknown("the current voter set: it may have changed in the part of a corrupt log that the other logs lack");
   }
-  unknown_for(quorum.unread_settings, "the configuration in", "found but not read; name the file that the node uses");
+  unknown_for(quorum.unread_settings, "the configuration in",
+              "found but not read; specify the file that the node uses");
   unknown_for(without_log, "cluster id, directory id, log and election state of node", "no log directory was given");
   unknown_for(without_config, "listeners, voter addresses and configuration values of node",
               "no configuration was given");
   unknown_for(partial_config, "whether Kafka accepts the complete configuration of node",
-              "an image or operator adds to it");
+              "a container image or operator adds settings");
   unknown_for(unresolved, "the value of", "placeholders are resolved when the node starts");
   return unknowns;
 }

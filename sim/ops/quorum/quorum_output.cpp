@@ -34,8 +34,8 @@ class OutputReader {
     }
     if (said_something) return;
     throw FileError(path.string() +
-                    ": this is no metadata directory, .checkpoint, .properties or .yaml file, nor what "
-                    "kafka-metadata-quorum describe prints");
+                    ": expected a metadata directory, a .checkpoint, .properties or .yaml file, or the output of "
+                    "kafka-metadata-quorum describe");
   }
 
   DescribedQuorum quorum;
@@ -57,10 +57,11 @@ class OutputReader {
   /// "[1,2]" or "[{"id": 1, "directoryId": "…", "endpoints": ["CONTROLLER://…"]}]": JSON, both.
   bool members(std::string_view text, std::vector<QuorumVoter>& members) {
     const Document list = Document::parse(text, nullptr, false);
-    if (!list.is_array()) throw FileError(place_ + ": the list of members is cut short or was changed");
+    if (!list.is_array())
+      throw FileError(place_ + ": expected a JSON array of members; the line is truncated or was edited");
     for (const Document& each : list) {
       const Document id = each.is_object() ? each.value("id", Document()) : each;
-      if (!id.is_number_integer()) throw FileError(place_ + ": a member without an id");
+      if (!id.is_number_integer()) throw FileError(place_ + ": expected an integer id for each member");
       QuorumVoter member{NodeId(id.get<std::int32_t>())};
       if (each.is_object()) {
         if (const auto found = each.find("directoryId"); found != each.end() && found->is_string()) {
@@ -87,7 +88,8 @@ class OutputReader {
     const std::string& status = cells.back();
     const bool votes = status == "Leader" || status == "Follower";
     if (error != std::errc() || end != first.data() + first.size() || (!votes && status != "Observer")) {
-      throw FileError(place_ + ": a replica's row begins with its id and ends with Leader, Follower or Observer");
+      throw FileError(place_ +
+                      ": expected a replica row that begins with a node id and ends with Leader, Follower or Observer");
     }
     add({NodeId(id), has_directories_ ? cells[1] : ""}, votes ? quorum.voters : quorum.observers);
     return true;

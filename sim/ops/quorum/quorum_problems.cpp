@@ -67,7 +67,7 @@ void id_given_twice(const Quorum& quorum, Problems& problems) {
       continue;
     }
     problems.push_back(
-        {fmt::format("{} and {} both are node {}: the cluster takes them for one{}",
+        {fmt::format("{} and {} both have node id {}, so the cluster treats them as one node{}",
                      by_settings ? a.settings_from : a.path, by_settings ? b.settings_from : b.path, a.id.value(),
                      is_copy ? ". They have the same directory.id, so one meta.properties is a copy" : ""),
          Advice(KafkaDocs::kProvisioning)});
@@ -81,9 +81,9 @@ void another_node_id(const Quorum& quorum, Problems& problems) {
     const NodeId said = node.configured_id();
     if (node.settings.empty() || node.id == said || std::ranges::count(quorum.nodes, node.id, &QuorumNode::id) > 1)
       continue;
-    const std::string id = said.value() < 0 ? "has no node.id" : "says node.id=" + line(said);
-    problems.push_back({fmt::format("{} {}, and its disk, {}, is node {}'s: Kafka does not start", node.settings_from,
-                                    id, node.path, node.id.value()),
+    const std::string id = said.value() < 0 ? "has no node.id" : "sets node.id=" + line(said);
+    problems.push_back({fmt::format("{} {}, but its log directory {} belongs to node {}, so Kafka does not start",
+                                    node.settings_from, id, node.path, node.id.value()),
                         node.is_member() ? Advice(Remedy::kRestoreNodeId, {line(node.id), node.settings_from})
                                          : Advice(KafkaDocs::kProvisioning)});
   }
@@ -202,11 +202,11 @@ void not_formatted(const Quorum& quorum, Problems& problems) {
     if (!node.has_log_dir || !node.meta.empty()) continue;
     if (node.metadata || !node.unreadable.empty()) {
       problems.push_back(
-          {fmt::format("{} has a metadata log and no meta.properties: Kafka does not start on it", node.path),
+          {fmt::format("{} has a metadata log but no meta.properties, so Kafka does not start", node.path),
            Advice(KafkaDocs::kProvisioning)});
     } else {
       problems.push_back(
-          {fmt::format("{} is not formatted: Kafka does not start on it", node.path), advice_to_join(quorum, node)});
+          {fmt::format("{} is not formatted, so Kafka does not start", node.path), advice_to_join(quorum, node)});
     }
   }
 }
@@ -303,7 +303,7 @@ void settings_are_refused(const Quorum& quorum, Problems& problems) {
     try {
       static_cast<void>(as_kafka_reads(node));
     } catch (const FileError& refused) {
-      problems.push_back({fmt::format("Kafka does not start on {}", refused.what()), Advice(Remedy::kCorrectConfig)});
+      problems.push_back({fmt::format("Kafka does not start with {}", refused.what()), Advice(Remedy::kCorrectConfig)});
     }
   }
 }
@@ -321,8 +321,8 @@ void voters_were_edited(const Quorum& quorum, Problems& problems) {
     }
     if (stored.empty() || configured.empty() || stored == configured) continue;
     problems.push_back(
-        {fmt::format("controller.quorum.voters of {} names {}, and its quorum-state file {}: up to "
-                     "Kafka 3.7 the node refuses to start, and no release supports changing static voters",
+        {fmt::format("controller.quorum.voters of {} lists {}, but its quorum-state file lists {}. Up to Kafka 3.7 the "
+                     "node refuses to start, and no release supports changing static voters",
                      named(node), fmt::join(configured, ", "), fmt::join(stored, ", ")),
          Advice(KafkaDocs::kMembership)});
   }
@@ -342,9 +342,8 @@ void lost_its_voters(const Quorum& quorum, Problems& problems) {
   }
   if (names.empty()) return;
   problems.push_back(
-      {fmt::format("the voters of this quorum are configured (kraft.version 0), and {} {} "
-                   "controller.quorum.bootstrap.servers in place of controller.quorum.voters: it knows of no voter and "
-                   "never votes",
+      {fmt::format("the quorum is static (kraft.version 0), but {} {} controller.quorum.bootstrap.servers instead of "
+                   "controller.quorum.voters. Such a controller has an empty voter set and never votes",
                    fmt::join(names, ", "), names.size() == 1 ? "has" : "have"),
        Advice(Remedy::kRestoreVoters)});
 }
@@ -360,11 +359,10 @@ void another_listener(const Quorum& quorum, Problems& problems) {
       const auto is_named = [&](const std::string& endpoint) { return endpoint.starts_with(name + "://"); };
       if (voter.id == node.id || voter.endpoints.empty() || std::ranges::any_of(voter.endpoints, is_named)) continue;
       const std::string& there = voter.endpoints.front();
-      problems.push_back(
-          {fmt::format("{} looks for the controllers' listener {}, and in the log that of node {} is {}: it finds no "
-                       "leader",
-                       named(node), name, voter.id.value(), there.substr(0, there.find("://"))),
-           Advice(Remedy::kAlignControllerListener)});
+      problems.push_back({fmt::format("{} uses the controller listener name {}, but the metadata log registers node {} "
+                                      "with {}, so it cannot find the leader",
+                                      named(node), name, voter.id.value(), there.substr(0, there.find("://"))),
+                          Advice(Remedy::kAlignControllerListener)});
       break;
     }
   }
@@ -386,10 +384,10 @@ void different_protocols(const Quorum& quorum, Problems& problems) {
   if (understood) return;
   std::vector<std::string> texts;
   for (const auto& [protocol, nodes] : asked.nodes()) texts.push_back(protocol + ": " + nodes);
-  problems.push_back({fmt::format("the controllers' listener speaks one protocol here and another there ({}): these "
-                                  "nodes cannot talk to each other",
-                                  fmt::join(texts, "; ")),
-                      Advice(Remedy::kAlignControllerListener)});
+  problems.push_back(
+      {fmt::format("the controller listener's security protocol differs between nodes ({}), so they cannot communicate",
+                   fmt::join(texts, "; ")),
+       Advice(Remedy::kAlignControllerListener)});
 }
 
 /// A voter in the log tells its new address by itself (KIP-853, UpdateRaftVoter); configured ones do not.
@@ -405,19 +403,17 @@ void another_port(const Quorum& quorum, Problems& problems) {
     const std::string& here = settings.controller_listener.host;
     const auto is_local = [](const std::string& host) { return cluster::VoterAddress{.address = host}.is_local(); };
     if (expected && is_local(expected->host) && !here.empty() && here != "0.0.0.0" && !is_local(here)) {
-      problems.push_back(
-          {fmt::format("controller.quorum.voters has node {} at {}, where every node finds itself, and {} listens for "
-                       "controllers at {}",
-                       node->id.value(), expected->host, settings.path, here),
-           Advice(Remedy::kCorrectVoterAddresses)});
+      problems.push_back({fmt::format("controller.quorum.voters lists node {} at {}, which every node resolves to "
+                                      "itself, but {} binds the controller listener to {}",
+                                      node->id.value(), expected->host, settings.path, here),
+                          Advice(Remedy::kCorrectVoterAddresses)});
       continue;
     }
     if (!expected || ports.contains(expected->port) || ports.contains(0)) continue;
-    problems.push_back(
-        {fmt::format("controller.quorum.voters has node {} at port {}, and {} listens for controllers on {}: the "
-                     "others do not reach it",
-                     node->id.value(), expected->port, node->settings_from, fmt::join(ports, ", ")),
-         Advice(Remedy::kCorrectVoterAddresses)});
+    problems.push_back({fmt::format("controller.quorum.voters lists node {} at port {}, but {} binds the controller "
+                                    "listener to port {}, so other nodes cannot reach it",
+                                    node->id.value(), expected->port, node->settings_from, fmt::join(ports, ", ")),
+                        Advice(Remedy::kCorrectVoterAddresses)});
   }
 }
 
@@ -428,7 +424,7 @@ void listener_is_missing(const Quorum& quorum, Problems& problems) {
     const std::vector<std::string> names = node.settings.list("controller.listener.names");
     if (names.empty()) {
       problems.push_back(
-          {fmt::format("the settings of {} have no controller.listener.names: Kafka does not start", named(node)),
+          {fmt::format("the configuration of {} lacks controller.listener.names, so Kafka does not start", named(node)),
            Advice(Remedy::kCorrectConfig)});
       continue;
     }
@@ -437,10 +433,11 @@ void listener_is_missing(const Quorum& quorum, Problems& problems) {
       return std::ranges::any_of(listeners, [&](const std::string& each) { return each.starts_with(name + "://"); });
     };
     if (!node.is_controller() || listeners.empty() || std::ranges::any_of(names, has)) continue;
-    problems.push_back({fmt::format("controller.listener.names of {} is {}, and its listeners are {}: nobody can reach "
-                                    "this controller",
-                                    named(node), fmt::join(names, ","), fmt::join(listeners, ",")),
-                        Advice(Remedy::kCorrectConfig)});
+    problems.push_back(
+        {fmt::format(
+             "controller.listener.names of {} is {}, but its listeners are {}, so this controller is unreachable",
+             named(node), fmt::join(names, ","), fmt::join(listeners, ",")),
+         Advice(Remedy::kCorrectConfig)});
   }
 }
 
@@ -512,8 +509,8 @@ void bootstrap_too_large(const Quorum& quorum, Problems& problems) {
       continue;
     }
     problems.push_back(
-        {fmt::format("bootstrap.checkpoint of {} becomes a batch of {} records and {} bytes, and the metadata log "
-                     "takes {} records and {} bytes at most: no controller becomes active",
+        {fmt::format("bootstrap.checkpoint of {} produces a batch of {} records and {} bytes, but the limit for the "
+                     "metadata log is {} records and {} bytes, so no controller becomes active",
                      named(node), node.bootstrap->records, node.bootstrap->bytes, limits.max_records_per_batch,
                      limits.raft.max_batch_bytes),
          Advice(KafkaDocs::kProvisioning)});
@@ -529,7 +526,7 @@ void votes_were_split(const Quorum& quorum, Problems& problems) {
   for (const QuorumNode& node : quorum.members()) {
     if (quorum.voter(node.id) == nullptr || !node.quorum_state || node.quorum_state->voted_id < 0) continue;
     if (node.quorum_state->leader_epoch != latest.leader_epoch) continue;
-    votes.push_back(fmt::format("{} for {}", node.id.value(), node.quorum_state->voted_id));
+    votes.push_back(fmt::format("{} voted for {}", node.id.value(), node.quorum_state->voted_id));
     ++counts[node.quorum_state->voted_id];
   }
   const std::size_t majority = quorum.voters.size() / 2 + 1;
@@ -553,12 +550,11 @@ void later_epoch_elsewhere(const Quorum& quorum, Problems& problems) {
     if (state.leader_id < 0 && state.leader_epoch == quorum.latest().leader_epoch) ahead = &node;
   }
   if (ahead == nullptr || leader == nullptr || quorum.latest().leader_id >= 0) return;
-  problems.push_back(
-      {fmt::format("{} is in epoch {}, and {}, which leads, in epoch {}: it has not heard of the later one. "
-                   "The two cannot reach each other, or their files were copied at different times",
-                   named(*ahead), ahead->quorum_state->leader_epoch, named(*leader),
-                   leader->quorum_state->leader_epoch),
-       Advice(KafkaDocs::kDebugging)});
+  problems.push_back({fmt::format("{} is in epoch {}, but the leader, {}, is still in epoch {}. Either the two nodes "
+                                  "cannot reach each other, or their files were copied at different times",
+                                  named(*ahead), ahead->quorum_state->leader_epoch, named(*leader),
+                                  leader->quorum_state->leader_epoch),
+                      Advice(KafkaDocs::kDebugging)});
 }
 
 }  // namespace

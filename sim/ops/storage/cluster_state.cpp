@@ -43,12 +43,12 @@ class Replay {
                         FileError::Cause::kCorruptLog);
       };
       if (in.error()) fail(in.error()->what);
-      if (!read && snapshot && !has_ended_) fail("the snapshot is cut short");
+      if (!read && snapshot && !has_ended_) fail("the snapshot is truncated");
       if (!read) return;  // the rest was being written when the node ended
-      if (!read->checksum_is_right) fail("its checksum is wrong");
+      if (!read->checksum_is_right) fail("checksum mismatch");
       if (!snapshot && read->batch.base_offset > state_.end_offset) {
         throw FileError(
-            fmt::format("{}: it goes on at offset {}, and offsets {} to {} are missing: {}", path.string(),
+            fmt::format("{}: the log continues at offset {}, but offsets {} to {} are missing: {}", path.string(),
                         read->batch.base_offset, state_.end_offset, read->batch.base_offset - 1, where_the_rest_is_),
             FileError::Cause::kCorruptLog);
       }
@@ -197,17 +197,18 @@ ClusterState read_cluster_state(const fs::path& path) {
   if (fs::is_regular_file(path, error)) {
     const bool snapshot = path.extension() == ".checkpoint";
     if (!snapshot && path.extension() != ".log") {
-      throw FileError(fmt::format("{}: this is neither a log directory nor a .checkpoint or .log file", path.string()));
+      throw FileError(fmt::format("{}: expected a log directory, or a .checkpoint or .log file", path.string()));
     }
-    Replay(state, "name the folder that it lies in, which has the files before it").file(path, 0);
+    Replay(state, "specify the directory that contains this file and the preceding files").file(path, 0);
     if (snapshot) state.end_offset = name_of(path).offset;
     if (!snapshot && state.end_offset == 0) {
-      throw FileError(fmt::format("{}: it holds no record of a metadata log", path.string()));
+      throw FileError(fmt::format("{}: no metadata log records found", path.string()));
     }
     return state;
   }
-  Replay replay(state, "a .log file is gone or cut short; what stood before is in the newest .checkpoint, if there is "
-                       "one, which can be read alone");
+  Replay replay(state,
+                "a .log file is missing or truncated; the newest .checkpoint, if there is one, contains the earlier "
+                "state and can be read alone");
   scenario::register_input_directory(path, scenario::DirectoryUse::kNodeData);
   const fs::path below = path / "__cluster_metadata-0";
   const fs::path folder = fs::is_directory(below, error) ? below : path;
@@ -215,8 +216,10 @@ ClusterState read_cluster_state(const fs::path& path) {
                                                                           : std::vector<fs::path>();
   const std::vector<fs::path> logs = fs::is_directory(folder, error) ? files(folder, ".log") : snapshots;
   if (snapshots.empty() && logs.empty()) {
-    throw FileError(fmt::format("{}: no metadata log lies there; name a controller's metadata.log.dir or log.dirs, or "
-                                "a .checkpoint file", path.string()));
+    throw FileError(
+        fmt::format("{}: no metadata log found; specify a controller's metadata.log.dir or log.dirs, or "
+                    "a .checkpoint file",
+                    path.string()));
   }
   if (!snapshots.empty()) {
     replay.file(snapshots.back(), 0);

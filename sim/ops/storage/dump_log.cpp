@@ -50,19 +50,19 @@ class Dump {
   /// Beside the log lie files that are text.
   void complain_of_name() {
     constexpr std::pair<std::string_view, std::string_view> kTexts[] = {
-        {"quorum-state", "who led, and for whom this node voted; see: kraftsim quorum describe LOG_DIRECTORY"},
-        {"leader-epoch-checkpoint", "the offset at which each leader's epoch began"},
-        {"partition.metadata", "the id of the log's topic"},
-        {"meta.properties", "whose disk this is; see: kraftsim quorum describe LOG_DIRECTORY"},
+        {"quorum-state", "the last known leader and this node's vote; see: kraftsim quorum describe LOG_DIRECTORY"},
+        {"leader-epoch-checkpoint", "the start offset of each leader epoch"},
+        {"partition.metadata", "the topic id"},
+        {"meta.properties", "the cluster, node and directory ids; see: kraftsim quorum describe LOG_DIRECTORY"},
     };
     good_ = false;
     for (const auto& [name, says] : kTexts) {
       if (path_.filename() != name) continue;
-      errors_ << fmt::format("{}: this file has no records; it is text, and says {}\n", path_.string(), says);
+      errors_ << fmt::format("{}: expected a file of records, got a text file that stores {}\n", path_.string(), says);
       return;
     }
-    errors_ << fmt::format("{}: this is no file of a metadata log: they end with .log, .checkpoint, .index, .timeindex "
-                           "or .snapshot\n", path_.string());
+    errors_ << fmt::format("{}: expected a metadata log file (.log, .checkpoint, .index, .timeindex or .snapshot)\n",
+                           path_.string());
   }
 
   void complain(std::size_t at, std::string_view what) {
@@ -90,7 +90,7 @@ class Dump {
     } else if (position < file.size()) {
       out_ << fmt::format("Found {} invalid bytes at the end of {}\n", file.size() - position,
                           path_.filename().string());
-      complain(position, "the last batch is cut short");
+      complain(position, "the last batch is truncated");
     }
   }
 
@@ -111,7 +111,7 @@ class Dump {
                (batch.attributes & kHasDeleteHorizon) != 0 ? fmt::format("OptionalLong[{}]", batch.base_timestamp)
                                                            : "OptionalLong.empty",
                position, time, batch.max_timestamp, read.size, read.magic, read.checksum, read.checksum_is_right);
-    if (!read.checksum_is_right) complain(position, "the batch's checksum is wrong");
+    if (!read.checksum_is_right) complain(position, "batch checksum mismatch");
     for (const DefaultRecord& record : batch.records) {
       std::vector<std::string> headers;
       for (const DefaultRecord::Header& header : record.headers) headers.push_back(header.key);
@@ -179,7 +179,7 @@ class Dump {
       if (!first && entry.relative_offset == 0) return;
       f(entry, at);
     }
-    if (in.left() > 0) complain(in.offset(), fmt::format("{} bytes are left over", in.left()));
+    if (in.left() > 0) complain(in.offset(), fmt::format("{} trailing bytes", in.left()));
   }
 
   struct OffsetEntry {
@@ -221,14 +221,14 @@ class Dump {
   /// An entry names the last offset of the batch at its position.
   void check_entry(ByteSpan log, std::int32_t position, std::int64_t offset, std::size_t at) {
     if (position < 0 || static_cast<std::size_t>(position) >= log.size()) {
-      return complain(at, fmt::format("position {} is beyond the log's end", position));
+      return complain(at, fmt::format("position {} is beyond the end of the log", position));
     }
     Reader in(log.subspan(static_cast<std::size_t>(position)));
     const auto read = read_batch(in);
     const std::int64_t last = read ? wrapping_sum(read->batch.base_offset, read->batch.last_offset_delta) : -1;
     if (last != offset) {
-      complain(at, fmt::format("offset {} is not the last of the batch at position {}: {}", offset, position,
-                               read ? fmt::format("that is {}", last) : "there is none"));
+      complain(at, fmt::format("offset {} is not the last offset of the batch at position {}: {}", offset, position,
+                               read ? fmt::format("expected {}", last) : "no batch starts there"));
     }
   }
 
@@ -237,7 +237,7 @@ class Dump {
     Reader in(file);
     in.take(2 + 4);  // version, checksum
     if (const auto producers = in.number<std::int32_t>(); producers != 0 && !in.error()) {
-      complain(6, fmt::format("{} producers wrote here; a metadata log has none", producers));
+      complain(6, fmt::format("expected no producer state in a metadata log, got {} producers", producers));
     }
     if (in.error()) complain(in.error()->offset, in.error()->what);
   }

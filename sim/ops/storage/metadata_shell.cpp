@@ -87,12 +87,12 @@ std::vector<std::string> names(const MetadataNode& node) {
 }  // namespace
 
 std::string MetadataShell::help() {
-  return "  ls [PATH...]      what is in a directory\n"
-         "  cat PATH...       what is in a file\n"
-         "  tree PATH...      everything below a directory, with its contents\n"
-         "  find [PATH...]    every path below a directory\n"
-         "  cd [PATH]         go to a directory\n"
-         "  pwd               where you are\n";
+  return "  ls [PATH...]      list a directory\n"
+         "  cat PATH...       print a file\n"
+         "  tree PATH...      print a directory recursively, with file contents\n"
+         "  find [PATH...]    list all paths under a directory\n"
+         "  cd [PATH]         change the working directory\n"
+         "  pwd               print the working directory\n";
 }
 
 std::vector<MetadataShell::Found> MetadataShell::find(const std::string& pattern_of_path) const {
@@ -120,7 +120,7 @@ bool MetadataShell::run(const std::vector<std::string>& words, std::ostream& out
   std::vector<std::string> paths(words.begin() + 1, words.end());
   const bool reads = command == "cat" || command == "tree";
   if (reads && paths.empty()) {
-    errors << command << ": of what? For example: " << command << " /image/features\n";
+    errors << command << ": expected a path, for example: " << command << " /image/features\n";
     return false;
   }
   if (command == "pwd") {
@@ -128,7 +128,7 @@ bool MetadataShell::run(const std::vector<std::string>& words, std::ostream& out
     return true;
   }
   if (command != "ls" && command != "find" && command != "cd" && !reads) {
-    errors << "there is no command '" << command << "'; there are:\n" << help();
+    errors << "unknown command '" << command << "'; available commands:\n" << help();
     return false;
   }
   if (paths.empty()) paths.emplace_back(command == "cd" ? "/" : ".");

@@ -27,7 +27,7 @@ Bytes as_bytes(std::string_view text) {
 }
 
 [[noreturn]] void refuse_credential(const std::string& why) {
-  throw BadRequest(fmt::format("--add-scram: {}. It is written like SCRAM-SHA-256=[name=alice,password=secret]", why));
+  throw BadRequest(fmt::format("--add-scram: {}; example: SCRAM-SHA-256=[name=alice,password=secret]", why));
 }
 
 /// What stands between [ and ], without quotes.
@@ -39,7 +39,8 @@ Properties pairs_in(const std::string& list) {
     const std::size_t equals = std::min(pair.find('='), pair.size());
     const std::string key = pair.substr(0, equals);
     if (equals == pair.size() || std::ranges::find(kKeys, key) == std::end(kKeys)) {
-      refuse_credential(fmt::format("each part begins with one of {}=", fmt::join(kKeys, "=, ")));  // not with a secret
+      refuse_credential(
+          fmt::format("expected each field to begin with one of {}=", fmt::join(kKeys, "=, ")));  // not with a secret
     }
     std::string value = pair.substr(equals + 1);
     if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) value = value.substr(1, value.size() - 2);
@@ -50,7 +51,7 @@ Properties pairs_in(const std::string& list) {
 
 Bytes decoded(const Properties& pairs, const char* key) {
   const auto bytes = kraft::protocol::from_base64(pairs.value(key));
-  if (!bytes) refuse_credential(fmt::format("{} is not in base64", key));
+  if (!bytes) refuse_credential(fmt::format("{} is not valid base64", key));
   return *bytes;
 }
 
@@ -62,20 +63,20 @@ kraft::protocol::UserScramCredentialRecord read_credential(const std::string& te
   const std::string mechanism = text.substr(0, text.find('='));
   const std::string rest = text.substr(mechanism.size());
   if (mechanism != "SCRAM-SHA-256" && mechanism != "SCRAM-SHA-512") {
-    refuse_credential("the mechanism is SCRAM-SHA-256 or SCRAM-SHA-512");
+    refuse_credential("expected the mechanism SCRAM-SHA-256 or SCRAM-SHA-512");
   }
-  if (!rest.starts_with("=[") || !rest.ends_with(']'))
-    refuse_credential("[ and ] stand around what is said of the user");
+  if (!rest.starts_with("=[") || !rest.ends_with(']')) refuse_credential("expected the user's fields in [ and ]");
   const Properties pairs = pairs_in(rest.substr(2, rest.size() - 3));
   if (pairs.value("name").empty()) refuse_credential("name is missing");
   if (!pairs.contains("password") && !(pairs.contains("saltedpassword") && pairs.contains("salt"))) {
-    refuse_credential("password is missing, or saltedpassword with its salt");
+    refuse_credential("expected password, or saltedpassword and salt");
   }
   const std::string said =
       pairs.contains("iterations") ? pairs.value("iterations") : std::to_string(kMinScramIterations);
   const std::int32_t iterations = to_number<std::int32_t>(said).value_or(0);
   if (iterations < kMinScramIterations || iterations > kMaxScramIterations) {
-    refuse_credential(fmt::format("iterations is '{}', not {} to {}", said, kMinScramIterations, kMaxScramIterations));
+    refuse_credential(
+        fmt::format("iterations: expected {} to {}, got '{}'", kMinScramIterations, kMaxScramIterations, said));
   }
 
   const Sha2 function = mechanism == "SCRAM-SHA-256" ? Sha2::k256 : Sha2::k512;

@@ -63,7 +63,8 @@ std::int16_t level_of(const std::string& release) {
     refuse("--release-version: {}, which formats up to {}", scenario::newer_than_kraftsim(release), newest);
   }
   if (found == 0)
-    refuse("--release-version: there is no '{}'; it is one from 3.3 to 4.1, or as exact as 4.0-IV2", release);
+    refuse("--release-version: expected a release from 3.3 to 4.1, or an exact version such as 4.0-IV2, got '{}'",
+           release);
   return found;
 }
 
@@ -72,11 +73,12 @@ metadata::FeatureLevels said_features(const FormatRequest& request) {
   for (const std::string& text : request.features) {
     const std::size_t equals = text.find('=');
     const auto level = equals == std::string::npos ? std::nullopt : to_number<std::int16_t>(text.substr(equals + 1));
-    if (!level) refuse("--feature: '{}' is no NAME=LEVEL, as in group.version=1", text);
+    if (!level) refuse("--feature: expected NAME=LEVEL, such as group.version=1, got '{}'", text);
     levels[text.substr(0, equals)] = *level;
   }
   if (!request.release_version.empty()) {
-    if (levels.contains(kRelease)) refuse("--release-version and --feature {} are the same: say one", kRelease);
+    if (levels.contains(kRelease))
+      refuse("--release-version and --feature {} set the same feature; use only one", kRelease);
     levels[kRelease] = level_of(request.release_version);
   }
   return levels;
@@ -89,9 +91,9 @@ std::int16_t settle_release(metadata::FeatureLevels& levels, bool unstable) {
   if (const std::string newer = scenario::newer_feature(kRelease, level); !newer.empty())
     refuse("--feature: {}", newer);
   if (level < metadata::kOldestMetadataVersion || level > newest) {
-    refuse("{} cannot begin at {}: from {} ({}) to {} ({}) it is stable", kRelease, level,
-           metadata::kOldestMetadataVersion, metadata::metadata_version_name(metadata::kOldestMetadataVersion), newest,
-           metadata::metadata_version_name(newest));
+    refuse("{}: expected a stable level from {} ({}) to {} ({}), got {}", kRelease, metadata::kOldestMetadataVersion,
+           metadata::metadata_version_name(metadata::kOldestMetadataVersion), newest,
+           metadata::metadata_version_name(newest), level);
   }
   return level;
 }
@@ -103,7 +105,7 @@ metadata::FeatureLevels settle_features(const NodeSettings& node, metadata::Feat
   for (const metadata::Feature& feature : metadata::features()) names.push_back(feature.name);
   for (const auto& [name, level] : levels) {
     if (std::ranges::find(names, name) != names.end()) continue;
-    refuse("--feature: there is no '{}'; there are {}", name, fmt::join(names, ", "));
+    refuse("--feature: unknown feature '{}'; expected one of {}", name, fmt::join(names, ", "));
   }
   for (const metadata::Feature& feature : metadata::features()) {
     const bool is_kraft = feature.name == "kraft.version";  // who the voters are decides
@@ -111,14 +113,14 @@ metadata::FeatureLevels settle_features(const NodeSettings& node, metadata::Feat
     const std::int16_t usual = is_kraft ? voters_in_log : feature.level_at(release);
     const std::int16_t level = levels.emplace(feature.name, usual).first->second;
     if (is_kraft && (level > 0) != (voters_in_log > 0)) {
-      refuse("--feature: kraft.version is {} here, since controller.quorum.voters is {}; leave it out", voters_in_log,
-             node.has_static_voters ? "set" : "not set");
+      refuse("--feature: kraft.version must be {} because controller.quorum.voters is {}; omit this feature",
+             voters_in_log, node.has_static_voters ? "set" : "not set");
     }
     if (level < 0 || level > feature.highest()) {
-      refuse("--feature: {} goes from 0 to {}, not to {}", feature.name, feature.highest(), level);
+      refuse("--feature: {}: expected a level from 0 to {}, got {}", feature.name, feature.highest(), level);
     }
     if (level > feature.stable && !node.unstable_features) {
-      refuse("--feature: {}={} is not stable in Kafka 4.1. To try it out, set unstable.feature.versions.enable=true",
+      refuse("--feature: {}={} is not stable in Kafka 4.1; to use it, set unstable.feature.versions.enable=true",
              feature.name, level);
     }
     if (level > 0 && release < feature.needs_metadata_version) {
@@ -149,14 +151,16 @@ Voters read_voters(const std::string& list, const std::string& listener) {
         at < last && last < one.size() ? read_endpoint(listener, one.substr(at + 1, last - at - 1)) : std::nullopt;
     const auto directory = endpoint ? uuid_of(one.substr(last + 1)) : std::nullopt;
     if (!id || *id < 0 || !endpoint || endpoint->host.empty() || !directory || is_reserved(*directory)) {
-      refuse("--initial-controllers: '{}' is no ID@HOST:PORT:DIRECTORY; kraftsim storage random-uuid makes the last",
-             one);
+      refuse(
+          "--initial-controllers: expected ID@HOST:PORT:DIRECTORY, got '{}'; generate a directory id with kraftsim "
+          "storage random-uuid",
+          one);
     }
     if (!voters.emplace(*id, voter(NodeId(*id), *directory, *endpoint)).second) {
-      refuse("--initial-controllers names node {} twice", *id);
+      refuse("--initial-controllers lists node {} twice", *id);
     }
   }
-  if (voters.empty()) refuse("--initial-controllers names nobody");
+  if (voters.empty()) refuse("--initial-controllers: expected at least one controller");
   return voters;
 }
 
@@ -165,18 +169,18 @@ Voters first_voters(const NodeSettings& node, const FormatRequest& request) {
   const bool listed = !request.initial_controllers.empty();
   if (node.has_static_voters && (request.standalone || listed)) {
     refuse(
-        "{} says who votes, in controller.quorum.voters. For voters that can change, replace it by "
-        "controller.quorum.bootstrap.servers=HOST:PORT,...; otherwise leave {} out",
+        "{} defines a static quorum in controller.quorum.voters; for a dynamic quorum, replace it with "
+        "controller.quorum.bootstrap.servers=HOST:PORT,...; otherwise omit {}",
         node.path, listed ? "--initial-controllers" : "--standalone");
   }
   if (request.standalone && !node.is_controller)
-    refuse("--standalone is for controllers, and {} is a broker's", node.path);
+    refuse("--standalone applies only to controllers, but {} configures a broker", node.path);
   if (listed) return read_voters(request.initial_controllers, node.controller_listener.name);
   if (request.standalone) return {{node.id, voter(node.id, request.new_id(), node.controller_listener)}};
   if (node.is_controller && !node.has_static_voters && !request.no_initial_controllers) {
     refuse(
-        "who are the first controllers? Say --standalone (this one alone), --initial-controllers "
-        "ID@HOST:PORT:DIRECTORY,... (the same for each of them), or --no-initial-controllers (it joins a cluster). "
+        "the initial controllers are not specified; use --standalone (this controller only), --initial-controllers "
+        "ID@HOST:PORT:DIRECTORY,... (the same list on each), or --no-initial-controllers (join an existing quorum). "
         "The first two create a new quorum: never use them for a node of an existing cluster");
   }
   return {};
@@ -195,7 +199,7 @@ Properties read_meta(const fs::path& dir) {
   if (!all.hidden_key.empty()) throw FileError(byte_order_mark_text(path.string(), all.hidden_key));
   const std::string version = all.contains("version") ? all.value("version") : "0";
   if (to_number<int>(version) > 1) fail(scenario::newer_than_kraftsim("version " + version));
-  if (version != "0" && version != "1") fail("version is neither 0 nor 1");
+  if (version != "0" && version != "1") fail("expected version 0 or 1");
   Properties meta;
   meta["version"] = version;
   for (const char* const key : {"cluster.id", version == "0" ? "broker.id" : "node.id", "directory.id"}) {
@@ -203,8 +207,8 @@ Properties read_meta(const fs::path& dir) {
   }
   if (version == "1" && !(meta.contains("cluster.id") && meta.contains("node.id")))
     fail("cluster.id or node.id is missing");
-  if (!id_in(meta).empty() && !to_number<std::int32_t>(id_in(meta))) fail("the node's id is no number");
-  if (meta.contains("directory.id") && !uuid_of(meta.value("directory.id"))) fail("directory.id is no id");
+  if (!id_in(meta).empty() && !to_number<std::int32_t>(id_in(meta))) fail("the node id is not an integer");
+  if (meta.contains("directory.id") && !uuid_of(meta.value("directory.id"))) fail("directory.id is not a valid UUID");
   return meta;
 }
 
@@ -247,13 +251,13 @@ void expect_ours(const Directories& found, const NodeSettings& node, const std::
                        line(cluster::Advice(cluster::KafkaDocs::kProvisioning))));
     }
     if (!id_in(meta).empty() && id_in(meta) != line(node.id)) {
-      fail(fmt::format("it belongs to node {}, and node.id is {} in {}", id_in(meta), line(node.id), node.path));
+      fail(fmt::format("it belongs to node {}, but node.id is {} in {}", id_in(meta), line(node.id), node.path));
     }
     const std::string directory = meta.value("directory.id");
     if (directory.empty()) continue;
-    if (is_reserved(*uuid_of(directory))) fail("its directory.id is one that Kafka reserves");
+    if (is_reserved(*uuid_of(directory))) fail("its directory.id is reserved by Kafka");
     const auto [other, is_new] = by_id.emplace(directory, dir);
-    if (!is_new) fail(fmt::format("it has the directory.id of {}: one is a copy of the other", other->second));
+    if (!is_new) fail(fmt::format("it has the same directory.id as {}, so one is a copy of the other", other->second));
   }
 }
 
@@ -297,7 +301,8 @@ FormatPlan plan_format(const NodeSettings& node, const FormatRequest& request) {
   const auto is_odd = [](char c) { return c <= ' ' || c > '~' || c == '\\'; };
   if (request.cluster_id.empty() || std::ranges::any_of(request.cluster_id, is_odd)) {
     refuse(
-        "--cluster-id is '{}', and should be one word, the same for every node: kraftsim storage random-uuid makes one",
+        "--cluster-id: expected a single word, the same on every node, got '{}'; generate one with kraftsim storage "
+        "random-uuid",
         request.cluster_id);
   }
   const metadata::FeatureLevels said = said_features(request);
@@ -313,7 +318,7 @@ FormatPlan plan_format(const NodeSettings& node, const FormatRequest& request) {
   expect_ours(found, node, request.cluster_id);
   if (!found.formatted.empty() && !request.ignore_formatted) {
     throw FileError(
-        fmt::format("{}: it is formatted already. --ignore-formatted leaves it as it is and formats the others",
+        fmt::format("{}: already formatted; use --ignore-formatted to skip it and format the other directories",
                     found.formatted.begin()->first));
   }
   if (found.empty.empty() && found.formatted.empty()) {
@@ -351,7 +356,7 @@ bool print_storage_info(const NodeSettings& node, std::ostream& out) {
     }
   }
   if (first != nullptr && first->value("version") == "0") {
-    problems.emplace_back("The directories are formatted for ZooKeeper, and the settings are for KRaft.");
+    problems.emplace_back("The directories are formatted for ZooKeeper mode, but the configuration is for KRaft mode.");
   }
   const auto print = [&](const char* title, const std::vector<std::string>& lines) {
     if (!lines.empty()) out << fmt::format("{}:\n  {}\n\n", title, fmt::join(lines, "\n  "));

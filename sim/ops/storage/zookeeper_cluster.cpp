@@ -84,24 +84,24 @@ class Cluster {
       if (path.ends_with(kTopics)) roots.push_back(path.substr(0, path.size() - kTopics.size()));
     }
     if (roots.empty() && !data.incomplete.empty()) throw FileError(data.incomplete);
-    if (roots.empty()) throw FileError(file_ + ": no Kafka cluster is in it: there is no /brokers/topics");
+    if (roots.empty()) throw FileError(file_ + ": no Kafka cluster found; expected a /brokers/topics znode");
     const std::size_t slash = connect.find('/');
     std::string wanted = slash == std::string::npos ? "" : connect.substr(slash);
     while (wanted.ends_with('/')) wanted.pop_back();
     if (std::ranges::find(roots, wanted) != roots.end() && (!connect.empty() || roots.size() == 1)) return wanted;
     if (roots.size() == 1 && connect.empty()) return roots.front();
     for (std::string& root : roots) root = root.empty() ? "/" : root;
-    throw FileError(fmt::format("{}: Kafka clusters are at {}; {}", file_, fmt::join(roots, " and "),
-                                connect.empty() ? "give a broker's server.properties as well, whose zookeeper.connect "
-                                                  "says which is meant"
-                                                : fmt::format("but zookeeper.connect in the settings says {}: give "
-                                                              "settings and data of the same cluster",
-                                                              connect)));
+    throw FileError(fmt::format(
+        "{}: found Kafka clusters at {}; {}", file_, fmt::join(roots, " and "),
+        connect.empty()
+            ? "provide a broker's server.properties, whose zookeeper.connect selects one"
+            : fmt::format("zookeeper.connect is {}, so provide the configuration and data of the same cluster",
+                          connect)));
   }
 
   Document json(const std::string& data) const {
     Document parsed = Document::parse(data, nullptr, false);
-    if (!parsed.is_object()) fail("this is no JSON object");
+    if (!parsed.is_object()) fail("expected a JSON object");
     return parsed;
   }
 
@@ -113,19 +113,19 @@ class Cluster {
   std::string text(const Document& of, const char* key) const {
     const Document* const value = member(of, key);
     if (value == nullptr) return {};
-    if (!value->is_string()) fail(fmt::format("{} is no text", key));
+    if (!value->is_string()) fail(fmt::format("{} is not a string", key));
     return value->get<std::string>();
   }
 
   std::int32_t number(const Document& value, const char* what) const {
-    if (!value.is_number_integer()) fail(fmt::format("{} is no whole number", what));
+    if (!value.is_number_integer()) fail(fmt::format("{} is not an integer", what));
     return value.get<std::int32_t>();
   }
 
   std::vector<NodeId> ids(const Document* list, const char* what) const {
     std::vector<NodeId> found;
     if (list == nullptr) return found;
-    if (!list->is_array()) fail(fmt::format("{} is no list", what));
+    if (!list->is_array()) fail(fmt::format("{} is not an array", what));
     for (const Document& each : *list) found.emplace_back(number(each, what));
     return found;
   }
@@ -151,7 +151,7 @@ class Cluster {
     if (is({"controller"}, 1)) cluster_.kraft_controls = has_kraft_epoch(json(data));
     if (is({"migration"}, 1)) {
       if (const Document said = json(data); const Document* const offset = member(said, "kraft_metadata_offset")) {
-        if (!offset->is_number_integer()) fail("kraft_metadata_offset is no whole number");
+        if (!offset->is_number_integer()) fail("kraft_metadata_offset is not an integer");
         cluster_.migrated_up_to = offset->get<std::int64_t>();
       }
     }
@@ -164,7 +164,7 @@ class Cluster {
 
   void broker(std::string_view name, const Document& said) {
     const auto id = to_number<std::int32_t>(name);
-    if (!id) fail("a broker's id is a number");
+    if (!id) fail("expected an integer broker id");
     RegisterBrokerRecord& record = cluster_.state.brokers[NodeId(*id)];
     record.broker_id = NodeId(*id);
     record.fenced = false;
@@ -182,10 +182,10 @@ class Cluster {
     auto& [id, topic] = topic_named(name);
     if (const auto own = uuid_of(text(said, "topic_id"))) id = *own;
     const Document* const partitions = member(said, "partitions");
-    if (partitions == nullptr || !partitions->is_object()) fail("partitions is no object");
+    if (partitions == nullptr || !partitions->is_object()) fail("partitions is not an object");
     for (const auto& [number_text, replicas] : partitions->items()) {
       const auto number = to_number<std::int32_t>(number_text);
-      if (!number) fail("a partition's id is a number");
+      if (!number) fail("expected an integer partition id");
       PartitionRecord& record = topic.partitions[kraft::PartitionId(*number)];
       record.partition_id = kraft::PartitionId(*number);
       record.topic_id = id;
@@ -204,7 +204,7 @@ class Cluster {
   /// It comes after its topic: paths are sorted.
   void partition(const std::string& name, std::string_view number_text, const Document& said) {
     const auto id = to_number<std::int32_t>(number_text);
-    if (!id) fail("a partition's id is a number");
+    if (!id) fail("expected an integer partition id");
     auto& partitions = topic_named(name).second.partitions;
     const auto found = partitions.find(kraft::PartitionId(*id));
     if (found == partitions.end()) return;  // the topic is being deleted
@@ -226,7 +226,7 @@ class Cluster {
     const std::string_view kind = parts[1];
     const auto name = entity_name(parts[2]);
     for (const auto& [key, value] : values->items()) {
-      if (!value.is_string()) fail(fmt::format("{} is no text", key));
+      if (!value.is_string()) fail(fmt::format("{} is not a string", key));
       const auto text = value.get<std::string>();
       if (kind == "topics" || kind == "brokers") {
         const ResourceType type = kind == "topics" ? ResourceType::kTopic : ResourceType::kBroker;
@@ -254,16 +254,16 @@ class Cluster {
     }
     char* end = nullptr;
     record.value = std::strtod(text.c_str(), &end);
-    if (text.empty() || *end != '\0') fail(fmt::format("{} is no number", key));
+    if (text.empty() || *end != '\0') fail(fmt::format("{} is not a number", key));
     apply(record);
   }
 
   void acls(AclPattern pattern, std::string_view type, std::string_view name, const Document& said) {
     const Document* const rules = member(said, "acls");
     if (rules == nullptr) return;
-    if (!rules->is_array()) fail("acls is no list");
+    if (!rules->is_array()) fail("acls is not an array");
     for (const Document& rule : *rules) {
-      if (!rule.is_object()) fail("a rule is no object");
+      if (!rule.is_object()) fail("an ACL is not an object");
       AccessControlEntryRecord record{
           .id = {2, cluster_.state.settings.acls.size() + 1},
           .resource_type = code(kResources, type),
@@ -273,14 +273,14 @@ class Cluster {
           .host = text(rule, "host"),
           .operation = code(kOperations, text(rule, "operation")),
           .permission_type = static_cast<std::int8_t>(text(rule, "permissionType") == "Deny" ? 2 : 3)};
-      if (record.resource_type == 0 || record.operation == 0) fail("this kind of rule is not known");
+      if (record.resource_type == 0 || record.operation == 0) fail("unknown ACL resource type or operation");
       apply(record);
     }
   }
 
   void producer_ids(const Document& said) {
     const auto end = to_number<std::int64_t>(text(said, "block_end"));
-    if (!end) fail("block_end is no number");
+    if (!end) fail("block_end is not a number");
     apply(ProducerIdsRecord{.next_producer_id = *end + 1});
   }
 

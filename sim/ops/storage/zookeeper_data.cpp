@@ -59,7 +59,7 @@ std::uint32_t adler32(ByteSpan bytes) {
 /// A text or a buffer; null counts as empty.
 std::string jute_text(Reader& in) {
   const auto size = in.number<std::int32_t>();
-  if (size < -1) in.fail(fmt::format("a text of {} bytes", size));
+  if (size < -1) in.fail(fmt::format("invalid string length {}", size));
   return size <= 0 ? "" : in.text(static_cast<std::size_t>(size));
 }
 
@@ -67,7 +67,7 @@ std::string jute_text(Reader& in) {
 std::int32_t jute_count(Reader& in) {
   const auto count = in.number<std::int32_t>();
   if (count < -1 || count > static_cast<std::int64_t>(in.left())) {
-    in.fail(fmt::format("a list of {} things in {} bytes", count, in.left()));
+    in.fail(fmt::format("invalid list length {} with {} bytes remaining", count, in.left()));
   }
   return in.error() ? 0 : std::max(count, 0);
 }
@@ -96,8 +96,7 @@ std::vector<fs::path> files_named(const fs::path& folder, std::string_view prefi
     if (!name.starts_with(prefix)) continue;
     if (zxid_of(entry.path()) < 0) {
       throw FileError(
-          fmt::format("{}: this is no name that ZooKeeper gives; compressed snapshots must be unpacked first",
-                      entry.path().string()));
+          fmt::format("{}: not a ZooKeeper file name; decompress compressed snapshots first", entry.path().string()));
     }
     found.push_back(entry.path());
   }
@@ -121,8 +120,8 @@ class ServerReplay {
     const std::vector<fs::path> logs = files_named(log_folder, kLog);
     if (!has_snapshot_ && (logs.empty() || zxid_of(logs.front()) > 1)) {
       throw FileError(
-          fmt::format("{}: no complete snapshot.* lies there, and the first transactions are gone; if this is a "
-                      "dataLogDir, give the dataDir as well",
+          fmt::format("{}: no complete snapshot.* file found, and the first transactions are missing; if this is a "
+                      "dataLogDir, provide the dataDir as well",
                       folder.string()));
     }
     for (const fs::path& path : logs) {
@@ -133,7 +132,8 @@ class ServerReplay {
       data_.incomplete = fmt::format("{} has a snapshot at zxid {:#x} without the transaction logs that follow it",
                                      folder.string(), data_.last_zxid);
     }
-    if (!data_.incomplete.empty()) data_.incomplete += "; give both dataDir and dataLogDir of zoo.cfg, with all files";
+    if (!data_.incomplete.empty())
+      data_.incomplete += "; provide both dataDir and dataLogDir from zoo.cfg, with all files";
     return std::move(data_);
   }
 
@@ -155,10 +155,10 @@ class ServerReplay {
   /// FileHeader.
   static void header(Reader& in, std::string_view magic) {
     constexpr std::int32_t kVersion = 2;
-    if (in.text(magic.size()) != magic) return in.fail(fmt::format("it does not begin with \"{}\"", magic));
+    if (in.text(magic.size()) != magic) return in.fail(fmt::format("expected the magic number \"{}\"", magic));
     if (const auto version = in.number<std::int32_t>(); version != kVersion && !in.error()) {
       if (version > kVersion) return in.fail(scenario::newer_than_kraftsim(fmt::format("file version {}", version)));
-      return in.fail(fmt::format("version {}, and only {} is known", version, kVersion));
+      return in.fail(fmt::format("expected file version {}, got {}", kVersion, version));
     }
     in.number<std::int64_t>();  // dbid
   }
@@ -184,7 +184,7 @@ class ServerReplay {
     }
     if (in.error()) return;
     const std::uint32_t right = adler32(std::as_bytes(std::span(text)).first(in.offset()));
-    if (in.number<std::int64_t>() != right && !in.error()) in.fail("the checksum before this byte is wrong");
+    if (in.number<std::int64_t>() != right && !in.error()) in.fail("checksum mismatch before this byte");
   }
 
   /// A zxid is an epoch and a counter, which restarts at 1. Only a log shows where the previous epoch ended.
@@ -200,12 +200,12 @@ class ServerReplay {
       const auto checksum = in.number<std::int64_t>();
       const auto size = in.number<std::int32_t>();
       if (size == 0) return;  // the rest is laid out in advance
-      if (size < 0) return in.fail(fmt::format("a transaction of {} bytes", size));
+      if (size < 0) return in.fail(fmt::format("invalid transaction size {}", size));
       if (in.left() <= static_cast<std::size_t>(size)) return;  // it was being written
       const ByteSpan bytes = in.take(static_cast<std::size_t>(size));
       constexpr std::int8_t kEnd = 'B';
       if (in.number<std::int8_t>() != kEnd) return;  // as well
-      if (checksum != adler32(bytes)) return in.fail("the checksum of the transaction before this byte is wrong");
+      if (checksum != adler32(bytes)) return in.fail("checksum mismatch in the transaction before this byte");
       Reader transaction(bytes);
       const auto session = transaction.number<std::int64_t>();
       transaction.number<std::int32_t>();  // the number that the client gave it
@@ -255,9 +255,9 @@ class ServerReplay {
         for (std::int32_t left = jute_count(in); left > 0 && !in.error(); --left) {
           const auto part = in.number<std::int32_t>();
           const auto size = in.number<std::int32_t>();
-          if (size < 0) return in.fail(fmt::format("a part of {} bytes", size));
+          if (size < 0) return in.fail(fmt::format("invalid operation size {} in a multi transaction", size));
           Reader bytes(in.take(static_cast<std::size_t>(size)));
-          if (part == kMulti) return in.fail("a transaction in a transaction");
+          if (part == kMulti) return in.fail("nested multi transaction");
           apply(part, session, bytes);
           if (bytes.error()) in.fail(bytes.error()->what);
         }
