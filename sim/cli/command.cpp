@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <iostream>
+#include <span>
 
 #include <fmt/format.h>
 
+#include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
+#include "sim/cli/help.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/suggest.hpp"
 
@@ -18,53 +21,31 @@ namespace po = boost::program_options;
 
 constexpr const char* kOperands = "operands";
 
-Options options_of(const Command& command) {
-  Options options("Options");
-  command.options(options);
-  options.add_options()("help,h", "this text");
-  return options;
-}
-
-void print_help(const Command& command, std::ostream& out) {
-  out << fmt::format("usage: kraftsim {} {}{}[options]\n\n{}\n\n", command.name, command.operands,
-             command.operands.empty() ? "" : " ", command.help);
-  out << options_of(command);
-}
-
-void print_help(std::ostream& out) {
-  out << "kraftsim simulates the control plane of a Kafka cluster, coordinated by KRaft or by ZooKeeper, on a\n"
-         "simulated clock, network, disk and CPU. The same scenario and seed give the same run.\n\n"
-         "usage: kraftsim <command> [operands] [options]\n\n";
-  for (const Command& command : commands()) out << fmt::format("  {:<11} {}\n", command.name, command.summary);
-  out << "  help        explain a command, with examples: kraftsim help run\n\n"
-         "Begin with:\n"
-         "  kraftsim run election_leader_killed   # kraftsim list scenarios shows more\n"
-         "  kraftsim compare demo --seeds 1-200\n"
-         "  kraftsim init                         # tests of your own cluster\n\n"
-         "Exit codes: 0 held, 1 violated, 2 usage, 3 bad scenario, 4 inconclusive, 5 not deterministic,\n"
-         "70 internal error, 74 a result could not be written, 130 interrupted.\n";
-}
-
 const Command& find_command(const std::string& name) {
-  for (const Command& command : commands()) {
-    if (command.name == name) return command;
+  std::vector<std::string> names;
+  for (const CommandGroup& group : command_groups()) {
+    for (const Command& command : group.commands) {
+      if (command.name == name) return command;
+      names.emplace_back(command.name);
+    }
   }
   if (name.starts_with('-')) {
-    throw UsageError(fmt::format("the command comes first, options after it: kraftsim run FILE {}", name));
+    throw UsageError(fmt::format("expected a command before the options, as in: kraftsim run FILE {}", name));
   }
-  std::vector<std::string> names{"help"};
-  for (const Command& command : commands()) names.emplace_back(command.name);
-  throw UsageError(fmt::format("there is no command '{}'{}\nsee: kraftsim help", name,
+  throw UsageError(fmt::format("unknown command '{}'{}\nsee: kraftsim help", name,
                                did_you_mean(scenario::nearest(name, names))));
 }
 
 /// The library's complaint in our words.
 std::string explain(const po::unknown_option& error, const Options& options) {
   std::vector<std::string> names;
-  for (const auto& option : options.options()) names.push_back("--" + option->long_name());
+  for (const auto& option : options.options()) {
+    const auto [first, count] = option->long_names();
+    for (const std::string& name : std::span(first, count)) names.push_back("--" + name);
+  }
   const std::string option = error.get_option_name();
   const std::string name = option.substr(0, option.find('='));
-  return fmt::format("there is no option '{}'{}", name, did_you_mean(scenario::nearest(name, names)));
+  return fmt::format("unknown option '{}'{}", name, did_you_mean(scenario::nearest(name, names)));
 }
 
 Arguments parse(const Command& command, const std::vector<std::string>& arguments) {
@@ -86,54 +67,74 @@ Arguments parse(const Command& command, const std::vector<std::string>& argument
   }
   if (parsed.count("help") > 0) return parsed;
   const auto given = static_cast<int>(operands(parsed).size());
-  if (given < command.least) throw UsageError(fmt::format("'{}' needs {}", command.name, command.operands));
+  if (given < command.least) throw UsageError(fmt::format("'{}' requires {}", command.name, command.operands));
   if (given > command.most) {
-    throw UsageError(fmt::format("'{}' takes no further argument: '{}'", command.name, operands(parsed).back()));
+    throw UsageError(fmt::format("too many arguments for '{}': '{}'", command.name, operands(parsed).back()));
   }
   return parsed;
 }
 
-int help(const std::vector<std::string>& arguments) {
-  if (arguments.size() > 2) throw UsageError(fmt::format("'help' takes no further argument: '{}'", arguments[2]));
-  if (arguments.size() < 2 || arguments[1] == "help") {
-    print_help(std::cout);
+int help_main(const Arguments& arguments) {
+  const std::vector<std::string> given = operands(arguments);
+  if (flag(arguments, "json")) {
+    if (!given.empty()) throw UsageError(fmt::format("--json: expected no command name, got '{}'", given.front()));
+    print(help_json());
   } else {
-    print_help(find_command(arguments[1]), std::cout);
+    print(given.empty() ? overview_help() : command_help(find_command(given.front())));
   }
   return kHeld;
 }
 
+Command help_command() {
+  return {
+      .name = "help",
+      .summary = "show a command's description, options and examples",
+      .operands = "[COMMAND]",
+      .least = 0,
+      .most = 1,
+      .help = "Shows the help of one command. Without a command, lists all commands and the exit codes.\n\n"
+              "  kraftsim help run\n"
+              "  kraftsim help --json",
+      .options = [](Options& options) {
+        options.add_options()("json", po::bool_switch(), "print all commands, options and exit codes as JSON");
+      },
+      .run = help_main,
+  };
+}
+
 int perform(const std::vector<std::string>& arguments) {
   if (arguments.empty()) {
-    print_help(std::cerr);
+    std::cerr << overview_help();
     return kUsage;
   }
-  if (arguments[0] == "help" || arguments[0] == "--help" || arguments[0] == "-h") return help(arguments);
-  const Command& command = find_command(arguments[0] == "--version" ? "version" : arguments[0]);
+  const bool asks_for_help = arguments[0] == "--help" || arguments[0] == "-h";
+  const Command& command =
+      find_command(asks_for_help ? "help" : arguments[0] == "--version" ? "version" : arguments[0]);
   try {
     const Arguments parsed = parse(command, {arguments.begin() + 1, arguments.end()});
-    if (parsed.count("help") > 0) return print_help(command, std::cout), kHeld;
+    if (parsed.count("help") > 0) return print(command_help(command)), kHeld;
     return command.run(parsed);
   } catch (const scenario::OutputRefused& error) {
     throw UsageError(fmt::format("{}\nsee: kraftsim help {}", error.what(), command.name));
   } catch (const UsageError& error) {
+    if (command.name == "help") throw;
     throw UsageError(fmt::format("{}\nsee: kraftsim help {}", error.what(), command.name));
   }
 }
 
 }  // namespace
 
-const std::vector<Command>& commands() {
+const std::vector<CommandGroup>& command_groups() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
-  static const std::vector<Command> kCommands{run_command(),    init_command(),   sweep_command(),  merge_command(),
-                                              compare_command(), tune_command(), explain_command(),
-                                              swarm_command(),  shrink_command(),
-                                              replay_command(), materialise_command(), check_command(),
-                                              diff_command(),   import_command(), calibrate_command(),
-                                              log_command(),    metadata_command(), plan_command(),
-                                              quorum_command(), storage_command(),
-                                              list_command(),   schema_command(), version_command()};
-  return kCommands;
+  static const std::vector<CommandGroup> kGroups{
+      {"Simulate", {run_command(), sweep_command(), merge_command(), check_command()}},
+      {"Analyse", {compare_command(), tune_command(), explain_command(), diff_command()}},
+      {"Test", {init_command(), swarm_command(), shrink_command(), replay_command(), materialise_command()}},
+      {"Real clusters",
+       {import_command(), calibrate_command(), plan_command(), quorum_command(), metadata_command(), log_command(),
+        storage_command()}},
+      {"Reference", {list_command(), schema_command(), version_command(), help_command()}}};
+  return kGroups;
 }
 
 std::string did_you_mean(const std::string& meant) {

@@ -42,12 +42,19 @@ struct Command {
   std::string_view operands;  // "FILE..." in the usage line
   int least = 0;              // operands
   int most = 0;
-  std::string_view help;      // what it does, and examples, each line as printed
+  std::string_view help;      // each line as printed; the last paragraph holds the examples
   void (*options)(Options& options);
   int (*run)(const Arguments& arguments);
 };
 
-[[nodiscard]] const std::vector<Command>& commands();
+/// A section of `kraftsim help`.
+struct CommandGroup {
+  std::string_view title;
+  std::vector<Command> commands;
+};
+
+/// The command table. Every command is in exactly one group.
+[[nodiscard]] const std::vector<CommandGroup>& command_groups();
 /// The operands that were given; the name under which the parser keeps them.
 [[nodiscard]] std::vector<std::string> operands(const Arguments& arguments);
 

@@ -41,7 +41,7 @@ std::size_t choice(const char* option, const std::string& given, Words words) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (words[i] == given) return i;
   }
-  throw UsageError(fmt::format("--{} {}: it is one of {}", option, given, fmt::join(words, ", ")));
+  throw UsageError(fmt::format("--{}: expected one of {}, got '{}'", option, fmt::join(words, "|"), given));
 }
 
 /// An option that is one of the words, or else the command line is refused before anything is run.
@@ -54,8 +54,10 @@ po::typed_value<std::string>* one_of(const char* option, Words words) {
 Duration checked_duration(const char* option, const std::string& text) {
   constexpr Duration kLongest = std::chrono::hours(24 * 3650);
   const auto parsed = scenario::parse_duration(text);
-  if (!parsed.value) throw UsageError(fmt::format("--{} {}: {}", option, text, parsed.error));
-  if (*parsed.value == Duration{}) throw UsageError(fmt::format("--{} {}: it must be more than 0", option, text));
+  if (!parsed.value) throw UsageError(fmt::format("--{}: {}", option, parsed.error));
+  if (*parsed.value == Duration{}) {
+    throw UsageError(fmt::format("--{}: expected a duration greater than 0, got '{}'", option, text));
+  }
   return std::min(*parsed.value, kLongest);
 }
 
@@ -65,7 +67,7 @@ const measure::TableCard& table_named(const std::string& name) {
     if (table.name == name) return table;
     names.emplace_back(table.name);
   }
-  throw UsageError(fmt::format("--table {}: there is no such table{}\nthere are {}", name,
+  throw UsageError(fmt::format("--table: unknown table '{}'{}\navailable tables: {}", name,
                                did_you_mean(scenario::nearest(name, names)), fmt::join(names, ", ")));
 }
 
@@ -77,7 +79,7 @@ std::vector<scenario::Override> overrides(const Arguments& arguments) {
   for (const std::string& text : arguments["set"].as<std::vector<std::string>>()) {
     const std::size_t equals = text.find('=');
     if (equals == std::string::npos) {
-      throw UsageError(fmt::format("--set {}: write a JSON pointer and a value, /cluster/brokers/count=15", text));
+      throw UsageError(fmt::format("--set: expected POINTER=VALUE, such as /cluster/brokers/count=15, got '{}'", text));
     }
     result.push_back({text.substr(0, equals), text.substr(equals + 1)});
   }
@@ -96,15 +98,15 @@ void add_coordination_option(Options& options, const char* what) {
 
 void add_format_option(Options& options, std::size_t formats) {
   options.add_options()("format", one_of("format", Words(kFormats).first(formats))
-                                      ->default_value("text"), "format of the result");
+                                      ->default_value("text"), "output format");
 }
 
 void add_run_options(Options& options, std::size_t formats) {
-  add_coordination_option(options, "run on this one only");
+  add_coordination_option(options, "run only this metadata mode");
   options.add_options()
       ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-       "change a value of the scenario: --set /cluster/brokers/count=15; may be repeated")
-      ("shuffle-ties", po::bool_switch(), "draw the order of simultaneous events from the seed");
+       "override a scenario value by JSON pointer, such as /cluster/brokers/count=15; may be repeated")
+      ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
   add_result_options(options, formats);
 }
 
@@ -113,18 +115,18 @@ void add_result_options(Options& options, std::size_t formats) {
   options.add_options()
       ("quiet,q", po::bool_switch(), "print only errors on stderr")
       ("color", one_of("color", kColours)->default_value("auto"),
-       "colours in text; auto: on a terminal, unless NO_COLOR is set");
+       "colour the text output; auto uses colour on a terminal unless NO_COLOR is set");
 }
 
 void add_html_option(Options& options) {
   options.add_options()("html", po::value<std::string>()->value_name("FILE"),
-                        "write it as a page for a browser, too: one file that needs nothing else");
+                        "also write a self-contained HTML report to this file");
 }
 
 std::optional<OutputFile> html(const Arguments& arguments) {
   if (arguments.count("html") == 0) return std::nullopt;
   const std::string path = arguments["html"].as<std::string>();
-  if (path.empty() || path == "-") throw UsageError(fmt::format("--html '{}': write the name of a file", path));
+  if (path.empty() || path == "-") throw UsageError(fmt::format("--html: expected a file name, got '{}'", path));
   return output(arguments, "html");
 }
 
@@ -143,7 +145,7 @@ void add_table_option(Options& options) {
       po::value<std::string>()->value_name("NAME")->notifier([](const std::string& name) {
         static_cast<void>(table_named(name));
       }),
-      "print this table of the runs instead, as CSV (kraftsim list tables)");
+      "print this table as CSV instead of the report (see 'kraftsim list tables')");
 }
 
 std::optional<std::string> table_text(const Arguments& arguments, const std::vector<scenario::RunResult>& runs,
@@ -169,7 +171,7 @@ Format format(const Arguments& arguments) {
 }
 
 void add_duration_option(Options& options, const char* option, const char* fallback, const char* what) {
-  auto* value = po::value<std::string>()->value_name(*fallback == '\0' ? "10m" : fallback);
+  auto* value = po::value<std::string>()->value_name("DURATION");
   if (*fallback != '\0') value->default_value(fallback);
   value->notifier([=](const std::string& text) { static_cast<void>(checked_duration(option, text)); });
   options.add_options()(option, value, what);
@@ -200,9 +202,9 @@ void expect_no_settings(const std::string& path) {
   if (fs::path(path).extension() == ".json" || !tools::is_deployment(path) || !fs::exists(path, none)) return;
   const std::string word = scenario::shell_word(path);
   throw scenario::ScenarioError({{path, 0, 0, {},
-                                  fmt::format("these are settings of a cluster, not a scenario: kraftsim quorum "
-                                              "describe {0} says what is wrong with them, and kraftsim import {0} "
-                                              "makes a scenario of them",
+                                  fmt::format("expected a scenario, got a cluster's configuration; check it with "
+                                              "'kraftsim quorum describe {0}', or convert it to a scenario with "
+                                              "'kraftsim import {0}'",
                                               word),
                                   {}}});
 }

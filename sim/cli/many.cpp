@@ -22,10 +22,10 @@ constexpr int kMostJobs = 1024;
 
 void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
   options.add_options()
-      ("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"), "both ends included")
+      ("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"), "seed range, inclusive")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-       "runs at a time; the result does not depend on it")
-      ("samples", po::bool_switch(), "with every single sample (json, csv)");
+       "number of parallel runs; does not affect the result")
+      ("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
   add_html_option(options);
   add_run_options(options);
 }
@@ -40,7 +40,7 @@ void add_metric_option(Options& options, const char* what) {
 
 const measure::Metric& metric_named(const char* option, const std::string& name) {
   if (const measure::Metric* metric = measure::find_metric(name)) return *metric;
-  throw UsageError(fmt::format("--{} {}: there is no such metric; see kraftsim list metrics", option, name));
+  throw UsageError(fmt::format("--{}: unknown metric '{}'; see kraftsim list metrics", option, name));
 }
 
 std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments) {
@@ -62,7 +62,7 @@ int exit_code(const std::vector<report::Summary>& sides) {
 int jobs(const Arguments& arguments) {
   const int given = arguments["jobs"].as<int>();
   if (given < 0 || given > kMostJobs) {
-    throw UsageError(fmt::format("--jobs {}: from 1 to {}, or 0 for all cores", given, kMostJobs));
+    throw UsageError(fmt::format("--jobs: expected 1 to {}, or 0 for all cores, got '{}'", kMostJobs, given));
   }
   return given > 0 ? given : std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
 }

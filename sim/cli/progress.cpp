@@ -42,7 +42,7 @@ void Progress::update(std::uint64_t done, const std::string& note) {
                                 : fmt::format("{} {}, {} s", done, what_, elapsed);
   if (done > 0 && done < total_) {
     const double rest = static_cast<double>(elapsed) * static_cast<double>(total_ - done) / static_cast<double>(done);
-    text += fmt::format(", about {:.0f} s to go", rest);
+    text += fmt::format(", about {:.0f} s remaining", rest);
   }
   if (!note.empty()) text += ", " + note;
   std::fputs((live_ ? "\r" + text + "\x1b[K" : text + "\n").c_str(), stderr);

@@ -143,11 +143,11 @@ std::vector<std::string> not_recorded_in(const RunsHeader& header) {
 void expect_same_sweep(const std::string& path, const RunsHeader& found, const RunsHeader& expected) {
   if (one_line(plan_json(found.plan)) != one_line(plan_json(expected.plan))) {
     throw OutputError(
-        fmt::format("'{}' holds runs of another sweep: the scenario, --seeds or another option differ", path));
+        fmt::format("'{}' holds results of another sweep: the scenario, --seeds or another option differs", path));
   }
   if (found.scenario_hashes != expected.scenario_hashes) {
     throw OutputError(
-        fmt::format("'{}' holds runs of another sweep: the scenario's profile or checkpoint differs", path));
+        fmt::format("'{}' holds results of another sweep: the scenario's profile or checkpoint differs", path));
   }
 }
 

@@ -47,7 +47,10 @@ void validate(boost::any& result, const std::vector<std::string>& texts, Seed*, 
   po::validators::check_first_occurrence(result);
   const std::string& text = po::validators::get_single_string(texts);
   const auto seed = parse_seed(text);
-  if (!seed) throw UsageError(fmt::format("'{}' is no seed; write a number from 0, 0x... or a commit hash", text));
+  if (!seed) {
+    throw UsageError(
+        fmt::format("expected a seed (an unsigned 64-bit integer, 0x... or a full commit hash), got '{}'", text));
+  }
   result = *seed;
 }
 
@@ -58,10 +61,12 @@ void validate(boost::any& result, const std::vector<std::string>& texts, Seeds*,
   const auto range = parse_seed_range(text);
   const std::size_t dash = text.find('-');
   if (!range && dash != std::string::npos && parse_seed(text.substr(0, dash)) && parse_seed(text.substr(dash + 1))) {
-    throw UsageError(fmt::format("'{}': the first seed is larger than the last", text));
+    throw UsageError(fmt::format("expected a seed range in ascending order, got '{}'", text));
   }
-  if (!range) throw UsageError(fmt::format("'{}' is no range of seeds; write one like 1-200", text));
-  if (range->last - range->first >= kMost) throw UsageError(fmt::format("'{}' is more than {} seeds", text, kMost));
+  if (!range) throw UsageError(fmt::format("expected a seed range such as 1-200, got '{}'", text));
+  if (range->last - range->first >= kMost) {
+    throw UsageError(fmt::format("expected a range of at most {} seeds, got '{}'", kMost, text));
+  }
   result = Seeds{*range};
 }
 

@@ -23,7 +23,8 @@ Axis axis_of(const std::string& text) {
   Axis axis;
   if (equals != std::string::npos) axis = {text.substr(0, equals), divided(text.substr(equals + 1))};
   if (axis.values.empty() || std::ranges::count(axis.values, "") > 0) {
-    throw UsageError(fmt::format("--grid {}: write a JSON pointer and values, /cluster/controllers/count=3,5", text));
+    throw UsageError(
+        fmt::format("--grid: expected POINTER=A,B, such as /cluster/controllers/count=3,5, got '{}'", text));
   }
   return axis;
 }
@@ -60,8 +61,8 @@ void add_grid_option(Options& options) {
           [](const std::vector<std::string>& all) {
             for (const std::string& text : all) static_cast<void>(axis_of(text));
           }),
-      "try these values in one place of the scenario: --grid /cluster/controllers/count=3,5; may be repeated, and "
-      "then every combination is tried");
+      "run with each of these values of a scenario parameter, such as /cluster/controllers/count=3,5; if repeated, "
+      "every combination is run");
 }
 
 Plan plan_of(const Arguments& arguments) {
@@ -92,6 +93,7 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 void add_report_options(Options& options) {
   add_table_option(options);
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
+  options.add_options()("verbose", po::bool_switch(), "also print coverage markers and event counts");
 }
 
 SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : points_(points) {
@@ -118,7 +120,11 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
   }
   facts.metrics = chosen_metrics(arguments);
   switch (format(arguments)) {
-    case Format::kText: return report::sweep_text(report::this_build(), facts, summaries_, text_options(arguments));
+    case Format::kText: {
+      report::TextOptions options = text_options(arguments);
+      options.verbose = flag(arguments, "verbose");
+      return report::sweep_text(report::this_build(), facts, summaries_, options);
+    }
     case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries_);
     case Format::kCsv: return facts.samples ? report::samples_csv(sides_, facts) : report::sweep_csv(summaries_, facts);
     case Format::kOpenMetrics:

@@ -202,7 +202,7 @@ OutputFile::OutputFile(fs::path path, std::string option, Mode mode)
   expect_not_input();
   expect_writable();
   if (!option_.empty() && mode_ != Mode::kDirectory && is_node_data(target_)) {
-    refuse("this is a file of Kafka's or ZooKeeper's data; name another file");
+    refuse("this is a Kafka or ZooKeeper data file; name another file");
   }
   const bool is_shareable = is_stream();
   if (!is_shareable && (is_redirected_to(STDOUT_FILENO, target_) || is_redirected_to(STDERR_FILENO, target_))) {
@@ -258,7 +258,7 @@ void OutputFile::expect_writable() const {
     refuse(error.message());
   }
   if (mode_ != Mode::kDirectory) {
-    if (fs::is_directory(status) || !path_.has_filename()) refuse("this is a folder; name a file");
+    if (fs::is_directory(status) || !path_.has_filename()) refuse("expected a file, got a directory");
     // The permission bits are checked too, because access() always succeeds for root.
     constexpr fs::perms kAnyWrite = fs::perms::owner_write | fs::perms::group_write | fs::perms::others_write;
     if (fs::exists(status) && ((status.permissions() & kAnyWrite) == fs::perms::none ||  //
@@ -271,10 +271,10 @@ void OutputFile::expect_writable() const {
   if (mode_ == Mode::kInNewTree || mode_ == Mode::kDirectory) {
     while (!fs::exists(directory, error) && directory.has_relative_path()) directory = directory.parent_path();
   }
-  if (!fs::exists(directory, error)) refuse(fmt::format("there is no folder '{}'", directory.string()));
-  if (!fs::is_directory(directory, error)) refuse(fmt::format("'{}' is not a folder", directory.string()));
+  if (!fs::exists(directory, error)) refuse(fmt::format("directory '{}' does not exist", directory.string()));
+  if (!fs::is_directory(directory, error)) refuse(fmt::format("'{}' is not a directory", directory.string()));
   if (::access(directory.c_str(), W_OK) != 0) {
-    refuse(fmt::format("no file can be created in '{}': {}", directory.string(), std::strerror(errno)));
+    refuse(fmt::format("cannot create a file in '{}': {}", directory.string(), std::strerror(errno)));
   }
 }
 

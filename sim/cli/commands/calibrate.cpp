@@ -16,13 +16,13 @@ namespace po = boost::program_options;
 void calibrate_options(Options& options) {
   options.add_options()
       ("rtt", po::value<std::string>()->value_name("FILE"),
-       "round trips between machines: what ping prints, or numbers")
-      ("fsync", po::value<std::string>()->value_name("FILE"), "times of fsync: fio's JSON, or numbers")
-      ("gc-log", po::value<std::string>()->value_name("FILE"), "a broker's or controller's garbage collector log")
-      ("unit", po::value<std::string>()->value_name("ns|us|ms|s"), "of numbers that have none")
+       "round-trip times between hosts: ping output, or plain numbers")
+      ("fsync", po::value<std::string>()->value_name("FILE"), "fsync latencies: fio JSON output, or plain numbers")
+      ("gc-log", po::value<std::string>()->value_name("FILE"), "GC log of a broker or controller")
+      ("unit", po::value<std::string>()->value_name("ns|us|ms|s"), "unit of numbers that have no suffix")
       ("base", po::value<std::string>()->default_value("lan")->value_name("PROFILE"),
-       "what was not measured is as there")
-      ("out", po::value<std::string>()->value_name("FILE"), "write the profile there");
+       "profile that supplies the values that were not measured")
+      ("out", po::value<std::string>()->value_name("FILE"), "write the profile to this file instead of stdout");
 }
 
 int calibrate_main(const Arguments& arguments) {
@@ -35,17 +35,17 @@ int calibrate_main(const Arguments& arguments) {
   options.syncs = path("fsync");
   options.gc_log = path("gc-log");
   if (!options.round_trips && !options.syncs && !options.gc_log) {
-    throw UsageError("there is nothing to calibrate from; give --rtt, --fsync or --gc-log, or several of them");
+    throw UsageError("expected at least one of --rtt, --fsync and --gc-log");
   }
   if (arguments.count("unit") > 0) {
     options.unit = arguments["unit"].as<std::string>();
     if (options.unit != "ns" && options.unit != "us" && options.unit != "ms" && options.unit != "s") {
-      throw UsageError(fmt::format("--unit {}: it is one of ns, us, ms, s", options.unit));
+      throw UsageError(fmt::format("--unit: expected one of ns|us|ms|s, got '{}'", options.unit));
     }
   }
   const std::optional<OutputFile> out = output(arguments, "out");
   if (out && out->path().extension() != ".json") {
-    throw UsageError(fmt::format("--out {}: a profile is found by its name; end it in .json", out->path().string()));
+    throw UsageError(fmt::format("--out: expected a file name ending in .json, got '{}'", out->path().string()));
   }
   tools::Calibrated calibrated;
   try {
@@ -63,8 +63,8 @@ int calibrate_main(const Arguments& arguments) {
     return kHeld;
   }
   out->write(calibrated.profile);
-  fmt::print(stderr, "\nNext: write \"profile\": \"{}\" into a scenario; the file must lie in a folder \"profiles\" "
-                     "beside it.\n", out->path().stem().string());
+  fmt::print(stderr, "\nNext: set \"profile\": \"{}\" in a scenario. The profile must be in a \"profiles\" directory "
+                     "next to that scenario.\n", out->path().stem().string());
   return kHeld;
 }
 
@@ -73,18 +73,20 @@ int calibrate_main(const Arguments& arguments) {
 Command calibrate_command() {
   return {
       .name = "calibrate",
-      .summary = "make a profile of your machines from ping, fio and garbage collector logs",
+      .summary = "create a latency profile from ping, fio and GC logs",
       .operands = "",
       .least = 0,
       .most = 0,
       .help =
-          "Reads what you have measured and writes a profile, which says how long networks, disks and pauses take. It\n"
-          "says how far the samples agree among themselves, and what is too rare for them to know. Pauses are kept in\n"
-          "their order and spacing. Numbers stand one a line.\n\n"
+          "Reads your measurements and writes a profile of network latency, fsync latency and GC pauses.\n"
+          "Reports how consistent the samples are, and which quantiles they are too few to estimate. GC pauses\n"
+          "keep their order and spacing. A file of plain numbers has one number per line.\n\n"
           "  ping -c 1000 -i 0.2 other-broker > ping.txt\n"
           "  fio --rw=write --ioengine=sync --fdatasync=1 --size=22m --bs=2300 --name=wal \\\n"
           "      --output-format=json > fio.json\n"
-          "  kraftsim calibrate --rtt ping.txt --fsync fio.json --gc-log kafkaServer-gc.log --out profiles/mine.json\n"
+          "  mkdir -p profiles\n"
+          "  kraftsim calibrate --rtt ping.txt --fsync fio.json --gc-log kafkaServer-gc.log \\\n"
+          "      --out profiles/mine.json\n"
           "  kraftsim check profiles/mine.json",
       .options = calibrate_options,
       .run = calibrate_main,

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 void check_options(Options& options) {
   add_format_option(options);
-  options.add_options()("quiet,q", po::bool_switch(), "say nothing of good files");
+  options.add_options()("quiet,q", po::bool_switch(), "do not list valid files");
 }
 
 /// Folders stand for the .json files directly within; `empty` is told of one that has none.
@@ -38,7 +38,7 @@ std::vector<std::string> files_of(const std::vector<std::string>& operands,
       if (entry.path().extension() == ".json") inside.push_back(entry.path().string());
     }
     if (inside.empty()) {
-      empty({operand, 0, 0, {}, none ? none.message() : "there is no .json file in this folder", {}});
+      empty({operand, 0, 0, {}, none ? none.message() : "no .json files in this directory", {}});
     }
     std::sort(inside.begin(), inside.end());
     files.insert(files.end(), inside.begin(), inside.end());
@@ -60,7 +60,7 @@ void refuse_profile(const std::string& file) {
   const auto has = [&](const char* key) { return json.is_object() && json.contains(key); };
   if (has("duration") || has("cluster") || (!has("network") && !has("disk") && !has("service"))) return;
   constexpr const char* kWhere =
-      "this is a profile; put it where scenarios find it: in a folder 'profiles' beside them";
+      "expected a scenario, got a profile; move it to a 'profiles' directory next to the scenarios that use it";
   throw scenario::ScenarioError({{file, 1, 1, {}, kWhere, {}}});
 }
 
@@ -94,7 +94,7 @@ int check_main(const Arguments& arguments) {
       std::ranges::for_each(warnings, report);
       if (json || flag(arguments, "quiet")) continue;
       const std::string count = support::plural(std::ssize(warnings), "warning", "warnings");
-      print(file + ": good" + (warnings.empty() ? "" : ", with " + count) + "\n");
+      print(file + ": valid" + (warnings.empty() ? "" : ", with " + count) + "\n");
     } catch (const scenario::ScenarioError& error) {
       std::ranges::for_each(error.diagnostics(), report);
     }
@@ -108,15 +108,16 @@ int check_main(const Arguments& arguments) {
 Command check_command() {
   return {
       .name = "check",
-      .summary = "look for mistakes in scenario files, without running them",
+      .summary = "validate scenario files without running them",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
-      .help = "Reports every mistake of every file, each with file, line, column and JSON pointer. A folder stands\n"
-              "for the .json files in it. Warnings tell of settings that contradict each other or the network; a\n"
-              "file with nothing worse is good.\n\n"
-              "  kraftsim check scenarios\n"
-              "  kraftsim check my_scenario.json --format json",
+      .help =
+          "Reports every error in every file, with its line, column and JSON pointer. For a directory, checks\n"
+          "the .json files in it. Warnings identify settings that conflict with each other or with the network\n"
+          "latency; a file with only warnings is valid.\n\n"
+          "  kraftsim check demo\n"
+          "  kraftsim check my_scenario.json --format json",
       .options = check_options,
       .run = check_main,
   };

@@ -72,8 +72,8 @@ Design design_of(const std::string& text) {
     part.erase(0, part.find_first_not_of(' '));
     const std::size_t equals = part.find('=');
     if (!part.starts_with('/') || equals == std::string::npos) {
-      throw UsageError(fmt::format("--design {}: write settings, with a name if you like: "
-                                   "--design \"five: /cluster/controllers/count=5,/cluster/brokers/count=6\"", text));
+      throw UsageError(fmt::format("--design: expected [NAME:] POINTER=VALUE,... such as "
+                                   "\"five: /cluster/controllers/count=5,/cluster/brokers/count=6\", got '{}'", text));
     }
     design.settings.push_back({part.substr(0, equals), part.substr(equals + 1)});
   }
@@ -104,16 +104,16 @@ report::Limit limit_of(const std::string& text) {
     limit.amount = static_cast<double>(length.value->count());
     return limit;
   }
-  throw UsageError(fmt::format("--limit {}: say by how much a design may be worse than the first: {}=10% or {}={}",
-                               text, limit.metric->name, limit.metric->name,
-                               limit.metric->unit == measure::Unit::kCount ? "3" : "500ms"));
+  throw UsageError(fmt::format("--limit: expected the largest acceptable regression, such as {0}=10% or {0}={1}, "
+                               "got '{2}'",
+                               limit.metric->name, limit.metric->unit == measure::Unit::kCount ? "3" : "500ms", text));
 }
 
 double matters(const Arguments& arguments) {
   const std::string text = arguments["find"].as<std::string>();
   const auto share = share_of(text);
   if (!share || *share < 0.001 || *share > 1) {
-    throw UsageError(fmt::format("--find {}: write a share from 0.1% to 100%: 10%", text));
+    throw UsageError(fmt::format("--find: expected a percentage from 0.1% to 100%, got '{}'", text));
   }
   return *share;
 }
@@ -127,16 +127,16 @@ report::Question question_of(const Arguments& arguments) {
 void compare_options(Options& options) {
   using Texts = std::vector<std::string>;
   options.add_options()
-      ("design", po::value<Texts>()->value_name("SETTINGS")->composing(),
-       "one more design: the scenario with these settings, with commas between them, --design \"five: "
+      ("design,variant", po::value<Texts>()->value_name("SETTINGS")->composing(),
+       "add a variant: an optional name, then comma-separated overrides of the scenario, such as \"five: "
        "/cluster/controllers/count=5,/duration=60s\"; may be repeated")
-      ("find", po::value<std::string>()->value_name("10%")->default_value("10%"),
-       "run until a difference this large would be found in four of five comparisons")
-      ("limit", po::value<Texts>()->value_name("METRIC=10%")->composing(),
-       "exit with 1 if a design is worse than the first by more than this, with 4 if that is open, as it is after "
-       "fewer than 20 seeds; may be repeated");
-  add_metric_option(options, "judge this metric instead of what clients feel; may be repeated");
-  add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, as many as it takes");
+      ("find,effect-size", po::value<std::string>()->value_name("PERCENT")->default_value("10%"),
+       "add seeds until a difference of this size would be detected with 80% power")
+      ("limit", po::value<Texts>()->value_name("METRIC=LIMIT")->composing(),
+       "exit with code 1 if a variant is worse than the baseline by more than this (10%, 500ms or a count), or with "
+       "code 4 if that is inconclusive, as it always is with fewer than 20 seeds; may be repeated");
+  add_metric_option(options, "compare this metric instead of the client-visible impact metrics; may be repeated");
+  add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
 }
 
 // ---- designs ----
@@ -189,16 +189,18 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
   std::vector<Design> designs;
   for (const std::string& file : files) designs.push_back({.path = file, .name = {}, .settings = {}});
   if (files.size() > 1 && !stated.empty()) {
-    throw UsageError("--design changes one scenario; name one file, or several without --design");
+    throw UsageError("--design: expected one scenario, got several; omit --design to compare files");
   }
   for (const std::string& text : stated) {
     designs.push_back(design_of(text));
     designs.back().path = files.front();
   }
   designs.front().scenario = read(arguments, designs.front(), common);
-  if (!common.empty()) set_note = "note: --set applies to every design; to compare with and without it, use --design";
+  if (!common.empty()) {
+    set_note = "note: --set applies to every configuration; to compare with and without it, use --design";
+  }
   if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1 && !common.empty()) {
-    set_note = "note: --set defines the second design, because there is nothing else to compare with";
+    set_note = "note: --set defines the variant, because there is no other configuration to compare";
     designs.push_back({.path = files.front(), .name = name_of(common), .settings = common});  // before and after
     common.clear();
     designs.front().scenario = read(arguments, designs.front(), common);
@@ -212,12 +214,12 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
   for (std::size_t i = 0; i < designs.size(); ++i) {
     for (std::size_t j = 0; j < i && files.size() == 1; ++j) {
       if (designs[i].name != designs[j].name) continue;
-      throw UsageError(fmt::format("--design: two are called '{}'; give each a name of its own", designs[i].name));
+      throw UsageError(fmt::format("--design: duplicate name '{}'; give each variant a unique name", designs[i].name));
     }
   }
   if (sides < 2) {
-    throw UsageError("there is nothing to compare with: name a scenario with two coordinations, several files, or one "
-                     "with --set or --design");
+    throw UsageError("expected at least two configurations, got one; name a scenario with two metadata modes, several "
+                     "scenarios, or one scenario with --set or --design");
   }
   return designs;
 }
@@ -344,7 +346,7 @@ int compare_main(const Arguments& arguments) {
   print(result_text(sides, summaries, what, comparison, arguments));
   if (page) page->write(report::page(summaries, again, &comparison));
   if (interrupted) {
-    std::fputs("kraftsim: interrupted; the result holds the runs that had ended\n", stderr);
+    std::fputs("kraftsim: interrupted; the result covers the completed runs only\n", stderr);
     return kInterrupted;
   }
   return worst_code(summaries, comparison);
@@ -355,25 +357,26 @@ int compare_main(const Arguments& arguments) {
 Command compare_command() {
   return {
       .name = "compare",
-      .summary = "which design is better, by how much, and how sure that is",
+      .summary = "compare metadata modes or configurations, with confidence intervals",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
-      .help = "Compares designs with the first of them: the coordinations of a scenario, several scenarios, or one\n"
-              "scenario with other settings. All run with the same seeds and faults; what they do differently is\n"
-              "taken seed by seed. Faults strike at random moments of the nodes' timers. It runs as many seeds as\n"
-              "it takes, or those that --seeds names.\n\n"
-              "--set has two meanings, and a note on standard error says which applies. With one file, one\n"
-              "coordination and no --design, its settings define the second design. Otherwise they apply to every\n"
-              "design.\n\n"
-              "  kraftsim compare scenarios/demo.json\n"
-              "  kraftsim compare scenarios/demo.json --html compared.html   (every run a dot, to look around in)\n"
-              "  kraftsim compare scenarios/thesis_wan_same_f0.json scenarios/thesis_wan_same_f2.json\n"
-              "  kraftsim compare scenarios/demo.json --coordination kraft \\\n"
-              "      --design \"five controllers: /cluster/controllers/count=5\" \\\n"
-              "      --design \"impatient: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
-              "  kraftsim compare scenarios/demo.json --coordination kraft --set /cluster/controllers/count=5 \\\n"
-              "      --limit unavailable_controller=10%   (in CI: exit code 1 if it is worse by more than that)",
+      .help =
+          "Compares one or more variants with a baseline, which is the first configuration. The configurations\n"
+          "are the metadata modes of one scenario, several scenarios, or one scenario with different settings.\n\n"
+          "All configurations run with the same seeds and faults, and differences are paired by seed. Faults\n"
+          "are injected at a random phase of the nodes' timers. Unless --seeds is given without --find, seeds\n"
+          "are added until the comparison is precise enough.\n\n"
+          "--set has two meanings, and a note on stderr states which one applies. With one file, one metadata\n"
+          "mode and no --design, it defines the variant. Otherwise it applies to every configuration.\n\n"
+          "  kraftsim compare demo\n"
+          "  kraftsim compare demo --html comparison.html   # interactive report with one point per run\n"
+          "  kraftsim compare thesis_wan_same_f0 thesis_wan_same_f2\n"
+          "  kraftsim compare demo --coordination kraft \\\n"
+          "      --design \"five controllers: /cluster/controllers/count=5\" \\\n"
+          "      --design \"short timeout: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
+          "  kraftsim compare demo --coordination kraft --set /cluster/controllers/count=5 \\\n"
+          "      --limit unavailable_controller=10%   # for CI: exit code 1 if more than 10% worse",
       .options = compare_options,
       .run = compare_main,
   };

@@ -18,10 +18,10 @@ using scenario::Scenario;
 void diff_options(Options& options) {
   options.add_options()
       ("seed", po::value<Seed>()->value_name("N"),
-       "seed of the first run; by default that of the file's \"replay\", or 1")
+       "seed of the first run (default: the file's replay seed, or 1)")
       ("against-seed", po::value<Seed>()->value_name("M"),
-       "seed of the second run; by default the first's, or, for another file without --seed, that of its \"replay\"")
-      ("against", po::value<std::string>()->value_name("FILE"), "scenario of the second run; by default the same");
+       "seed of the second run (default: the first run's; with --against and no --seed, that file's replay seed)")
+      ("against", po::value<std::string>()->value_name("FILE"), "scenario of the second run (default: FILE)");
   add_run_options(options, 1);
 }
 
@@ -54,16 +54,19 @@ int diff_main(const Arguments& arguments) {
 Command diff_command() {
   return {
       .name = "diff",
-      .summary = "the first event at which two runs part",
+      .summary = "show the first event at which two runs diverge",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Runs twice, with another seed or another scenario the second time, and shows the first event that is\n"
-              "not the same, with what went before. Exit code 0: no difference; 1: one; 5: one although nothing was\n"
-              "changed. Of several coordinations the first counts, or --coordination.\n\n"
-              "  kraftsim diff scenarios/election_leader_killed.json --seed 1 --against-seed 2\n"
-              "  kraftsim diff old.json --against new.json --seed 7\n"
-              "  kraftsim diff build/swarm/seed_17.json --against build/swarm/seed_17.shrunk.json",
+      .help =
+          "Performs two runs, the second with a different seed or scenario, and shows the first event that\n"
+          "differs and the events before it. Uses the scenario's first metadata mode unless --coordination is\n"
+          "given.\n\n"
+          "The exit code is 0 if the runs are identical, 1 if they differ, and 5 if they differ although their\n"
+          "scenario and seed are the same.\n\n"
+          "  kraftsim diff election_leader_killed --seed 1 --against-seed 2\n"
+          "  kraftsim diff old.json --against new.json --seed 7\n"
+          "  kraftsim diff failing.json --against failing.shrunk.json",
       .options = diff_options,
       .run = diff_main,
   };

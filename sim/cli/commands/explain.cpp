@@ -22,14 +22,18 @@ namespace po = boost::program_options;
 
 void explain_options(Options& options) {
   options.add_options()
-      ("seed", po::value<Seed>()->default_value(Seed{}, "1")->value_name("N"),
-       "a number, 0x..., or a commit hash; by default that of the run for which the file was saved, or 1")
-      ("what", po::value<std::string>()->value_name("KIND"), "what to explain, as in the story: controller_lost")
-      ("at", po::value<std::string>()->value_name("TIME"), "what was going on at that time: 11.9s")
-      ("metric", po::value<std::string>()->value_name("NAME"), "the worst value of a metric (kraftsim list metrics)")
-      ("lucks", po::value<std::uint64_t>()->default_value(20)->value_name("N"), "try everything under so many others")
-      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000")->value_name("A-B"), "of a sweep")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "runs at a time");
+      ("seed", po::value<Seed>()->default_value(Seed{}, "the file's replay seed, or 1")->value_name("N"),
+       "seed of the run: an integer, 0x... or a commit hash")
+      ("what,event", po::value<std::string>()->value_name("KIND"),
+       "explain a timeline event of this kind, such as controller_lost")
+      ("at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")
+      ("metric", po::value<std::string>()->value_name("NAME"),
+       "explain the worst value of this metric (see 'kraftsim list metrics')")
+      ("reruns,lucks", po::value<std::uint64_t>()->default_value(20)->value_name("N"),
+       "number of additional seeds for each counterfactual")
+      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000")->value_name("A-B"),
+       "seed range for 'explain sweep', inclusive")
+      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
   add_run_options(options, 2);
 }
 
@@ -45,13 +49,13 @@ scenario::Question question(const Arguments& arguments) {
   if (arguments.count("at") > 0) {
     const std::string text = arguments["at"].as<std::string>();
     const auto at = scenario::parse_duration(text);
-    if (!at.value) throw UsageError(fmt::format("--at {}: {}", text, at.error));
+    if (!at.value) throw UsageError(fmt::format("--at: {}", at.error));
     question.at = kraft::Time(*at.value);
   }
   if (arguments.count("metric") > 0) {
     question.metric = arguments["metric"].as<std::string>();
     if (measure::find_metric(*question.metric) == nullptr) {
-      throw UsageError(fmt::format("--metric {}: there is none; see kraftsim list metrics", *question.metric));
+      throw UsageError(fmt::format("--metric: unknown metric '{}'; see kraftsim list metrics", *question.metric));
     }
   }
   return question;
@@ -106,7 +110,9 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
 int explain_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
   if (given.size() > 1) {
-    if (given.front() != "sweep") throw UsageError(fmt::format("'{}': write FILE, or sweep FILE", given.front()));
+    if (given.front() != "sweep") {
+      throw UsageError(fmt::format("expected FILE or sweep FILE, got '{} {}'", given.front(), given.back()));
+    }
     return explain_sweep(arguments, given.back());
   }
   const std::string path = given.front();
@@ -115,7 +121,7 @@ int explain_main(const Arguments& arguments) {
   scenario::ExplainOptions options;
   const bool as_saved = arguments["seed"].defaulted();  // the run that the file is about, if it is about one
   options.seed = as_saved ? scenario.replay.seed : arguments["seed"].as<Seed>().value;
-  options.lucks = arguments["lucks"].as<std::uint64_t>();
+  options.lucks = arguments["reruns"].as<std::uint64_t>();
   options.jobs = jobs(arguments);
   options.shuffle_ties = flag(arguments, "shuffle-ties") || (as_saved && scenario.replay.shuffle_ties);
   const std::string ties = options.shuffle_ties && !flag(arguments, "shuffle-ties") ? " --shuffle-ties" : "";
@@ -142,7 +148,7 @@ int explain_main(const Arguments& arguments) {
             ? report::explanation_json(report::this_build(), scenario, explanation)
             : report::explanation_text(explanation, "kraftsim run " + run, text_options(arguments)));
   if (!explanation.interrupted) return kHeld;
-  std::fputs("kraftsim: interrupted; not everything was tried as often as planned\n", stderr);
+  std::fputs("kraftsim: interrupted; some counterfactual reruns were not completed\n", stderr);
   return kInterrupted;
 }
 
@@ -151,20 +157,22 @@ int explain_main(const Arguments& arguments) {
 Command explain_command() {
   return {
       .name = "explain",
-      .summary = "tell why something happened in a run, and show it by other runs",
+      .summary = "find the root cause of an outage or violation with counterfactual reruns",
       .operands = "[sweep] FILE",
       .least = 1,
       .most = 2,
-      .help = "Takes the worst thing that happened in a run (or what you name) and tells how it came about, from the\n"
-              "fault to the effect. Then it shows why: the same run again without each fault, and with each odd\n"
-              "setting at its default, each with 20 other seeds. What is gone without a fault needed it; what most\n"
-              "seeds do not have was bad luck.\n\n"
-              "With 'sweep' it runs many seeds and tells what the slowest one per cent has in common.\n\n"
-              "  kraftsim explain demo --coordination kraft\n"
-              "  kraftsim explain demo --seed 7 --at 11.9s\n"
-              "  kraftsim explain clients_broker_paused --what records_lost\n"
-              "  kraftsim explain election_split_vote_r5 --seed 3 --metric active\n"
-              "  kraftsim explain sweep election_leader_killed --seeds 1-1000",
+      .help =
+          "Traces the most severe symptom of a run, or the one that you select, from the fault to its effect.\n"
+          "It then tests each possible cause with counterfactual reruns: without each fault, and with each\n"
+          "unusual setting reset to its default, each with 20 additional seeds.\n\n"
+          "A fault is a cause if removing it removes the symptom. A symptom absent from most seeds is\n"
+          "timing-dependent.\n\n"
+          "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"
+          "  kraftsim explain demo --coordination kraft\n"
+          "  kraftsim explain demo --seed 7 --at 11.9s --reruns 50\n"
+          "  kraftsim explain clients_broker_paused --what records_lost\n"
+          "  kraftsim explain election_split_vote_r5 --seed 3 --metric active\n"
+          "  kraftsim explain sweep election_leader_killed --seeds 1-1000",
       .options = explain_options,
       .run = explain_main,
   };

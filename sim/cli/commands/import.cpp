@@ -15,8 +15,8 @@ namespace po = boost::program_options;
 
 void import_options(Options& options) {
   options.add_options()("out", po::value<std::string>()->value_name("FILE"),
-                        "write the scenario there, and the cluster's topics into a .checkpoint beside it")(
-      "anonymise", po::bool_switch(), "show no names: of topics, racks, hosts, listeners, files and settings");
+                        "write the scenario to this file, and the topics to a .checkpoint file next to it")(
+      "anonymise", po::bool_switch(), "hide the names of topics, racks, hosts, listeners, files and settings");
 }
 
 int import_main(const Arguments& arguments) {
@@ -26,7 +26,7 @@ int import_main(const Arguments& arguments) {
   const std::filesystem::path checkpoint = std::filesystem::path(path).replace_extension(".checkpoint");
   for (const char* const other : {".yaml", ".yml", ".properties", ".checkpoint"}) {
     if (path.extension() == other) {
-      throw UsageError(fmt::format("--out {}: a scenario is JSON; name it {}", path.string(),
+      throw UsageError(fmt::format("--out: expected a JSON file name, got '{}'; use {}", path.string(),
                                    std::filesystem::path(path).replace_extension(".json").string()));
     }
   }
@@ -62,21 +62,22 @@ int import_main(const Arguments& arguments) {
 Command import_command() {
   return {
       .name = "import",
-      .summary = "make a scenario of a cluster that exists, from what you have of it",
+      .summary = "create a scenario from a real cluster's metadata and configuration",
       .operands = "PATH...",
       .least = 1,
       .most = kManyFiles,
       .help =
-          "Reads any of these, also several together:\n"
-          "  a controller's metadata directory, or a .checkpoint in it\n"
+          "Reads any combination of these inputs:\n\n"
+          "  a controller's metadata directory, or a .checkpoint file from it\n"
           "  .properties files of controllers and brokers\n"
-          "  docker-compose files with KAFKA_... variables, and Strimzi's resources: .yaml, .yml, .json\n"
-          "  what kafka-metadata-quorum describe printed, --status or --replication\n"
-          "and writes a scenario that starts with such a cluster: as many controllers, brokers, racks and topics,\n"
-          "and the settings that mean something here. After ten seconds the active controller dies; change that\n"
-          "to what you fear. What was left aside, and what is wrong with the cluster, goes to standard error.\n"
-          "Secrets are never written. A file that --out replaces is first copied to FILE.1.bak, or to the next free\n"
-          "number. An input is never replaced.\n\n"
+          "  Docker Compose files with KAFKA_... variables, and Strimzi resources (.yaml, .yml, .json)\n"
+          "  the output of kafka-metadata-quorum describe --status or --replication\n\n"
+          "Writes a scenario with the same number of controllers, brokers, racks and topics, and with the\n"
+          "settings that kraftsim models. The scenario kills the active controller after 10 s; replace that\n"
+          "fault with the failure that you want to test. Ignored settings and problems in the cluster are\n"
+          "reported on stderr.\n\n"
+          "Secrets are never written, and inputs are never overwritten. A file that --out replaces is first\n"
+          "copied to FILE.1.bak, or to the next free number.\n\n"
           "  kraftsim import /var/lib/kafka/metadata server.properties --out my_cluster.json\n"
           "  kraftsim import docker-compose.yml --anonymise",
       .options = import_options,

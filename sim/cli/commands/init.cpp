@@ -20,7 +20,7 @@ constexpr const char* kGithub = ".github/workflows/cluster.yml";
 constexpr const char* kGitlab = ".gitlab-ci.yml";
 
 void init_options(Options& options) {
-  options.add_options()("gitlab", po::bool_switch(), "write a CI file for GitLab, not for GitHub")(
+  options.add_options()("gitlab", po::bool_switch(), "configure GitLab CI instead of GitHub Actions")(
       "source", po::value<std::string>()->value_name("URL"),
       "where CI installs kraftsim from: git+https://HOST/PATH@COMMIT, or the URL of a wheel");
 }
@@ -51,7 +51,7 @@ int init_main(const Arguments& arguments) {
     if (file.name == unwanted) continue;
     const fs::path path = (folder / file.name).lexically_normal();
     if (fs::exists(fs::symlink_status(path, error))) {
-      print(fmt::format("kept   {}: it is there already\n", path.string()));
+      print(fmt::format("kept   {}: file already exists\n", path.string()));
       continue;
     }
     constexpr std::string_view kSourceVariable = "KRAFTSIM_SOURCE: \"";
@@ -68,8 +68,8 @@ int init_main(const Arguments& arguments) {
   }
   const std::string scenario = (folder / scenario::first_project().front().name).lexically_normal().string();
   print(fmt::format("\nNext:\n"
-                    "  kraftsim run {0}   # what happens to this cluster; change the file to make it yours\n"
-                    "  pip install pytest hypothesis && pytest {1}   # the same as tests, with 100 seeds\n",
+                    "  kraftsim run {0}   # simulate the cluster; edit the file to match yours\n"
+                    "  pip install pytest hypothesis && pytest {1}   # run the tests with 100 seeds\n",
                     scenario::shell_word(scenario), scenario::shell_word(folder.string())));
   return kHeld;
 }
@@ -79,14 +79,15 @@ int init_main(const Arguments& arguments) {
 Command init_command() {
   return {
       .name = "init",
-      .summary = "begin a project that tests its cluster: a scenario, a test and a CI file",
-      .operands = "[FOLDER]",
+      .summary = "create a test project: a scenario, a pytest file and a CI configuration",
+      .operands = "[DIR]",
       .least = 0,
       .most = 1,
       .help =
-          "Writes cluster.kraftsim.json, test_cluster.py and a CI file into FOLDER, by default the present one,\n"
-          "and says what to type next. It never changes a file that is there. The CI file installs the\n"
-          "commit that this kraftsim was built from; if that is unknown, the command says what to fill in.\n\n"
+          "Writes cluster.kraftsim.json, test_cluster.py and a CI configuration to DIR (default: the current\n"
+          "directory), and prints the next steps. Existing files are never modified.\n\n"
+          "The CI configuration installs the commit that this kraftsim was built from. If that commit is\n"
+          "unknown, the command tells you which value to fill in.\n\n"
           "  kraftsim init\n"
           "  kraftsim init my_project --gitlab",
       .options = init_options,

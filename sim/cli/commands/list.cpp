@@ -35,9 +35,11 @@ namespace fs = std::filesystem;
 struct Listing {
   std::vector<std::string> columns;
   std::vector<std::vector<std::string>> rows;
-  std::size_t in_text = 0;  // so many columns are short enough for a line of text; 0: all
-  bool complete = true;     // false: something that belongs in it could not be read, and the person has been told
-  bool by_area = false;     // the text groups the rows, which are scenarios
+  std::vector<std::string> aligned{};  // the short columns, which form the table in text output; empty: all
+  std::string description{};           // the column that is wrapped
+  bool stacked = false;                // the description and all remaining columns go below each row
+  bool complete = true;  // false: something that belongs in it could not be read, and the person has been told
+  bool by_area = false;  // the text groups the rows, which are scenarios
 };
 
 struct Area {
@@ -77,12 +79,13 @@ Listing scenarios(const std::optional<std::string>& folder) {
       if (entry.path().extension() == ".json") paths.push_back(entry.path().string());
     }
     if (error) {
-      throw UsageError(fmt::format("there is no folder '{}'; name one: kraftsim list scenarios FOLDER", *folder));
+      throw UsageError(fmt::format("cannot read directory '{}': {}", *folder, error.message()));
     }
   } else {
     for (const scenario::BuiltIn& scenario : scenario::built_in_scenarios()) paths.emplace_back(scenario.name);
   }
-  Listing listing{.columns = {"name", "coordination", "description"}, .rows = {}, .by_area = true};
+  Listing listing{{"name", "coordination", "description"}, {}, {"name", "coordination"}, "description", true};
+  listing.by_area = true;
   for (const std::string& path : paths) {
     try {
       const scenario::Scenario scenario = scenario::read_file(path);
@@ -118,15 +121,23 @@ std::string word(check::PromiseKind kind) {
 }
 
 Listing invariants(const std::optional<std::string>&) {
-  Listing listing{{"name", "kind", "promise", "source", "caught"}, {}};
+  Listing listing{{"name", "kind", "promise", "source", "caught"}, {}, {"name", "kind"}, "promise", true};
   for (const check::Card& card : check::promises()) {
     listing.rows.push_back({card.name, word(card.kind), card.promise, card.source, caught_by(card.name)});
   }
   return listing;
 }
 
+Listing mutants(const std::optional<std::string>&) {
+  Listing listing{{"name", "detected_by"}, {}};
+  for (const PlantedBug& bug : planted_bugs()) {
+    listing.rows.push_back({std::string(bug.name), std::string(bug.caught_by)});
+  }
+  return listing;
+}
+
 Listing markers(const std::optional<std::string>&) {
-  Listing listing{{"name", "what"}, {}};
+  Listing listing{{"name", "what"}, {}, {"name"}, "what"};
   for (const check::MarkerName& marker : check::marker_names()) {
     listing.rows.push_back({std::string(marker.name), std::string(marker.what)});
   }
@@ -135,7 +146,7 @@ Listing markers(const std::optional<std::string>&) {
 
 /// The example is one item of a scenario's "faults".
 Listing faults(const std::optional<std::string>&) {
-  Listing listing{{"name", "example", "keys", "what"}, {}};
+  Listing listing{{"name", "example", "keys", "what"}, {}, {"name"}, "what", true};
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
     const cluster::FaultCard& card = cluster::card(kind);
     std::vector<std::string_view> keys;
@@ -154,7 +165,8 @@ Listing targets(const std::optional<std::string>&) {
 }
 
 Listing config(const std::optional<std::string>&) {
-  Listing listing{{"key", "coordination", "of", "type", "default", "least", "most", "what"}, {}};
+  Listing listing{{"key", "coordination", "of", "type", "default", "least", "most", "what"},
+                  {}, {"key", "coordination", "of", "default"}, "what", true};
   for (const scenario::KnownKey& known : scenario::known_keys()) {
     const cluster::ConfigKey& key = known.key;
     listing.rows.push_back({std::string(key.name), line(known.coordination), std::string(scenario::plural(key.role)),
@@ -165,7 +177,7 @@ Listing config(const std::optional<std::string>&) {
 }
 
 Listing services(const std::optional<std::string>&) {
-  Listing listing{{"name", "coordination", "what"}, {}};
+  Listing listing{{"name", "coordination", "what"}, {}, {"name", "coordination"}, "what"};
   for (const scenario::KnownService& known : scenario::known_services()) {
     const cluster::ServiceName& service = known.service;
     listing.rows.push_back({std::string(service.name), line(known.coordination), std::string(service.what)});
@@ -174,7 +186,7 @@ Listing services(const std::optional<std::string>&) {
 }
 
 Listing metrics(const std::optional<std::string>&) {
-  Listing listing{{"name", "unit", "per", "what", "kafka"}, {}};
+  Listing listing{{"name", "unit", "per", "what", "kafka"}, {}, {"name", "unit", "per"}, "what", true};
   for (const measure::Metric& metric : measure::metrics()) {
     listing.rows.push_back({std::string(metric.name), line(metric.unit), std::string(metric.per),
                             std::string(metric.what), std::string(metric.kafka)});
@@ -183,7 +195,7 @@ Listing metrics(const std::optional<std::string>&) {
 }
 
 Listing jmx(const std::optional<std::string>&) {
-  Listing listing{{"name", "prometheus", "what"}, {}};
+  Listing listing{{"name", "prometheus", "what"}, {}, {"name"}, "what", true};
   for (const measure::JmxMetric& metric : measure::jmx_metrics()) {
     listing.rows.push_back(
         {std::string(metric.name), measure::prometheus_name(metric), std::string(metric.what)});
@@ -192,7 +204,7 @@ Listing jmx(const std::optional<std::string>&) {
 }
 
 Listing tables(const std::optional<std::string>&) {
-  Listing listing{{"table", "column", "unit", "what"}, {}};
+  Listing listing{{"table", "column", "unit", "what"}, {}, {"table", "column", "unit"}, "what"};
   for (const measure::TableCard& table : measure::tables()) {
     listing.rows.push_back({std::string(table.name), "", "", std::string(table.what)});
     for (const measure::ColumnCard& column : columns_of(table)) {
@@ -204,7 +216,7 @@ Listing tables(const std::optional<std::string>&) {
 }
 
 Listing profiles(const std::optional<std::string>& folder) {
-  Listing listing{.columns = {"name", "description", "source"}, .rows = {}, .in_text = 2};
+  Listing listing{{"name", "description", "source"}, {}, {"name"}, "description"};
   for (const std::string& name : scenario::profile_names(folder)) {
     const auto source = scenario::find_profile(name, folder);
     const auto tree = source ? scenario::parse_json(source->text, 0).root : std::nullopt;
@@ -221,7 +233,8 @@ Listing profiles(const std::optional<std::string>& folder) {
 }
 
 Listing versions(const std::optional<std::string>&) {
-  Listing listing{{"ticket", "since", "coordination", "of", "key", "before", "what"}, {}};
+  Listing listing{{"ticket", "since", "coordination", "of", "key", "before", "what"},
+                  {}, {"ticket", "since", "coordination", "of"}, "what", true};
   for (const scenario::VersionChange& change : scenario::version_changes()) {
     listing.rows.push_back({std::string(change.ticket), std::string(change.since), line(change.coordination),
                             std::string(scenario::plural(change.role)), std::string(change.key),
@@ -237,33 +250,83 @@ struct Kind {
 constexpr Kind kKinds[] = {{"scenarios", scenarios}, {"faults", faults},   {"targets", targets},
                            {"config", config},       {"metrics", metrics}, {"tables", tables},
                            {"profiles", profiles},   {"services", services}, {"markers", markers},
-                           {"invariants", invariants}, {"versions", versions}, {"jmx", jmx}};
+                           {"invariants", invariants}, {"versions", versions}, {"jmx", jmx},
+                           {"mutants", mutants}};
+
+/// The heading of a column in text output. JSON output uses the column's name.
+std::string column_label(const std::string& column) {
+  constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
+      {"what", "description"}, {"of", "applies to"},           {"least", "min"},
+      {"most", "max"},         {"caught", "mutants detected"}, {"detected_by", "detected by"},
+      {"before", "previous value"}};
+  for (const auto& [name, label] : kLabels) {
+    if (name == column) return std::string(label);
+  }
+  return column;
+}
+
+/// The lines below a row of a stacked listing: the description, then the remaining columns as "label: value".
+std::string stacked_text(const Listing& listing, const std::vector<std::string>& row) {
+  constexpr std::size_t kIndent = 4;
+  std::string description;
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    const std::string& column = listing.columns[i];
+    if (row[i].empty() || std::ranges::count(listing.aligned, column) > 0) continue;
+    if (column == listing.description) {
+      description = row[i];
+      continue;
+    }
+    const std::string field = fmt::format("{}: {}", column_label(column), row[i]);
+    if (!lines.empty() && kIndent + lines.back().size() + 2 + field.size() <= report::kPageWidth) {
+      lines.back() += "; " + field;
+    } else {
+      lines.push_back(field);
+    }
+  }
+  std::string text = report::paragraph(description, kIndent);
+  for (const std::string& fields : lines) text += report::paragraph(fields, kIndent);
+  return text;
+}
 
 std::string as_text(const Listing& listing) {
-  const std::size_t columns = listing.in_text > 0 ? listing.in_text : listing.columns.size();
-  const auto some = [&](std::vector<std::string> row) {
-    row.resize(columns);
-    return row;
+  const auto index_of = [&](const std::string& column) {
+    return static_cast<std::size_t>(std::ranges::find(listing.columns, column) - listing.columns.begin());
   };
-  report::Table table(std::vector(columns, report::Table::Align::kLeft));
-  table.row(some(listing.columns));
+  std::vector<std::string> header;
+  for (const std::string& column : listing.columns) header.push_back(column_label(column));
+  std::vector<std::pair<std::size_t, std::size_t>> widths;  // index and width of each aligned column
+  for (const std::string& column : listing.aligned.empty() ? listing.columns : listing.aligned) {
+    const std::size_t index = index_of(column);
+    std::size_t width = header[index].size();
+    for (const auto& row : listing.rows) width = std::max(width, row[index].size());
+    widths.emplace_back(index, width);
+  }
+  const auto row_text = [&](const std::vector<std::string>& row) {
+    std::string cells;
+    for (const auto& [index, width] : widths) cells += fmt::format("{:<{}}  ", row[index], width);
+    if (!listing.stacked && !listing.description.empty()) {
+      std::string wrapped = report::paragraph(row[index_of(listing.description)], cells.size());
+      if (!wrapped.empty()) return wrapped.replace(0, cells.size(), cells);
+    }
+    cells.erase(cells.find_last_not_of(' ') + 1);
+    return cells + "\n" + (listing.stacked && &row != &header ? stacked_text(listing, row) : "");
+  };
+  std::string text = row_text(header);
   const auto is_other = [](const auto& row) { return scenario_area(row.front()) == "Other"; };
   if (!listing.by_area || std::ranges::all_of(listing.rows, is_other)) {
-    for (const auto& row : listing.rows) table.row(some(row));
-    return table.text();
+    for (const auto& row : listing.rows) text += row_text(row);
+    return text;
   }
   for (const Area& area : kAreas) {
     bool first = true;
     for (const auto& row : listing.rows) {
       if (scenario_area(row.front()) != area.title) continue;
-      if (std::exchange(first, false)) {
-        table.row({});
-        table.row({fmt::format("{}:", area.title)});
-      }
-      table.row(some(row));
+      if (std::exchange(first, false)) text += fmt::format("\n{}:\n", area.title);
+      text += row_text(row);
     }
   }
-  return table.text();
+  return text;
 }
 
 std::string as_json(const Listing& listing) {
@@ -293,7 +356,7 @@ int list_main(const Arguments& arguments) {
   std::vector<std::string> names;
   for (const Kind& kind : kKinds) names.emplace_back(kind.name);
   const std::string meant = scenario::nearest(given[0], names);
-  throw UsageError(fmt::format("there is no list of '{}'{}\nthere are {}", given[0], did_you_mean(meant),
+  throw UsageError(fmt::format("unknown topic '{}'{}\navailable topics: {}", given[0], did_you_mean(meant),
                                fmt::join(names, ", ")));
 }
 
@@ -302,21 +365,32 @@ int list_main(const Arguments& arguments) {
 Command list_command() {
   return {
       .name = "list",
-      .summary = "list scenarios, faults, metrics, configuration keys and more",
-      .operands = "WHAT [FOLDER]",
+      .summary = "list scenarios, fault types, metrics, configuration keys and more",
+      .operands = "TOPIC [DIR]",
       .least = 1,
       .most = 2,
-      .help = "Lists scenarios, faults, targets, config, metrics, jmx, tables, profiles, services, markers,\n"
-              "invariants, or versions: what releases of Kafka changed, each as a setting that \"kafka\" in a\n"
-              "scenario sets.\n"
-              "Scenarios and profiles are those of FOLDER, by default \"scenarios\"; where there is no such folder,\n"
-              "those that come with kraftsim: run one by its name, kraftsim run demo.\n\n"
-              "The kind of an invariant says what it judges: a state (basic), a step (delta), all answers that\n"
-              "clients got (history), or how long something takes (liveness). \"caught\" lists the planted bugs\n"
-              "that it found.\n\n"
-              "  kraftsim list scenarios\n"
-              "  kraftsim list faults\n"
-              "  kraftsim list config --format json",
+      .help =
+          "TOPIC is one of:\n\n"
+          "  scenarios    scenarios, which can be run by name: kraftsim run demo\n"
+          "  profiles     latency profiles for network, disk and CPU\n"
+          "  faults       fault types, each with an example\n"
+          "  targets      node selectors for faults\n"
+          "  config       Kafka and ZooKeeper configuration keys\n"
+          "  versions     changes between Kafka releases, as settings that a scenario's \"kafka\" field selects\n"
+          "  services     operations that consume simulated CPU time\n"
+          "  metrics      metrics of a run\n"
+          "  jmx          simulated JMX metrics and their Prometheus names\n"
+          "  tables       result tables and their columns\n"
+          "  invariants   invariants and the mutants that each one detected\n"
+          "  mutants      bugs injected by mutation testing\n"
+          "  markers      coverage markers\n\n"
+          "Scenarios and profiles are read from DIR, which defaults to the \"scenarios\" directory. If there is\n"
+          "no such default directory, the built-in ones are listed.\n\n"
+          "An invariant's kind specifies what it checks: a state (basic), a state transition (delta), all\n"
+          "responses that clients received (history), or progress within a time limit (liveness).\n\n"
+          "  kraftsim list scenarios\n"
+          "  kraftsim list faults\n"
+          "  kraftsim list config --format json",
       .options =
           [](Options& options) { add_format_option(options); },
       .run = list_main,

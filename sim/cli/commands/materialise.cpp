@@ -14,10 +14,10 @@ namespace {
 namespace po = boost::program_options;
 
 void materialise_options(Options& options) {
-  add_coordination_option(options, "which one, if the scenario names several; by default the first");
+  add_coordination_option(options, "metadata mode to run (default: the scenario's first)");
   options.add_options()
-      ("seed", po::value<Seed>()->value_name("N"), "seed of the run; by default that of the file's \"replay\", or 1")
-      ("shuffle-ties", po::bool_switch(), "draw the order of simultaneous events from the seed");
+      ("seed", po::value<Seed>()->value_name("N"), "seed of the run (default: the file's replay seed, or 1)")
+      ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
 }
 
 int materialise_main(const Arguments& arguments) {
@@ -45,14 +45,15 @@ int materialise_main(const Arguments& arguments) {
 Command materialise_command() {
   return {
       .name = "materialise",
-      .summary = "write out the faults of one run: exact times, nodes and lengths",
+      .summary = "print a scenario with one run's exact fault times, targets and durations",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Runs a scenario and prints it again, with random times and roles replaced by what they were in this\n"
-              "run: when each fault began, which nodes it hit and how long it lasted. The result can be edited,\n"
-              "shrunk or replayed.\n\n"
-              "  kraftsim materialise scenarios/demo.json --seed 7 --coordination kraft > explicit.json",
+      .help =
+          "Runs a scenario and prints it with random times and role-based targets replaced by their values in\n"
+          "that run: the start time, target nodes and duration of each fault. The result can be edited, shrunk\n"
+          "or replayed.\n\n"
+          "  kraftsim materialise demo --seed 7 --coordination kraft > explicit.json",
       .options = materialise_options,
       .run = materialise_main,
   };

@@ -10,7 +10,8 @@ namespace {
 
 void merge_options(Options& options) {
   add_report_options(options);
-  options.add_options()("samples", boost::program_options::bool_switch(), "with every single sample (json, csv)");
+  options.add_options()("samples", boost::program_options::bool_switch(),
+                        "include individual samples in JSON and CSV output");
   add_result_options(options, 3);
 }
 
@@ -36,7 +37,7 @@ int merge_main(const Arguments& arguments) {
       where += fmt::format(" {}={}", value.pointer, value.value);
     }
     const scenario::SeedRange& seeds = missing[i].seeds;
-    std::fputs(fmt::format("kraftsim: no file has seeds {}-{}{}\n", seeds.first, seeds.last, where).c_str(), stderr);
+    std::fputs(fmt::format("kraftsim: missing seeds {}-{}{}\n", seeds.first, seeds.last, where).c_str(), stderr);
   }
   const int code = result.exit_code();
   return code == kHeld ? kInconclusive : code;
@@ -47,15 +48,17 @@ int merge_main(const Arguments& arguments) {
 Command merge_command() {
   return {
       .name = "merge",
-      .summary = "put the parts of a sweep together",
+      .summary = "combine the shards of a sweep into one report",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
-      .help = "Prints what 'kraftsim sweep' would have printed, had one machine made all runs. The files are those\n"
-              "that it wrote with --keep, each for another --shard. Exit code 4: seeds are missing; they are named.\n"
-              "Files of earlier releases can be merged, too; metrics that they lack are shown as not recorded.\n\n"
-              "  kraftsim merge part-*.runs\n"
-              "  kraftsim merge part-1.runs part-2.runs --format json > result.json",
+      .help =
+          "Reads the results that 'kraftsim sweep --keep' saved for each --shard, and prints the same report as\n"
+          "an unsharded sweep. Files from earlier releases are accepted; metrics that they lack are shown as\n"
+          "not recorded.\n\n"
+          "Exit code 4 means that seeds are missing; they are listed on stderr.\n\n"
+          "  kraftsim merge part-*.runs\n"
+          "  kraftsim merge part-1.runs part-2.runs --format json > result.json",
       .options = merge_options,
       .run = merge_main,
   };

@@ -20,7 +20,7 @@ namespace po = boost::program_options;
 /// Lines from standard input, until its end.
 void converse(tools::MetadataShell& shell) {
   const bool asks = isatty(STDIN_FILENO) != 0;
-  if (asks) fmt::print("Commands, until Ctrl-D:\n{}", tools::MetadataShell::help());
+  if (asks) fmt::print("Commands (Ctrl-D to exit):\n{}", tools::MetadataShell::help());
   for (std::string line;;) {
     if (asks) std::cout << shell.working_directory() << " >> " << std::flush;
     if (!std::getline(std::cin, line)) break;
@@ -33,14 +33,17 @@ void converse(tools::MetadataShell& shell) {
 }
 
 void metadata_options(Options& options) {
-  options.add_options()("format", po::value<std::string>()->default_value("text"), "text or json");
+  options.add_options()("format", po::value<std::string>()->value_name("text|json")->default_value("text"),
+                        "output format");
 }
 
 int metadata_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
-  if (given[0] != "shell") throw UsageError("'metadata' has a shell: kraftsim metadata shell PATH [COMMAND...]");
+  if (given[0] != "shell") throw UsageError(fmt::format("expected the subcommand 'shell', got '{}'", given[0]));
   const std::string format = arguments["format"].as<std::string>();
-  if (format != "text" && format != "json") throw UsageError("--format is text or json, not '" + format + "'");
+  if (format != "text" && format != "json") {
+    throw UsageError(fmt::format("--format: expected one of text|json, got '{}'", format));
+  }
   try {
     const auto state = std::make_shared<const tools::ClusterState>(tools::read_cluster_state(given[1]));
     if (const std::string newer = state->newer_feature(); !newer.empty()) {
@@ -62,19 +65,19 @@ int metadata_main(const Arguments& arguments) {
 Command metadata_command() {
   return {
       .name = "metadata",
-      .summary = "look around in a cluster's metadata: topics, brokers, settings, quotas, access",
+      .summary = "browse a cluster's metadata: topics, brokers, configuration, quotas and ACLs",
       .operands = "shell PATH [COMMAND...]",
       .least = 2,
       .most = kManyFiles,
       .help =
-          "Reads a node's log directory, or one .checkpoint or .log file, copies will do, and shows what it says as\n"
-          "a tree of directories, as kafka-metadata-shell does, without Java. With a command it prints the answer;\n"
-          "without one it asks for commands:\n\n"
-          "  ls, cat, tree, find   with paths, in which *, ? and {a,b} may stand for several\n"
+          "Reads a node's log directory or a single .checkpoint or .log file, or a copy of one, and presents\n"
+          "the metadata as a directory tree, like kafka-metadata-shell but without Java. Runs COMMAND if it is\n"
+          "given, and otherwise starts an interactive shell with these commands:\n\n"
+          "  ls, cat, tree, find   take paths, which may contain the wildcards *, ? and {a,b}\n"
           "  cd, pwd, exit\n\n"
           "  kraftsim metadata shell /var/lib/kafka/metadata ls /image/topics/byName\n"
           "  kraftsim metadata shell bootstrap.checkpoint tree /image/features\n"
-          "  kraftsim metadata shell metadata cat '/image/topics/byName/pay*/0' --format json",
+          "  kraftsim metadata shell /var/lib/kafka/metadata cat '/image/topics/byName/pay*/0' --format json",
       .options = metadata_options,
       .run = metadata_main,
   };

@@ -20,33 +20,35 @@ namespace po = boost::program_options;
 tools::RestartTime pause_of(const std::string& text) {
   if (const auto restart = tools::parse_restart_time(text)) return *restart;
   throw UsageError(
-      fmt::format("--restart {}: write a duration, 20s, or from the shortest to the longest, 10s-30s", text));
+      fmt::format("--restart: expected a duration such as 20s or a range such as 10s-30s, got '{}'", text));
 }
 
 void plan_options(Options& options) {
   options.add_options()("controllers", po::value<int>()->value_name("N")->default_value(3)->notifier([](int count) {
     if (count < 1 || count > tools::kMostPlannedControllers) {
-      throw UsageError(fmt::format("--controllers {}: from 1 to {}", count, tools::kMostPlannedControllers));
+      throw UsageError(fmt::format("--controllers: expected 1 to {}, got '{}'", tools::kMostPlannedControllers, count));
     }
   }),
-                        "so many controllers")("static-quorum", po::bool_switch(),
-                                               "name the voters in the settings (controller.quorum.voters)")(
-      "format", po::value<std::string>()->value_name("F")->default_value("text")->notifier([](const std::string& name) {
+                        "number of KRaft controllers")(
+      "static-quorum", po::bool_switch(), "use a static quorum (controller.quorum.voters)")(
+      "format",
+      po::value<std::string>()->value_name("FORMAT")->default_value("text")->notifier([](const std::string& name) {
         if (name != "text" && name != "markdown" && name != "json") {
-          throw UsageError(fmt::format("--format {}: text, markdown or json", name));
+          throw UsageError(fmt::format("--format: expected one of text|markdown|json, got '{}'", name));
         }
       }),
-      "text, markdown or json")("seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
-                                "runs that say how long each step takes")(
-      "no-runs", po::bool_switch(), "plan without simulating: no step has a length")(
+      "output format: text, markdown or json")(
+      "seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
+      "seed range of the runs that estimate each step's duration")(
+      "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations")(
       "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-      "runs at a time; the result does not depend on it")("quiet,q", po::bool_switch(), "no progress on stderr")(
+      "number of parallel runs; does not affect the result")(
+      "quiet,q", po::bool_switch(), "do not show progress on stderr")(
       "restart",
       po::value<std::string>()->value_name("A-B")->default_value("10s-30s")->notifier([](const std::string& text) {
         static_cast<void>(pause_of(text));
       }),
-      "what a node needs from its end until it serves again, Java and all: one duration, or the shortest and the "
-      "longest");
+      "time from a node's exit until it serves again, including JVM startup: a duration or a range");
 }
 
 void simulate(const tools::MigrationInput& input, const tools::PlanOptions& options, const Arguments& arguments,
@@ -65,12 +67,12 @@ void simulate(const tools::MigrationInput& input, const tools::PlanOptions& opti
                                                      .keep_going = keep_going,
                                                      .on_run = [&](const auto& run) { tally.add(run); }});
   if (broken > 0)
-    fmt::print(stderr, "kraftsim: {} of {} runs did not hold; they count for nothing\n", broken, range.count());
+    fmt::print(stderr, "kraftsim: {} of {} runs did not pass and are excluded\n", broken, range.count());
 }
 
 int plan_main(const Arguments& arguments) {
   std::vector<std::string> given = operands(arguments);
-  if (given[0] != "migration") throw UsageError("'plan' can plan a migration: kraftsim plan migration CLUSTER...");
+  if (given[0] != "migration") throw UsageError(fmt::format("expected the subcommand 'migration', got '{}'", given[0]));
   given.erase(given.begin());
   tools::PlannedMigration plan;
   try {
@@ -103,17 +105,18 @@ int plan_main(const Arguments& arguments) {
 Command plan_command() {
   return {
       .name = "plan",
-      .summary = "plan a migration from ZooKeeper to KRaft: hardware, steps, signs of success, ways back",
+      .summary = "plan a ZooKeeper to KRaft migration: hardware, steps, verification and rollback",
       .operands = "migration CLUSTER...",
       .least = 2,
       .most = kManyFiles,
       .help =
-          "CLUSTER is what 'import' takes of a cluster with ZooKeeper: best a copy of a ZooKeeper server's dataDir\n"
-          "and dataLogDir, and every broker's server.properties. Or it is a scenario, with these files or without.\n"
-          "The plan says what must be so before and what of it does not hold, and for each step of Kafka 3.9's\n"
-          "procedure its settings and commands, how long it takes in simulations, what is unavailable meanwhile,\n"
-          "how to see that it worked, and how to go back.\n"
-          "Exit code 1: something that must be so before is not.\n\n"
+          "CLUSTER is any input that 'kraftsim import' accepts for a ZooKeeper-based cluster, ideally a copy of\n"
+          "a ZooKeeper server's dataDir and dataLogDir and every broker's server.properties. It can also be a\n"
+          "scenario, with or without these files.\n\n"
+          "The plan lists the prerequisites and marks those that are not met. For each step of the Kafka 3.9\n"
+          "procedure, it gives the settings and commands, the simulated duration and unavailability, how to\n"
+          "verify the step, and how to roll back.\n\n"
+          "Exit code 1 means that a prerequisite is not met.\n\n"
           "  kraftsim plan migration /var/lib/zookeeper server-*.properties --format markdown > plan.md\n"
           "  kraftsim plan migration my_cluster.json server-*.properties --controllers 5",
       .options = plan_options,

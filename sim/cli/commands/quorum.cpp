@@ -17,13 +17,13 @@ namespace {
 namespace po = boost::program_options;
 
 void quorum_options(Options& options) {
-  options.add_options()("status", po::bool_switch(), "leader, epoch and voters only")(
-      "replication", po::bool_switch(), "how far each node's log reaches only");
+  options.add_options()("status", po::bool_switch(), "show only the leader, epoch and voters")(
+      "replication", po::bool_switch(), "show only each node's replication progress");
 }
 
 int quorum_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
-  if (given[0] != "describe") throw UsageError("'quorum' can describe: kraftsim quorum describe PATH...");
+  if (given[0] != "describe") throw UsageError(fmt::format("expected the subcommand 'describe', got '{}'", given[0]));
   tools::Quorum quorum;
   try {
     quorum = tools::read_quorum({given.begin() + 1, given.end()});
@@ -51,18 +51,22 @@ int quorum_main(const Arguments& arguments) {
 Command quorum_command() {
   return {
       .name = "quorum",
-      .summary = "say how a cluster's controllers stand and what keeps them from working, from their files",
+      .summary = "diagnose a KRaft controller quorum offline, from its nodes' files",
       .operands = "describe PATH...",
       .least = 2,
       .most = kManyFiles,
       .help =
-          "Reads the log directories and settings (as import does) of a cluster's nodes, copies will do, and prints\n"
-          "what kafka-metadata-quorum describe would, though no controller runs. HighWatermark is how far a\n"
-          "majority of the voters has the log. -1 means unknown. Standard error lists problems, each with a tested\n"
-          "fix and its preconditions or a pointer to Kafka's documentation, and the checks that lack their files.\n"
-          "Exit code 1: there are problems. Exit code 4: the files are newer than this kraftsim.\n\n"
-          "  kraftsim quorum describe controller-1/metadata controller-1/server.properties controller-2/...\n"
-          "  kraftsim run election_leader_killed --log-dirs disks; kraftsim quorum describe disks/*",
+          "Reads the log directories and configuration of a cluster's nodes, or copies of them, and prints the\n"
+          "same information as kafka-metadata-quorum describe without a running controller. It accepts the same\n"
+          "configuration files as 'kraftsim import'. HighWatermark is the offset that a majority of the voters\n"
+          "has reached, and -1 means unknown.\n\n"
+          "Problems are listed on stderr, each with a tested fix and its preconditions, or with a pointer to\n"
+          "Kafka's documentation. Checks that were skipped because files are missing are listed there too.\n\n"
+          "The exit code is 1 if there are problems, and 4 if the files have a newer format than this kraftsim\n"
+          "supports.\n\n"
+          "  kraftsim quorum describe controller-*/metadata controller-*/server.properties\n"
+          "  kraftsim run election_leader_killed --log-dirs disks   # simulated log directories\n"
+          "  kraftsim quorum describe disks/*",
       .options = quorum_options,
       .run = quorum_main,
   };

@@ -20,12 +20,12 @@ using scenario::Scenario;
 
 void replay_options(Options& options) {
   add_html_option(options);
-  options.add_options()("quiet,q", boost::program_options::bool_switch(), "print nothing about files that hold");
+  options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
 }
 
 int replay_main(const Arguments& arguments) {
   if (arguments.count("html") > 0 && operands(arguments).size() > 1) {
-    throw UsageError("--html: a page shows one file's run");
+    throw UsageError("--html: expected one file, got several; an HTML report shows one run");
   }
   watch_for_interrupt();
   std::vector<RunResult> runs;
@@ -56,8 +56,9 @@ int replay_main(const Arguments& arguments) {
       print(fmt::format("  {}\n", change));
     }
     if (last.verdict == scenario::Verdict::kViolated) {
-      print(fmt::format("  at t={}: {}\n  trace  {} --trace -\n  why    kraftsim explain {}\n", line(last.violated_at),
-                        last.detail, report::reproduce_line(scenario, last), scenario::shell_word(path)));
+      print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}\n",
+                        line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
+                        scenario::shell_word(path)));
     }
   }
   const int code = exit_code(runs);
@@ -69,16 +70,18 @@ int replay_main(const Arguments& arguments) {
 Command replay_command() {
   return {
       .name = "replay",
-      .summary = "repeat the run that a file was saved for",
+      .summary = "reproduce the run recorded in a scenario file",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
-      .help = "Runs each file with the seed in its \"replay\" (1 if it has none). Says whether the run still breaks\n"
-              "the same invariant, and whether it is the same run to the byte.\n\n"
-              "Exit code 0: all hold; 1: one breaks something; 3: one cannot be read; 4: one is inconclusive.\n\n"
-              "  kraftsim replay build/swarm/seed_17.shrunk.json\n"
-              "  kraftsim replay playground.json --html run.html   (with every event, and what led to it)\n"
-              "  kraftsim replay tests/corpus/*.json --quiet",
+      .help =
+          "Runs each file with the seed in its \"replay\" field, or with seed 1 if it has none. Reports whether\n"
+          "the run still violates the same invariant and whether its digest is unchanged.\n\n"
+          "The exit code is 0 if all runs pass, 1 if one has a violation, 3 if a file cannot be read, and 4 if\n"
+          "a run is inconclusive.\n\n"
+          "  kraftsim replay failing.shrunk.json\n"
+          "  kraftsim replay playground.json --html run.html   # HTML report with every event and its cause\n"
+          "  kraftsim replay my_regressions/*.json --quiet",
       .options = replay_options,
       .run = replay_main,
   };

@@ -23,7 +23,7 @@ int schema_main(const Arguments& arguments) {
     print(scenario::reference());
   } else {
     const std::string meant = scenario::nearest(name, {"scenario", "profile", "result", "reference"});
-    throw UsageError(fmt::format("there is no schema '{}'{}", name, did_you_mean(meant)));
+    throw UsageError(fmt::format("unknown schema '{}'{}", name, did_you_mean(meant)));
   }
   return kHeld;
 }
@@ -37,8 +37,11 @@ Command schema_command() {
       .operands = "[scenario|profile|result|reference]",
       .least = 0,
       .most = 1,
-      .help = "Prints a JSON Schema (draft 2020-12), of scenarios by default. `reference` is the same as Markdown.\n\n"
-              "  kraftsim schema > scenarios/schema/scenario.schema.json",
+      .help =
+          "Prints a JSON Schema (draft 2020-12); the default is the scenario schema. 'kraftsim schema\n"
+          "reference' prints the scenario format as Markdown.\n\n"
+          "  kraftsim schema > scenario.schema.json\n"
+          "  kraftsim schema result",
       .options = [](Options&) {},
       .run = schema_main,
   };

@@ -21,10 +21,10 @@ namespace po = boost::program_options;
 
 void shrink_options(Options& options) {
   options.add_options()
-      ("seed", po::value<Seed>()->value_name("N"), "seed with which it fails; by default that of the file's \"replay\"")
-      ("out", po::value<std::string>()->value_name("FILE"), "where to write the result; by default FILE.shrunk.json")
-      ("quiet,q", po::bool_switch(), "nothing on stderr but errors");
-  add_duration_option(options, "for", "60s", "stop after this long");
+      ("seed", po::value<Seed>()->value_name("N"), "seed of the failing run (default: the file's replay seed)")
+      ("out", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")
+      ("quiet,q", po::bool_switch(), "print only errors on stderr");
+  add_duration_option(options, "for", "60s", "time limit for shrinking");
 }
 
 int shrink_main(const Arguments& arguments) {
@@ -52,19 +52,20 @@ int shrink_main(const Arguments& arguments) {
        .on_smaller = [&](const scenario::ScenarioSize& size) {
          if (Clock::now() < next) return;
          next = Clock::now() + std::chrono::seconds(5);
-         announce(arguments, fmt::format("so far {} faults, {} nodes", size.faults, size.nodes));
+         announce(arguments, fmt::format("smallest so far: {} faults, {} nodes", size.faults, size.nodes));
        }});
   if (result.run.verdict != scenario::Verdict::kViolated) {
     if (interrupted()) {
-      std::fputs("kraftsim: interrupted before the first run had ended\n", stderr);
+      std::fputs("kraftsim: interrupted before the first run finished\n", stderr);
       return kInterrupted;
     }
     if (Clock::now() >= end) {
-      print(fmt::format("{}: not decided within {}; give it longer with --for\n", path,
+      print(fmt::format("{}: the first run did not finish within {}; increase --for\n", path,
                         arguments["for"].as<std::string>()));
       return kInconclusive;
     }
-    print(fmt::format("{}: {}; there is nothing to shrink\n", path, line(result.run.verdict)));
+    const bool passed = result.run.verdict == scenario::Verdict::kHeld;
+    print(fmt::format("{}: {}; nothing to shrink\n", path, passed ? "passed" : "inconclusive"));
     return exit_code({result.run});
   }
   scenario::Document smaller = result.document;
@@ -83,18 +84,21 @@ int shrink_main(const Arguments& arguments) {
 Command shrink_command() {
   return {
       .name = "shrink",
-      .summary = "make a failing scenario as small as possible",
+      .summary = "reduce a failing scenario to a minimal reproduction",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "For a violated invariant, removes faults, nodes, load and settings while the same invariant is\n"
-              "violated. For a failed expectation, keeps the cluster and reduces only faults and load, while the same\n"
-              "expectation fails for the same cause; an outage that ended must still end. Removals are also tried\n"
-              "with seeds 1 to 16. Ends when nothing more can be removed, or after --for. Ctrl-C keeps the smallest\n"
-              "scenario so far. Exit code 1: it still fails, and the smaller file is written; 4: its run is\n"
-              "inconclusive, or was not decided in time; 0: it passes.\n\n"
-              "  kraftsim shrink build/swarm/seed_17.json\n"
-              "  kraftsim shrink failing.json --seed 7 --for 5m --out small.json",
+      .help =
+          "For an invariant violation, removes faults, nodes, workload and settings as long as the same\n"
+          "invariant is violated. For a failed expectation, keeps the cluster and reduces only faults and\n"
+          "workload, as long as the same expectation fails for the same cause; an outage that ended must still\n"
+          "end. Each removal is also tried with seeds 1 to 16.\n\n"
+          "Stops when nothing more can be removed or when --for expires. Ctrl-C saves the smallest scenario\n"
+          "found so far.\n\n"
+          "The exit code is 1 if the scenario fails and the shrunk file was written, 4 if its run is\n"
+          "inconclusive or did not finish in time, and 0 if it passes.\n\n"
+          "  kraftsim shrink failing.json\n"
+          "  kraftsim shrink failing.json --seed 7 --for 5m --out small.json",
       .options = shrink_options,
       .run = shrink_main,
   };

@@ -35,15 +35,15 @@ void add_format_options(Options& options) {
     return po::value<std::vector<std::string>>()->default_value({}, "")->value_name(name);
   };
   options.add_options()
-      ("cluster-id,t", text("ID"), "the same for every node of the cluster")
-      ("standalone,s", po::bool_switch(), "this controller begins alone; others can be added")
-      ("initial-controllers,I", text("LIST"), "the first controllers: ID@HOST:PORT:DIRECTORY,...")
-      ("no-initial-controllers,N", po::bool_switch(), "the node joins a cluster that exists")
-      ("release-version,r", text("VERSION"), "begin as a cluster of this release does; as a rule 4.1")
-      ("feature,f", texts("NAME=LEVEL"), "begin with another level of a feature; may be repeated")
+      ("cluster-id,t", text("ID"), "cluster ID, which must be the same on every node")
+      ("standalone,s", po::bool_switch(), "make this controller the only initial voter; others can be added later")
+      ("initial-controllers,I", text("LIST"), "initial voters: ID@HOST:PORT:DIRECTORY,...")
+      ("no-initial-controllers,N", po::bool_switch(), "format a node that joins an existing cluster")
+      ("release-version,r", text("VERSION"), "use this Kafka release's initial feature levels (normally 4.1)")
+      ("feature,f", texts("NAME=LEVEL"), "override the initial level of a feature; may be repeated")
       ("add-scram,S", texts("USER"),
-       "a user who can log in from the beginning: SCRAM-SHA-256=[name=alice,password=secret]; may be repeated")
-      ("ignore-formatted,g", po::bool_switch(), "leave directories that are formatted as they are");
+       "add an initial SCRAM credential, such as SCRAM-SHA-256=[name=alice,password=secret]; may be repeated")
+      ("ignore-formatted,g", po::bool_switch(), "skip directories that are already formatted");
 }
 
 void storage_options(Options& options) {
@@ -56,7 +56,7 @@ void expect_no_format_options(const Arguments& arguments, const std::string& ver
   add_format_options(only_format);
   for (const auto& option : only_format.options()) {
     if (!arguments[option->long_name()].defaulted()) {
-      throw UsageError(fmt::format("--{} is for 'storage format', not for '{}'", option->long_name(), verb));
+      throw UsageError(fmt::format("--{} applies only to 'storage format', not to '{}'", option->long_name(), verb));
     }
   }
 }
@@ -65,7 +65,7 @@ tools::FormatRequest request_of(const Arguments& arguments) {
   const auto text = [&](const char* name) { return arguments[name].as<std::string>(); };
   const bool listed = !text("initial-controllers").empty();
   if (flag(arguments, "standalone") + flag(arguments, "no-initial-controllers") + listed > 1) {
-    throw UsageError("--standalone, --initial-controllers and --no-initial-controllers exclude each other");
+    throw UsageError("--standalone, --initial-controllers and --no-initial-controllers are mutually exclusive");
   }
   return {.cluster_id = text("cluster-id"),
           .standalone = flag(arguments, "standalone"),
@@ -102,11 +102,11 @@ void format_all(const tools::FormatPlan& plan) {
 int storage_main(const Arguments& arguments) {
   const std::string verb = operands(arguments)[0];
   if (verb != "format" && verb != "info" && verb != "random-uuid") {
-    throw UsageError(fmt::format("'storage' has format, info and random-uuid, not '{}'", verb));
+    throw UsageError(fmt::format("expected the subcommand 'format', 'info' or 'random-uuid', got '{}'", verb));
   }
   if (verb != "format") expect_no_format_options(arguments, verb);
   if (verb == "random-uuid") return print(line(random_uuid()) + "\n"), kHeld;
-  if (arguments.count("config") == 0) throw UsageError("--config FILE: which node? Name its server.properties");
+  if (arguments.count("config") == 0) throw UsageError("--config FILE is required: the node's server.properties");
   try {
     const tools::NodeSettings node = tools::read_node_settings(arguments["config"].as<std::string>());
     if (verb == "info") return tools::print_storage_info(node, std::cout) ? kHeld : kViolated;
@@ -125,19 +125,20 @@ int storage_main(const Arguments& arguments) {
 Command storage_command() {
   return {
       .name = "storage",
-      .summary = "format a node's log directories, or say how they stand",
+      .summary = "format a node's log directories or show their status",
       .operands = "format|info|random-uuid",
       .least = 1,
       .most = 1,
       .help =
-          "Does what kafka-storage of Kafka 4.1 does, without Java: the same files, and the same is refused.\n\n"
-          "  random-uuid   prints a new id, for a cluster or a directory\n"
-          "  format        makes the directories that server.properties names ready for the node's first start\n"
-          "  info          says whose they are; exit code 1: something is wrong with them\n\n"
-          "Unless controller.quorum.voters is set, a controller must be told who the first controllers are:\n"
-          "--standalone, --initial-controllers or --no-initial-controllers.\n\n"
+          "An equivalent of Kafka 4.1's kafka-storage that does not need Java. It writes the same files and\n"
+          "rejects the same inputs.\n\n"
+          "  random-uuid   print a new cluster or directory ID\n"
+          "  format        prepare the directories in server.properties for the node's first start\n"
+          "  info          show their cluster and node IDs; the exit code is 1 if there is a problem\n\n"
+          "Unless controller.quorum.voters is set, formatting a controller requires --standalone,\n"
+          "--initial-controllers or --no-initial-controllers.\n\n"
           "  kraftsim storage format -c server.properties -t \"$(kraftsim storage random-uuid)\" --standalone\n"
-          "  kraftsim storage format -c broker.properties -t ID --release-version 4.0 -f group.version=0\n"
+          "  kraftsim storage format -c broker.properties -t CLUSTER_ID -r 4.0 -f group.version=0\n"
           "  kraftsim storage info -c server.properties",
       .options = storage_options,
       .run = storage_main,

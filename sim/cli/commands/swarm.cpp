@@ -30,17 +30,17 @@ constexpr std::size_t kMostShrunk = 3;  // of failures that break different inva
 void swarm_options(Options& options) {
   options.add_options()
       ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
-       "both ends included")
+       "seed range, inclusive")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-       "runs at a time; the result does not depend on it")
-      ("stop-at-first", po::bool_switch(), "end with the first violated seed")
+       "number of parallel runs; does not affect the result")
+      ("stop-at-first", po::bool_switch(), "stop at the first seed with a violation")
       ("out", po::value<std::string>()->default_value("build/swarm")->value_name("DIR"),
-       "folder for scenarios that fail")
-      ("no-shrink", po::bool_switch(), "do not shrink them")
-      ("print", po::bool_switch(), "print the scenario of the first seed and run nothing")
-      ("junit", po::value<std::string>()->value_name("FILE"), "write the result as JUnit XML, too");
-  add_coordination_option(options, "who coordinates the clusters; by default KRaft");
-  add_duration_option(options, "for", "", "run for this long, from seed A on; B does not count");
+       "directory for failing scenarios")
+      ("no-shrink", po::bool_switch(), "do not shrink failing scenarios")
+      ("print", po::bool_switch(), "print the first seed's scenario without running it")
+      ("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+  add_coordination_option(options, "metadata mode of the generated clusters (default: kraft)");
+  add_duration_option(options, "for", "", "run for this long, such as 10m, starting at seed A and ignoring B");
   add_duration_option(options, "shrink-for", "60s", "time limit for shrinking one scenario");
   add_result_options(options);
 }
@@ -107,7 +107,7 @@ int swarm_main(const Arguments& arguments) {
     result = scenario::swarm(range, jobs(arguments), swarm_options,
                              [&](std::uint64_t done, const scenario::SwarmFailure* failure) {
                                if (failure != nullptr) {
-                                 note = fmt::format("{} violated, seed {} by {}", ++violated, failure->seed,
+                                 note = fmt::format("{} violated, latest: seed {} ({})", ++violated, failure->seed,
                                                     failure->invariant);
                                }
                                progress.update(done, note);
@@ -142,22 +142,24 @@ int swarm_main(const Arguments& arguments) {
 Command swarm_command() {
   return {
       .name = "swarm",
-      .summary = "run a random scenario for each seed, and look for a broken invariant",
+      .summary = "search for invariant violations in randomly generated scenarios",
       .operands = "",
       .least = 0,
       .most = 0,
-      .help = "Each seed gives a random scenario: cluster, settings, network, disks, load and faults; in a quarter\n"
-              "of them also the order of simultaneous events. It runs with all invariants.\n\n"
-              "The first 100 scenarios that fail are written to a folder. For up to three broken invariants, the\n"
-              "first such scenario is made as small as possible and printed with the command that replays it; a page\n"
-              "for a browser shows how it fails. Under GitHub Actions failures are annotations, too. Ctrl-C keeps the\n"
-              "runs that have ended.\n\n"
-              "Exit code 1: a run failed; 4: in 10,000 runs or more, none met one of the markers (kraftsim list\n"
-              "markers). Inconclusive runs are counted, and do not change the exit code.\n\n"
-              "  kraftsim swarm --seeds 1-10000\n"
-              "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
-              "  kraftsim swarm --coordination zookeeper\n"
-              "  kraftsim swarm --seeds 17 --print",
+      .help =
+          "Generates a random scenario from each seed (cluster, configuration, network, disks, workload and\n"
+          "faults) and runs it with all invariants checked. A quarter of the scenarios also randomise the order\n"
+          "of simultaneous events.\n\n"
+          "The first 100 failing scenarios are saved in --out. For up to three violated invariants, the first\n"
+          "failing scenario is shrunk and printed with its replay command, and an HTML report of the failure is\n"
+          "written. Under GitHub Actions, failures are also reported as annotations. Ctrl-C reports the\n"
+          "completed runs.\n\n"
+          "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
+          "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code.\n\n"
+          "  kraftsim swarm --seeds 1-10000\n"
+          "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
+          "  kraftsim swarm --coordination zookeeper\n"
+          "  kraftsim swarm --seeds 17 --print",
       .options = swarm_options,
       .run = swarm_main,
   };

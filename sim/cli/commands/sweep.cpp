@@ -25,7 +25,7 @@ Shard parse_shard(const std::string& text) {
   const std::uint64_t number = parse_seed(text.substr(0, slash)).value_or(Seed{0}).value;
   const std::uint64_t of = slash == std::string::npos ? 0 : parse_seed(text.substr(slash + 1)).value_or(Seed{0}).value;
   if (number < 1 || number > of || of > 1'000'000) {
-    throw UsageError(fmt::format("--shard {}: write a part and how many there are: 3/16", text));
+    throw UsageError(fmt::format("--shard: expected I/N with 1 <= I <= N <= 1000000, such as 3/16, got '{}'", text));
   }
   return {number, of};
 }
@@ -35,12 +35,12 @@ void sweep_options(Options& options) {
   add_report_options(options);
   add_sweep_options(options);
   options.add_options()
-      ("fail-fast", po::bool_switch(), "end with the first violated seed")
-      ("keep", po::value<std::string>()->value_name("FILE"),
-       "keep every run in this file; what it holds already is not run again")
+      ("fail-fast", po::bool_switch(), "stop at the first seed with a violation")
+      ("keep,save", po::value<std::string>()->value_name("FILE"),
+       "save each result to this file, and skip the runs that it already contains")
       ("shard", po::value<std::string>()->value_name("I/N")->notifier([](const std::string& text) {
         static_cast<void>(parse_shard(text));
-      }), "run one part of N; 'kraftsim merge' puts together what --keep has written");
+      }), "run only shard I of N; save it with --keep and combine the shards with 'kraftsim merge'");
 }
 
 /// " --grid /cluster/controllers/count=3,5", as it was said.
@@ -101,7 +101,7 @@ int sweep_main(const Arguments& arguments) {
   if (stopped) {
     std::fprintf(stderr, "kraftsim: interrupted after %llu of %llu runs%s\n", static_cast<unsigned long long>(done),
                  static_cast<unsigned long long>(planned),
-                 keep ? "; the same command goes on from there" : "");
+                 keep ? "; repeat the command to resume" : "");
     return kInterrupted;
   }
   return result.exit_code();
@@ -112,21 +112,23 @@ int sweep_main(const Arguments& arguments) {
 Command sweep_command() {
   return {
       .name = "sweep",
-      .summary = "run one scenario with many seeds and show quantiles",
+      .summary = "run a scenario with many seeds or parameter values and report quantiles",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Runs a scenario with each seed of a range on each of its coordinations. With --grid it does so for\n"
-              "every combination of some settings, and shows a line for each. Ctrl-C keeps what has ended; with\n"
-              "--keep the same command goes on from there.\n\n"
-              "Expectations with \"over\": \"sweep\" are evaluated on all seeds together. A shard cannot pass them\n"
-              "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
-              "  kraftsim sweep scenarios/election_leader_killed.json --seeds 1-1000\n"
-              "  kraftsim sweep scenarios/demo.json --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
-              "  kraftsim sweep scenarios/crash_leader_60s_r3.json --seeds 1-100000 --jobs 2 --fail-fast\n"
-              "  kraftsim sweep scenarios/demo.json --html sweep.html   (every run a dot, to look around in)\n"
-              "  kraftsim sweep scenarios/demo.json --seeds 1-50 --table failovers > failovers.csv\n"
-              "  kraftsim sweep scenarios/demo.json --seeds 1-1600 --shard 3/16 --keep part-3.runs",
+      .help =
+          "Runs a scenario once for each seed in a range, in each of its metadata modes. With --grid, repeats\n"
+          "this for every combination of the given parameter values and prints one row per combination.\n\n"
+          "Ctrl-C reports the completed runs. If they were saved with --keep, the same command resumes the\n"
+          "sweep.\n\n"
+          "Expectations with \"over\": \"sweep\" are evaluated across all seeds. A single shard cannot pass them\n"
+          "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
+          "  kraftsim sweep election_leader_killed --seeds 1-1000\n"
+          "  kraftsim sweep demo --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
+          "  kraftsim sweep crash_leader_60s_r3 --seeds 1-100000 --jobs 2 --fail-fast\n"
+          "  kraftsim sweep demo --html sweep.html   # interactive report with one point per run\n"
+          "  kraftsim sweep demo --seeds 1-50 --table failovers > failovers.csv\n"
+          "  kraftsim sweep demo --seeds 1-1600 --shard 3/16 --keep part-3.runs",
       .options = sweep_options,
       .run = sweep_main,
   };

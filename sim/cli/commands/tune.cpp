@@ -17,20 +17,20 @@ namespace po = boost::program_options;
 double rate_of(const std::string& text) {
   if (const auto rate = scenario::false_failovers_per_hour(text)) return *rate;
   throw UsageError(
-      fmt::format("--false-failovers {}: write how many there may be, from 1/week to 60/hour: 1/day", text));
+      fmt::format("--false-failovers: expected a rate from 1/week to 60/hour, such as 1/day, got '{}'", text));
 }
 
 void tune_options(Options& options) {
   options.add_options()
-      ("false-failovers", po::value<std::string>()->value_name("1/day")->default_value("1/day"),
-       "how often a controller that lives may be replaced, from 1/week to 60/hour; the rarer, the longer it takes")
+      ("false-failovers", po::value<std::string>()->value_name("RATE")->default_value("1/day"),
+       "highest acceptable rate of false failovers, from 1/week to 60/hour; lower rates take longer to verify")
       ("metric", po::value<std::string>()->value_name("NAME")->default_value("controller_failover"),
-       "which settings move this one most? (kraftsim list metrics)")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "runs at a time");
-  add_coordination_option(options, "tune this one; by default the first that the scenario names");
+       "rank settings by their effect on this metric (see 'kraftsim list metrics')")
+      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
+  add_coordination_option(options, "metadata mode to tune (default: the scenario's first)");
   options.add_options()
       ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-       "change a value of the scenario; may be repeated");
+       "override a scenario value by JSON pointer; may be repeated");
   add_result_options(options, 2);
 }
 
@@ -41,7 +41,7 @@ int tune_main(const Arguments& arguments) {
   how.wanted_per_hour = rate_of(arguments["false-failovers"].as<std::string>());
   how.metric = measure::find_metric(arguments["metric"].as<std::string>());
   if (how.metric == nullptr) {
-    throw UsageError(fmt::format("--metric {}: there is none; see kraftsim list metrics",
+    throw UsageError(fmt::format("--metric: unknown metric '{}'; see kraftsim list metrics",
                                  arguments["metric"].as<std::string>()));
   }
   how.jobs = jobs(arguments);
@@ -74,16 +74,19 @@ int tune_main(const Arguments& arguments) {
 Command tune_command() {
   return {
       .name = "tune",
-      .summary = "the smallest time-outs that replace no controller that lives",
+      .summary = "find the lowest timeouts that meet a false-failover target",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Finds the smallest time-outs with which a controller that lives is replaced no more often than is\n"
-              "wanted, on the network and with the pauses of a scenario; its faults must go on to the end and kill\n"
-              "nobody. Shows what more patience costs when a controller dies, and which settings matter for that.\n"
-              "Exit code 4: no time-out of up to 30 s does.\n\n"
-              "  kraftsim tune scenarios/controllers_with_gc.json\n"
-              "  kraftsim tune scenarios/controllers_with_gc.json --false-failovers 1/week --format json",
+      .help =
+          "Finds the lowest timeouts at which false failovers (replacements of a healthy controller) stay\n"
+          "within a target rate, given the scenario's network and GC pauses. The scenario's faults must\n"
+          "continue until its end and must not kill any node.\n\n"
+          "Also shows how longer timeouts delay recovery from a real controller failure, and which settings\n"
+          "affect that most.\n\n"
+          "Exit code 4 means that no timeout of up to 30 s meets the target.\n\n"
+          "  kraftsim tune controllers_with_gc\n"
+          "  kraftsim tune controllers_with_gc --false-failovers 1/week --format json",
       .options = tune_options,
       .run = tune_main,
   };

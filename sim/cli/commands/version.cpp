@@ -32,13 +32,16 @@ int version_main(const Arguments& arguments) {
 Command version_command() {
   return {
       .name = "version",
-      .summary = "print version, commit and compiler",
+      .summary = "print the version, commit and compiler",
       .operands = "",
       .least = 0,
       .most = 0,
-      .help = "Prints version, commit and compiler.\n\n  kraftsim version --json",
+      .help =
+          "Prints the version, commit and compiler of this build.\n\n"
+          "  kraftsim version --json",
       .options = [](Options& options) {
-        options.add_options()("json", boost::program_options::bool_switch(), "one object, with the formats' versions");
+        options.add_options()("json", boost::program_options::bool_switch(),
+                              "print JSON, which adds the scenario format version and the random number generator");
       },
       .run = version_main,
   };

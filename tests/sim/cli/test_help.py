@@ -1,0 +1,120 @@
+"""Command groups, the layout of help and lists, the examples in help, and option aliases."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import pytest
+from cli_process import BIN, ROOT, kraftsim
+
+HELP = json.loads(kraftsim("help", "--json").stdout)
+COMMANDS = {command["name"]: command for group in HELP["groups"] for command in group["commands"]}
+TOPICS = re.findall(r"^  (\w+) ", COMMANDS["list"]["description"], re.MULTILINE)
+MAX_WIDTH = 120
+
+
+def examples(name: str) -> list[list[str]]:
+    """The arguments of each kraftsim command among the examples, without redirections and comments."""
+    lines = COMMANDS[name]["examples"].replace("\\\n", " ").splitlines()
+    commands = [shlex.split(line.split(" > ")[0], comments=True) for line in lines]
+    return [words[1:] for words in commands if words[:1] == ["kraftsim"]]
+
+
+def result(*arguments: str) -> Any:
+    done = kraftsim(*arguments, "--format", "json", "--jobs", "1")
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
+
+
+def test_every_command_is_in_exactly_one_group() -> None:
+    assert [group["title"] for group in HELP["groups"]] == ["Simulate", "Analyse", "Test", "Real clusters", "Reference"]
+    grouped = [command["name"] for group in HELP["groups"] for command in group["commands"]]
+    declared = re.findall(r"Command (\w+)_command\(\);", (ROOT / "sim/cli/command.hpp").read_text())
+    assert sorted(grouped) == sorted([*declared, "help"])
+    assert re.findall(r"^  ([a-z]+)  ", kraftsim("help").stdout, re.MULTILINE) == grouped
+
+
+def test_every_exit_code_is_described() -> None:
+    declared = re.findall(r"= (\d+),", (ROOT / "sim/cli/exit_code.hpp").read_text())
+    assert [code["code"] for code in HELP["exit_codes"]] == [int(code) for code in declared]
+
+
+def test_overview_fits_100_columns() -> None:
+    assert max(map(len, kraftsim("help").stdout.splitlines())) <= 100
+
+
+@pytest.mark.parametrize("name", COMMANDS)
+def test_help_wraps_between_words(name: str) -> None:
+    text = kraftsim("help", name).stdout
+    assert [line for line in text.splitlines() if len(line) > MAX_WIDTH or line != line.rstrip()] == []
+    for option in COMMANDS[name]["options"]:
+        assert option["description"]
+        assert option["description"] in " ".join(text.split())
+
+
+def test_help_names_every_list_topic() -> None:
+    available = kraftsim("list", "no_such_topic").stderr.splitlines()[1].partition(": ")[2]
+    assert sorted(TOPICS) == sorted(available.split(", "))
+
+
+@pytest.mark.parametrize("topic", TOPICS)
+def test_lists_wrap_between_words(topic: str) -> None:
+    text = kraftsim("list", topic).stdout
+    assert [line for line in text.splitlines() if len(line) > MAX_WIDTH or line != line.rstrip()] == []
+    unwrapped = " ".join(text.split())
+    for row in json.loads(kraftsim("list", topic, "--format", "json").stdout):
+        if topic == "profiles":
+            del row["source"]  # only in JSON
+        assert [value for value in row.values() if " ".join(value.split()) not in unwrapped] == []
+
+
+@pytest.mark.parametrize("name", COMMANDS)
+def test_examples_work_outside_a_checkout(name: str, tmp_path: Path) -> None:
+    assert not re.search(r"\b(scenarios|tests|tools|build|docs|bench)/", COMMANDS[name]["examples"])
+    assert name in [arguments[0] for arguments in examples(name)]
+    for arguments in examples(name):
+        # With --help, options and their values are still validated, but nothing is run.
+        done = subprocess.run([BIN, *arguments, "--help"], cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        scenario = arguments[1:2] if COMMANDS[arguments[0]]["usage"].split()[2].startswith("FILE") else []
+        if scenario and "." not in scenario[0]:
+            assert (ROOT / "scenarios" / f"{scenario[0]}.json").exists()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "name", "alias", "value"),
+    [
+        ("explain election_leader_killed", "--reruns", "--lucks", "2"),
+        ("explain election_leader_killed --reruns 1", "--what", "--event", "controller_lost"),
+        ("compare election_leader_killed --seeds 1-2", "--design", "--variant", "/cluster/controllers/count=5"),
+        ("compare election_leader_killed --seeds 1-2 --set /duration=30s", "--find", "--effect-size", "50%"),
+    ],
+)
+def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, value: str) -> None:
+    words = [*arguments.split(), "--coordination", "kraft"]
+    assert result(*words, name, value) == result(*words, alias, value)
+
+
+def test_save_is_an_alias_of_keep(tmp_path: Path) -> None:
+    for option in ("keep", "save"):
+        result("sweep", "election_leader_killed", "--seeds", "1", f"--{option}", str(tmp_path / option))
+    assert (tmp_path / "keep").read_text() == (tmp_path / "save").read_text()
+
+
+def test_an_option_and_its_alias_count_as_a_repetition() -> None:
+    assert kraftsim("explain", "demo", "--reruns", "1", "--lucks", "2").returncode == 2
+
+
+def test_json_help_takes_no_command() -> None:
+    assert kraftsim("help", "run", "--json").returncode == 2
+
+
+def test_sweep_and_merge_accept_verbose(tmp_path: Path) -> None:
+    saved = tmp_path / "saved.runs"
+    for command in (["sweep", "election_leader_killed", "--seeds", "1", "--keep", str(saved)], ["merge", str(saved)]):
+        assert len(kraftsim(*command, "--verbose").stdout) > len(kraftsim(*command).stdout) > 0
