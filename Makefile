@@ -2,78 +2,78 @@
 .DEFAULT_GOAL := help
 .PHONY: help demo test test-all lint nightly trained bench figures coverage fuzz campaign try mutants determinism web docs documents sanitize format clean
 
-help: ## this list
+help: ## list these targets
 	@echo "kraftsim: a deterministic simulator of Kafka's control plane. Start with 'make demo', then 'make test'."
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-	@echo "Builds live in build/<preset> ('cmake --list-presets'); the command is build/release/sim/cli/kraftsim."
+	@echo "Builds are in build/<preset> (see 'cmake --list-presets'). The CLI is build/release/sim/cli/kraftsim."
 
-demo: ## build the command and compare KRaft with ZooKeeper over 200 seeds
+demo: ## build the CLI and compare KRaft with ZooKeeper over 200 seeds
 	@tools/setup build
 	@tools/build release kraftsim
 	@tools/demo
 
-test: ## the quick tests, C++ and Python
+test: ## run the quick C++ and Python tests
 	@tools/test
 	@$(if $(filter 1,$(WHOLE)),tools/test long)
 
-test-all: ## the quick tests, then the long ones: real Kafka, linters, WebAssembly, figures, documents
+test-all: ## run the quick and the long tests (real Kafka, linters, WebAssembly, validation, documentation)
 	@$(MAKE) --no-print-directory test WHOLE=1
 
-lint: ## clang-format, clang-tidy, ruff, shellcheck and mypy on the files that are not exempt
+lint: ## run clang-format, clang-tidy, ruff, shellcheck and mypy on files that are not exempt
 	@tools/setup lint
 	@tools/python tools/lint
 
-nightly: ## sanitizers, fuzzers, all mutants, long swarms; PARTS="fuzzers swarms" selects some
+nightly: ## run sanitizers, fuzzers, all mutants and long swarms; select with PARTS="fuzzers swarms"
 	@tools/nightly $(PARTS)
 
-trained: ## the fastest build of the command, build/trained/sim/cli/kraftsim: for long sweeps and swarms
+trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, for long sweeps and swarms
 	@tools/setup build
 	@tools/trained kraftsim
 
-bench: ## the speed of the engine, the full stack, sweeps and clusters of 2,000,000 partitions, beside yardstick or target
+bench: ## benchmark the engine, the full stack, sweeps and 2,000,000-partition clusters
 	@tools/setup
 	@tools/bench
 
-figures: ## published and measured results reproduced: ours beside theirs; pictures in build/figures
+figures: ## compare simulated results with published and measured ones; plots go to build/figures
 	@tools/setup
 	@tools/build release kraftsim
 	@/usr/bin/python3 tools/validation/figures
 
-coverage: ## run the C++ tests with coverage on; fails below 90 % of the lines of core/
+coverage: ## measure C++ test coverage; fails below 90% line coverage of core/
 	@tools/setup
 	@tools/coverage
 
-fuzz: ## fuzz every reader of foreign bytes; TIME=600 seconds each
+fuzz: ## fuzz every parser of external input, for TIME=600 seconds each
 	@tools/setup
 	@tools/fuzz
 
-campaign: ## look for a broken invariant: SEEDS=100000 runs of each crash_*, election_* and partition_* scenario; JOBS=2
+campaign: ## check invariants in SEEDS=100000 runs of each crash_*, election_* and partition_* scenario; JOBS=2
 	@tools/setup
 	@tools/build release kraftsim
 	@tools/validation/campaign --seeds $(or $(SEEDS),100000) --jobs $(or $(JOBS),2)
 
-try: ## after a change of the protocol: build, hunt for TIME=60 seconds, end with a named failure and a minimal scenario
+try: ## after a protocol change: build, search for violations for TIME=60 seconds, shrink the first
 	@tools/setup
 	@tools/try $(or $(TIME),60)
 
-mutants: ## plant each known bug and hunt it; rewrites docs/mutants.md. SAMPLE=2 takes two, chosen by the commit
+mutants: ## run mutation testing and update docs/mutants.md; SAMPLE=2 only tests two, chosen by commit hash
 	@tools/setup
 	@tools/validation/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
 
-determinism: ## compare digests between g++ -O3, g++ -O0 and clang -O2, twice each, and through forks
+determinism: ## compare digests across g++ -O3, g++ -O0 and clang -O2, repeated runs and forks
 	@tools/setup
 	@tools/validation/determinism
 
-web: ## the playground, a page that holds the simulator: build/web; SERVE=1 hands it out on http://127.0.0.1:8000
+web: ## build the browser playground in build/web; SERVE=1 serves it on http://127.0.0.1:8000
 	@tools/web $(if $(SERVE),--serve)
 
-docs: ## the documentation as pages: build/docs/index.html
+docs: ## build the HTML manual, build/docs/index.html
 	@tools/setup
 	@tools/build ci _core
 	@PYTHONPATH=build/ci/python /usr/bin/python3 -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
 	@echo "docs: build/docs/index.html"
 
-documents: ## run what README.md and docs/ show, write what it prints below it, and draw the demo's picture
+documents: ## run the examples in README.md and docs/, and update their output and the demo plot
 	@tools/setup
 	@tools/build ci kraftsim _core
 	@KRAFTSIM_BIN=build/ci/sim/cli/kraftsim PYTHONPATH=build/ci/python /usr/bin/python3 tools/documents

@@ -1,10 +1,10 @@
-"""A property test that drives a cluster: Hypothesis invents what goes wrong and when, and shrinks what breaks it.
+"""A stateful property test: Hypothesis chooses which faults to inject and when, and shrinks any failing sequence.
 
     pytest test_cluster_machine.py
 
-The cluster is a simulated Kafka with three controllers and two brokers. No step may break one of KRaft's promises. When
-there is no active controller, there must be one again within 30 s. If a step breaks something, Hypothesis prints the
-shortest list of steps that still does, and the test prints a command that makes the same run.
+The simulated Kafka cluster has three controllers and two brokers. No step may violate a KRaft invariant, and whenever
+there is no active controller, a new one must be elected within 30 s. On a failure, Hypothesis prints the shortest
+failing sequence of steps, and the test prints a command that reproduces the run.
 """
 import hypothesis.strategies as st
 from hypothesis import settings
@@ -15,7 +15,7 @@ import kraftsim
 SCENARIO = {
     "version": 1,
     "name": "cluster_machine",
-    "description": "Clients create topics while a test decides what goes wrong.",
+    "description": "Clients create topics while the test injects faults.",
     "duration": "5m",
     "coordination": ["kraft"],
     "cluster": {"controllers": {"count": 3}, "brokers": {"count": 2},
@@ -53,7 +53,7 @@ class Cluster(RuleBasedStateMachine):
     @rule()
     def wait_for_a_controller(self):
         self.sim.run_until(lambda sim: sim.active_controller is not None, most="30s")
-        assert self.sim.active_controller, "nobody took over within 30 s"
+        assert self.sim.active_controller, "no active controller within 30 s"
 
     @invariant()
     def every_promise_is_kept(self):

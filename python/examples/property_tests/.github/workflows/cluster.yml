@@ -1,4 +1,4 @@
-# Simulates the cluster. Each commit is tried with a thousand seeds of its own, divided among four jobs.
+# Simulates the cluster. Each commit is tested with 1,000 seeds derived from its hash, sharded across four jobs.
 name: cluster
 on: [push, pull_request]
 
@@ -24,16 +24,16 @@ jobs:
           g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
           libyaml-cpp-dev libmbedtls-dev
       - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
-      - uses: actions/cache@v4  # with it, Hypothesis begins with what failed before
+      - uses: actions/cache@v4  # lets Hypothesis retry earlier failures first
         with:
           path: .hypothesis
           key: hypothesis-${{ matrix.part }}-${{ github.run_id }}
           restore-keys: hypothesis-${{ matrix.part }}-
-      # Hypothesis' own profile for CI would draw the same examples every time.
+      # Hypothesis's CI profile would generate the same examples in every run.
       - run: >-
           pytest --kraftsim-seeds commit:1000 --kraftsim-shard ${{ matrix.part }}/4
           --hypothesis-profile default --junitxml report.xml
-      - uses: actions/upload-artifact@v4  # for each failure, a small scenario and what happens in it
+      - uses: actions/upload-artifact@v4  # a shrunk scenario and a report for each failure
         if: failure()
         with:
           name: kraftsim-${{ matrix.part }}
