@@ -29,12 +29,12 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
       static_cast<const migration::MigrationCluster&>(plane).quorums() > 1) {
     return BrokenAssumption{
         Reason::kStaleMigrationZnode,
-        "unrecoverable by design: the roll-back left /migration behind, and the new quorum took it for its own"};
+        "unrecoverable by design: the rollback did not delete /migration, and the new quorum reused the stale znode"};
   }
   if (const std::vector<cluster::NodeId> misled = plane.misled(); !misled.empty()) {
     return BrokenAssumption{Reason::kUndetectedCorruption,
                             "unrecoverable by design: " + cluster::names(misled, spec.coordination) +
-                                " took for whole what was damaged on " +
+                                " did not detect corruption on " +
                                 (misled.size() == 1 ? "its disk" : "their disks")};
   }
   std::vector<cluster::NodeId> forgetful = plane.forgetful();
@@ -52,8 +52,8 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
   if (forgetful.size() < shared) return std::nullopt;
   return BrokenAssumption{Reason::kSyncedWritesLost,
                           "unrecoverable by design: of " + std::to_string(voters) + " voters, " +
-                              cluster::names(forgetful, spec.coordination) + " lost what " +
-                              (forgetful.size() == 1 ? "its disk" : "their disks") + " had called durable"};
+                              cluster::names(forgetful, spec.coordination) + " lost synced writes on " +
+                              (forgetful.size() == 1 ? "its disk" : "their disks")};
 }
 
 }  // namespace kraftsim::check

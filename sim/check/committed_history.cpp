@@ -58,9 +58,9 @@ Broken CommittedHistory::compare_start(const NodeView& node) const {
       batches_[next - 1]->epoch == start.epoch) {
     return {};
   }
-  return "n" + line(node.id) + "'s log starts after a snapshot of what ends at " + line(start) +
-         "; committed is up to " + line(end()) +
-         (next > 0 ? ", there with " + line(*batches_[next - 1], 1) : std::string());
+  return "n" + line(node.id) + "'s log starts after a snapshot that ends at " + line(start) +
+         "; the committed log ends at " + line(end()) +
+         (next > 0 ? " and at that offset has " + line(*batches_[next - 1], 1) : std::string());
 }
 
 /// Of the first batch that begins at or after `offset`.

@@ -17,12 +17,13 @@ namespace kraftsim::check {
 
 class DataPromises {
  public:
-  static constexpr Card kAcknowledged{"AcknowledgedIsKept",
-                                      "What is acknowledged with acks=all is in every later leader's log.",
-                                      "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory};
-  static constexpr Card kRead{"ReadIsKept", "What a consumer has read is in every later leader's log.",
+  static constexpr Card kAcknowledged{
+      "AcknowledgedIsKept", "A record acknowledged with acks=all is in the log of every later partition leader.",
+      "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory};
+  static constexpr Card kRead{"ReadIsKept",
+                              "A record that a consumer has read is in the log of every later partition leader.",
                               "Apache Kafka documentation, Replication", PromiseKind::kHistory};
-  static constexpr Card kOneLeader{"OneLeaderInAnEpoch", "In one epoch of a partition no two brokers lead it.",
+  static constexpr Card kOneLeader{"OneLeaderInAnEpoch", "A partition has at most one leader in each leader epoch.",
                                    "KIP-101", PromiseKind::kHistory};
 
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact) {
@@ -36,13 +37,13 @@ class DataPromises {
     if (lost.disks_forgot || lost.acks == cluster::Acks::kLeader) return std::nullopt;
     return Violation{
         lost.acks ? kAcknowledged.name : kRead.name,
-        fmt::format("{} records of partition {} are gone with its old leader", lost.records, lost.partition)};
+        fmt::format("{} records of partition {} were lost in a leader change", lost.records, lost.partition)};
   }
   std::optional<Violation> judge(const cluster::PartitionLed& led) {
     const auto [first, fresh] = leaders_.try_emplace({led.partition, led.epoch}, led.broker);
     if (fresh || first->second == led.broker) return std::nullopt;
-    return Violation{kOneLeader.name, fmt::format("n{} and n{} lead partition {} in epoch {}", first->second.value(),
-                                                  led.broker.value(), led.partition, led.epoch)};
+    return Violation{kOneLeader.name, fmt::format("n{} and n{} both lead partition {} in epoch {}",
+                                                  first->second.value(), led.broker.value(), led.partition, led.epoch)};
   }
 
   std::map<std::pair<std::int32_t, std::int64_t>, NodeId> leaders_;  // by partition and epoch

@@ -14,7 +14,7 @@ namespace kraftsim::check::ensemble {
 
 class OneEnsembleLeader {
  public:
-  static constexpr Card kCard{"OneEnsembleLeader", "In one epoch of a ZooKeeper ensemble no two servers lead.",
+  static constexpr Card kCard{"OneEnsembleLeader", "A ZooKeeper ensemble has at most one leader in each epoch.",
                               "Zab (Junqueira, Reed, Serafini 2011), primary order", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -22,7 +22,7 @@ class OneEnsembleLeader {
     if (server == nullptr || !server->is_leader()) return {};
     const auto [first, fresh] = leaders_.try_emplace(server->epoch(), step.node);
     if (fresh || first->second == step.node) return {};
-    return fmt::format("n{} and n{} lead epoch {}", first->second.value(), step.node.value(), server->epoch());
+    return fmt::format("n{} and n{} both lead epoch {}", first->second.value(), step.node.value(), server->epoch());
   }
 
  private:
@@ -33,7 +33,7 @@ class OneEnsembleLeader {
 class SameTransactions {
  public:
   static constexpr Card kCard{"SameTransactions",
-                              "Every ZooKeeper server applies the committed transactions, all of them and in order.",
+                              "Every ZooKeeper server applies all committed transactions, in order.",
                               "Zab (Junqueira, Reed, Serafini 2011), total order", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -45,8 +45,8 @@ class SameTransactions {
     if (applied.size() < seen) seen = 0;  // it has started anew
     for (; seen < applied.size(); ++seen) {
       if (seen < history_.size() && applied[seen].get() == history_[seen].get()) continue;
-      return fmt::format("n{} applies {} as number {}, which is {}", step.node.value(), line(*applied[seen]), seen,
-                         seen < history_.size() ? line(*history_[seen]) : "not committed");
+      return fmt::format("n{} applies {} at position {}, but that transaction is {}", step.node.value(),
+                         line(*applied[seen]), seen, seen < history_.size() ? line(*history_[seen]) : "not committed");
     }
     return {};
   }
@@ -78,9 +78,10 @@ class LeaderHasCommitted {
 
 class MajorityHasCommitted {
  public:
-  static constexpr Card kCard{"MajorityHasCommitted",
-                              "What a ZooKeeper leader commits is on the disks of a majority.",
-                              "Zab (Junqueira, Reed, Serafini 2011)", kDelta};
+  static constexpr Card kCard{
+      "MajorityHasCommitted",
+      "Every transaction that a ZooKeeper leader commits is on the disks of a majority of servers.",
+      "Zab (Junqueira, Reed, Serafini 2011)", kDelta};
 
   [[nodiscard]] static Broken check(const Step& step) {
     if (step.committed().empty()) return {};
@@ -92,7 +93,7 @@ class MajorityHasCommitted {
       return found != durable.end() && found->get() == last.get();
     });
     if (2 * holders > std::ssize(servers)) return {};
-    return fmt::format("{} is on {} of {} disks", line(*last), holders, servers.size());
+    return fmt::format("{} is on only {} of {} disks", line(*last), holders, servers.size());
   }
 };
 

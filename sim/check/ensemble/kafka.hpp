@@ -26,7 +26,7 @@ namespace kraftsim::check::ensemble {
 
 class OneControllerAnEpoch {
  public:
-  static constexpr Card kCard{"OneControllerAnEpoch", "In one controller epoch no two brokers are the controller.",
+  static constexpr Card kCard{"OneControllerAnEpoch", "At most one broker is the controller in each controller epoch.",
                               "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -35,7 +35,7 @@ class OneControllerAnEpoch {
     if (!controller.is_active()) return {};
     const auto [first, fresh] = controllers_.try_emplace(controller.epoch(), step.node);
     if (fresh || first->second == step.node) return {};
-    return fmt::format("n{} and n{} are the controller of epoch {}", first->second.value(), step.node.value(),
+    return fmt::format("n{} and n{} are both the controller in epoch {}", first->second.value(), step.node.value(),
                        controller.epoch());
   }
 
@@ -45,9 +45,10 @@ class OneControllerAnEpoch {
 
 class OldControllersWriteNothing {
  public:
-  static constexpr Card kCard{"OldControllersWriteNothing",
-                              "Once a controller has been elected, its predecessors change no partition any more.",
-                              "KAFKA-6082", kDelta};
+  static constexpr Card kCard{
+      "OldControllersWriteNothing",
+      "Once a controller has been elected, earlier controllers cannot change any partition's state.", "KAFKA-6082",
+      kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
     for (const CommittedTxn& committed : step.committed()) {
@@ -63,7 +64,7 @@ class OldControllersWriteNothing {
         if (path.kind != Path::Kind::kPartitionState) continue;
         const std::int64_t written_in = zookeeper::as<zookeeper::PartitionState>(data).controller_epoch;
         if (kraft_epoch_ >= 0 ? written_in == kraft_epoch_ : written_in >= epoch_) continue;
-        return fmt::format("{} is written in epoch {}, after epoch {} has begun", line(path), written_in,
+        return fmt::format("{} was written in epoch {} after epoch {} began", line(path), written_in,
                            kraft_epoch_ >= 0 ? kraft_epoch_ : epoch_);
       }
     }
@@ -77,9 +78,10 @@ class OldControllersWriteNothing {
 
 class PartitionStatesSound {
  public:
-  static constexpr Card kCard{"PartitionStatesSound",
-                              "By ZooKeeper, a partition's leader is in its ISR, and its leader epoch never falls.",
-                              "PartitionStateMachine; ReplicaStateMachine", kDelta};
+  static constexpr Card kCard{
+      "PartitionStatesSound",
+      "In the state stored in ZooKeeper, a partition's leader is in its ISR and its leader epoch never decreases.",
+      "PartitionStateMachine; ReplicaStateMachine", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
     for (const CommittedTxn& committed : step.committed()) {
@@ -93,11 +95,11 @@ class PartitionStatesSound {
         const auto& state = zookeeper::as<zookeeper::PartitionState>(data);
         const bool led = state.leader != zookeeper::kNoLeader;
         if (led && std::ranges::count(state.isr, state.leader) != 1) {
-          return fmt::format("{} is led by n{}, which is not in sync", line(path), state.leader.value());
+          return fmt::format("{} is led by n{}, which is not in the ISR", line(path), state.leader.value());
         }
         std::int32_t& epoch = epochs_[path];
         if (state.leader_epoch < epoch) {
-          return fmt::format("{} falls back from leader epoch {} to {}", line(path), epoch, state.leader_epoch);
+          return fmt::format("the leader epoch of {} decreased from {} to {}", line(path), epoch, state.leader_epoch);
         }
         epoch = state.leader_epoch;
       }

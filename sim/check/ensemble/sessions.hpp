@@ -16,7 +16,7 @@ namespace kraftsim::check::ensemble {
 class EphemeralsLiveAsSessions {
  public:
   static constexpr Card kCard{"EphemeralsLiveAsSessions",
-                              "An ephemeral znode exists as long as the session that made it, and no longer.",
+                              "An ephemeral znode exists for exactly as long as the session that created it.",
                               "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -51,7 +51,8 @@ class EphemeralsLiveAsSessions {
       for (const Path& path : paths) {
         const zookeeper::Znode* znode = tree.find(path);
         const bool is_there = znode != nullptr && znode->owner == session;
-        if (is_there != lives) return line(path) + (lives ? " is gone before its session" : " outlives its session");
+        if (is_there != lives)
+          return line(path) + (lives ? " was deleted before its session ended" : " outlives its session");
       }
       it = lives ? std::next(it) : own_.erase(it);
     }
@@ -66,7 +67,7 @@ class SessionsExpireOfSilence {
  public:
   static constexpr Card kCard{
       "SessionsExpireOfSilence",
-      "A session expires only when the ensemble's leader has heard nothing of it for its whole time-out.",
+      "A session expires only after the ensemble leader has seen no activity from it for the full session timeout.",
       "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -86,7 +87,7 @@ class SessionsExpireOfSilence {
         const auto heard = heard_.find(session);
         const Time last = heard == heard_.end() ? began_ : heard->second;
         if (now - last >= timeout) continue;
-        return fmt::format("session {:x} of {} expires {} after its last sign of life", session.value(),
+        return fmt::format("session {:x} with timeout {} expired {} after its last activity", session.value(),
                            kraft::line(timeout), kraft::line(now - last));
       }
       listen(step, *server, now);
@@ -127,9 +128,10 @@ class SessionsExpireOfSilence {
 
 class ClientsNeverGoBack {
  public:
-  static constexpr Card kCard{"ClientsNeverGoBack",
-                              "A client of ZooKeeper that has seen a state never gets an answer from an earlier one.",
-                              "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta};
+  static constexpr Card kCard{
+      "ClientsNeverGoBack",
+      "A ZooKeeper client never receives a response from a state older than one it has already seen.",
+      "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta};
 
   [[nodiscard]] Broken check(const Step& step) {
     for (const auto* response : step.heard<zookeeper::ConnectResponse>()) {
@@ -139,7 +141,7 @@ class ClientsNeverGoBack {
       Seen& seen = clients_[client(step.node, reply->socket)];
       if (seen.socket != reply->socket) continue;  // it has left that server
       if (reply->zxid < seen.last) {
-        return fmt::format("n{} is answered from {} and has seen {}", step.node.value(), show(reply->zxid),
+        return fmt::format("n{} received a response at zxid {} after seeing {}", step.node.value(), show(reply->zxid),
                            show(seen.last));
       }
       seen.last = reply->zxid;

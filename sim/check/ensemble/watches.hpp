@@ -15,7 +15,7 @@ namespace kraftsim::check::ensemble {
 /// Follows every watch from the answer that sets it to its event, for itself and for the next one.
 class WatchesFireOnce {
  public:
-  static constexpr Card kCard{"WatchesFireOnce", "A watch fires once for each time that it is set.",
+  static constexpr Card kCard{"WatchesFireOnce", "A watch fires once each time it is set.",
                               "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta};
   using Set = std::map<ConnectionKey, std::uint64_t>;  // who watches, and since which step
 
@@ -40,7 +40,8 @@ class WatchesFireOnce {
       if (event == nullptr) continue;
       const auto watch = set.find(event->watch);
       if (watch == set.end() || watch->second.erase({told.to, event->socket}) == 0) {
-        return fmt::format("n{} hears of {} without a watch on it", told.to.value(), line(event->watch.path));
+        return fmt::format("n{} was notified about {} without having a watch on it", told.to.value(),
+                           line(event->watch.path));
       }
     }
     return {};
@@ -70,7 +71,7 @@ class WatchesFireOnce {
 class WatchesMissNothing {
  public:
   static constexpr Card kCard{"WatchesMissNothing",
-                              "Whoever watches a znode hears that it has changed before it can read the change.",
+                              "A client that watches a znode receives the watch event before it can read the change.",
                               "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta};
 
   [[nodiscard]] Broken check(const Step& step, WatchesFireOnce& watches) {

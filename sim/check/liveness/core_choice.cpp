@@ -32,18 +32,18 @@ Coordinators::iterator find_leader(Coordinators& among) {
 }
 
 std::string why_nobody(const std::vector<Candidate>& all, const Coordinators& sound) {
-  if (sound.empty()) return "no controller has a sound disk";
+  if (sound.empty()) return "no controller has an intact disk";
   const Candidate& last = *std::ranges::max_element(all, [](const auto& a, const auto& b) { return is_ahead(b, a); });
   const auto voters = static_cast<std::size_t>(
       std::ranges::count_if(sound, [&](const Candidate* each) { return last.voters.contains(each->key); }));
   if (voters < majority_size(last.voters)) {
     return "only " + std::to_string(voters) + " of " + std::to_string(last.voters.size()) +
-           " voters have a sound disk, and " + std::to_string(majority_size(last.voters)) + " are needed";
+           " voters have an intact disk, and " + std::to_string(majority_size(last.voters)) + " are needed";
   }
   if (std::ranges::none_of(sound, [](const Candidate* each) { return each->holds_committed; })) {
-    return "no voter's sound disk holds every committed record";
+    return "no voter with an intact disk has every committed record";
   }
-  return "nobody who holds every committed record would be elected by a majority of the voters in its log";
+  return "no node that has every committed record can win a majority of the voter set in its log";
 }
 
 }  // namespace

@@ -13,14 +13,18 @@ using kraft::Duration;
 using kraft_host::Host;
 using kraft_host::KraftCluster;
 
-constexpr Card kLeaderElected{"LeaderElected", "A healed majority elects a leader in bounded time.",
+constexpr Card kLeaderElected{"LeaderElected",
+                              "After faults are healed, a connected majority elects a leader in bounded time.",
                               "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness};
-constexpr Card kCommitsResume{"CommitsResume", "The leader of a healed majority commits in bounded time.",
+constexpr Card kCommitsResume{"CommitsResume",
+                              "After faults are healed, the leader of a connected majority commits in bounded time.",
                               "Raft §5.3; KIP-595", PromiseKind::kLiveness};
-constexpr Card kConverges{"Converges", "Everybody in the healed core follows that leader and has its high watermark.",
-                          "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness};
-constexpr Card kBrokersServed{"BrokersServed", "Brokers in the healed core run, unfenced, with that leader.",
-                              "KIP-631", PromiseKind::kLiveness};
+constexpr Card kConverges{
+    "Converges", "Every node in the healed part of the cluster follows that leader and reaches its high watermark.",
+    "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness};
+constexpr Card kBrokersServed{
+    "BrokersServed", "Every broker in the healed part of the cluster is running and unfenced under that leader.",
+    "KIP-631", PromiseKind::kLiveness};
 
 constexpr int kRounds = 20;
 
@@ -142,7 +146,7 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
 
 bool Liveness::look(const KraftCluster& cluster) {
   const Host* leader = newest_leader(cluster, core_);
-  if (leader == nullptr) return lacks(kLeaderElected, "nobody leads");
+  if (leader == nullptr) return lacks(kLeaderElected, "the quorum has no leader");
   const kraft::raft::Replica& led = *leader->replica();
   if (led.epoch() != epoch_) target_.reset();
   epoch_ = led.epoch();

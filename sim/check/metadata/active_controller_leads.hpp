@@ -11,10 +11,10 @@ namespace kraftsim::check {
 
 class ActiveControllerLeads {
  public:
-  static constexpr Card kCard{
-      "ActiveControllerLeads",
-      "Who acts as controller leads, has applied its epoch's start, and decides on all it wrote.",
-      "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, kOfOneProcess};
+  static constexpr Card kCard{"ActiveControllerLeads",
+                              "The active controller is the Raft leader, has applied the first record of its epoch, "
+                              "and bases its decisions on every record that it has written.",
+                              "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt =
       about::kProcess | about::kStanding | about::kImage | about::kActive | about::kWriting;
 
@@ -24,15 +24,15 @@ class ActiveControllerLeads {
     if (!now.up || !now.active || now.writing || !now.settled) return {};
     std::string but;
     if (now.role != kraft::raft::Role::kLeader) {
-      but = " and is " + line(now.role);
+      but = " but its Raft role is " + line(now.role);
     } else if (now.image_end <= now.epoch_start) {
-      but = ", which starts at " + line(now.epoch_start) + ", with an image of " + line(now.image_end);
+      but = ", which starts at " + line(now.epoch_start) + ", but its image ends at " + line(now.image_end);
     } else if (now.ahead_end != now.next_append) {
-      but = " on a state as of " + line(now.ahead_end) + " where its next record is " + line(now.next_append);
+      but = " with state as of offset " + line(now.ahead_end) + ", but its next record is at " + line(now.next_append);
     } else {
       return {};
     }
-    return "n" + line(now.id) + " acts as controller of epoch " + line(now.epoch) + but;
+    return "n" + line(now.id) + " is the active controller in epoch " + line(now.epoch) + but;
   }
 };
 

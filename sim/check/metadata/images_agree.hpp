@@ -19,7 +19,8 @@ namespace kraftsim::check {
 class ImagesAgree {
  public:
   static constexpr Card kCard{
-      "ImagesAgree", "Images of the metadata at one offset are the same on every node, and of committed records only.",
+      "ImagesAgree",
+      "Metadata images at the same offset are identical on all nodes and contain only committed records.",
       "Raft §5.4.3; KAFKA-14618", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kImage;
 
@@ -31,11 +32,11 @@ class ImagesAgree {
     seen.committed = std::max(seen.committed, now.high_watermark.value_or(Offset(0)));
     if (now.image_end == Offset(0) || (same_process(step) && now.image_end == step.before->image_end)) return {};
     if (now.image_end > seen.committed) {
-      return "n" + line(now.id) + " applied up to " + line(now.image_end) + ", of which " + line(seen.committed) +
-             " is committed";
+      return "n" + line(now.id) + " applied up to " + line(now.image_end) + ", but the committed log ends at " +
+             line(seen.committed);
     }
     if (now.image_end < seen.end) {
-      return "n" + line(now.id) + "'s image went back from " + line(seen.end) + " to " + line(now.image_end);
+      return "n" + line(now.id) + "'s image regressed from " + line(seen.end) + " to " + line(now.image_end);
     }
     std::uint64_t replayed = seen.history;
     for (const auto& batch : history.between(seen.end, now.image_end)) {
@@ -43,12 +44,13 @@ class ImagesAgree {
     }
     const bool loaded = now.image_history != replayed;
     if (loaded && (now.snapshot == nullptr || now.snapshot->is_bootstrap())) {
-      return "n" + line(now.id) + "'s image at " + line(now.image_end) + " came about otherwise than the log says";
+      return "n" + line(now.id) + "'s image at " + line(now.image_end) + " was not built from the records in the log";
     }
     if (loaded || !seen.proven) {
       const kraft::metadata::Image* known = find(now.image_end);
       if (known != nullptr && !(*known == *now.image)) {
-        return "n" + line(now.id) + "'s image at " + line(now.image_end) + " is not what others have there";
+        return "n" + line(now.id) + "'s image at " + line(now.image_end) +
+               " differs from other nodes' images at that offset";
       }
       seen.proven = known != nullptr;
     }

@@ -57,7 +57,9 @@ std::string story(const std::vector<Call>& calls) {
     text += text.empty() ? "" : ", ";
     text += call.kind == Kind::kCreateTopic ? "create" : "delete";
     text += " called at " + kraft::line(call.called);
-    text += call.outcome == Outcome::kDone ? " done" : call.outcome == Outcome::kWasSo ? " was so" : " unknown";
+    text += call.outcome == Outcome::kDone    ? " succeeded"
+            : call.outcome == Outcome::kWasSo ? " already in that state"
+                                              : " outcome unknown";
     if (call.answered != kraft::kNever) text += " at " + kraft::line(call.answered);
   }
   return text;
@@ -110,7 +112,8 @@ std::optional<Violation> ClientHistory::settle(const CommittedHistory& committed
       }
       return Violation{kAcknowledged.name, std::string(owed.created ? "the creation" : "the deletion") + " of " +
                                                topic.name + " was acknowledged when the committed log ended at " +
-                                               line(owed.end) + "; it ends at " + line(committed.end()) + " without"};
+                                               line(owed.end) + "; the log now ends at " + line(committed.end()) +
+                                               " and does not contain it"};
     }
     owed_.erase(owed_.begin() + static_cast<std::ptrdiff_t>(i));
   }
@@ -130,8 +133,9 @@ std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed)
     bool explained = false;
     for (int more = 0; more <= unseen && !explained; ++more) explained = is_linearizable(topic.calls, changes + more);
     if (explained) continue;
-    return Violation{kLinearizable.name, name + " was created and removed " + std::to_string(changes) +
-                                             " times in sum, which no order explains of: " + story(topic.calls)};
+    return Violation{kLinearizable.name,
+                     name + " was created or deleted " + std::to_string(changes) +
+                         " times in total, which matches no ordering of these calls: " + story(topic.calls)};
   }
   return {};
 }

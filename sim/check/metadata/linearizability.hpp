@@ -42,10 +42,10 @@ struct Call {
 class ClientHistory {
  public:
   static constexpr Card kAcknowledged{"AcknowledgedIsCommitted",
-                                      "A write that a client was told of is in the committed log.", "Raft §8; KIP-631",
-                                      PromiseKind::kHistory};
+                                      "Every metadata write that was acknowledged to a client is in the committed log.",
+                                      "Raft §8; KIP-631", PromiseKind::kHistory};
   static constexpr Card kLinearizable{"MetadataLinearizable",
-                                      "Clients' creations and deletions of topics are linearizable.",
+                                      "Topic creations and deletions are linearizable.",
                                       "Herlihy & Wing 1990; Raft §8", PromiseKind::kHistory};
 
   void call(const cluster::Operation& operation, Time now);

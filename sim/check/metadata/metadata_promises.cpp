@@ -146,39 +146,44 @@ struct PartitionPromise {
 };
 constexpr PartitionPromise kOfPartitions[] = {
     {{"PartitionsSound",
-      "Of every partition the ISR is among the replicas, the leader in the ISR, and nobody both in the ISR and "
-      "eligible.",
+      "For every partition, the ISR is a subset of the replicas, the leader is in the ISR, and no replica is both in "
+      "the ISR and an eligible leader replica (ELR).",
       "KIP-631; KIP-966; ReplicationControlManager", kBasic},
      is_sound},
-    {{"PartitionEpochsRise", "Each change of a partition raises its epoch by one, each election its leader's by one.",
+    {{"PartitionEpochsRise",
+      "Each partition change increments the partition epoch by one, and each election increments the leader epoch by "
+      "one.",
       "KIP-497; PartitionRegistration.merge", kDelta},
      epochs_rise},
-    {{"NobodyFencedJoins", "Whoever joins an ISR is neither fenced nor about to stop.", "KIP-841", kDelta},
+    {{"NobodyFencedJoins", "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841",
+      kDelta},
      nobody_fenced_joins},
     {{"LeaderHasEverything",
-      "A new leader was in sync or eligible, or the record says that it has to recover from an unclean election.",
+      "A new partition leader was in the ISR or ELR, or the record marks it as recovering from an unclean election.",
       "KIP-966; KIP-704", kDelta},
      leader_has_everything},
-    {{"EligibleWereInSync", "Whoever is eligible to lead was in sync, or eligible, before.", "KIP-966", kDelta},
+    {{"EligibleWereInSync", "An eligible leader replica was previously in the ISR or ELR.", "KIP-966", kDelta},
      eligible_were_in_sync},
     {{"UncleanElectionClearsElr", "An unclean leader election leaves the partition without eligible leader replicas.",
       "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta},
      unclean_election_clears_elr},
-    {{"ReassignmentSound", "Whoever a reassignment adds or removes is a replica until it is done.", "KIP-455", kBasic},
+    {{"ReassignmentSound",
+      "A replica that a reassignment adds or removes stays in the replica set until the reassignment completes.",
+      "KIP-455", kBasic},
      reassignment_is_sound},
-    {{"ReplicasGoLast", "A reassignment takes replicas away only once all that stay are in sync.",
+    {{"ReplicasGoLast", "A reassignment removes replicas only after all remaining replicas are in sync.",
       "KIP-455; PartitionReassignmentReplicas", kDelta},
      replicas_go_last},
-    {{"ReplicasAreBrokers", "New replicas are on brokers that are registered.",
+    {{"ReplicasAreBrokers", "New replicas are assigned only to registered brokers.",
       "ReplicationControlManager.validateManualPartitionAssignment", kDelta},
      replicas_are_brokers},
     {{"PartitionsNumbered", "The partitions of a topic are numbered from 0 without gaps.",
       "ReplicationControlManager.createPartitions", kDelta},
      numbers_have_no_gaps},
-    {{"LeaderHasItsLog", "Nobody becomes the leader of a partition whose log directory has failed there.",
+    {{"LeaderHasItsLog", "A replica in a failed log directory does not become the partition leader.",
       "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic},
      can_read},
-    {{"EachReplicaHasAPlace", "Where a partition names log directories, it names one for each replica.",
+    {{"EachReplicaHasAPlace", "A partition that lists log directories lists one for each replica.",
       "KIP-858; PartitionRegistration", kBasic},
      each_has_a_place},
 };
@@ -281,31 +286,32 @@ struct RecordPromise {
   bool (*holds)(const MetadataRecord& record, const Image& before, const Image& after);
 };
 constexpr RecordPromise kOfRecords[] = {
-    {{"NobodyWaitsInVain", "No partition goes on without a leader when a broker comes back that may lead it.",
+    {{"NobodyWaitsInVain", "A leaderless partition gets a leader when a broker that may lead it returns.",
       "ReplicationControlManager.handleBrokerUnfenced", kBasic},
      of<BrokerRegistrationChangeRecord, nobody_waits_in_vain>},
-    {{"TopicNamesApart", "No two topics have names that differ in '.' and '_' only.",
-      "common.internals.Topic.hasCollision", kBasic},
+    {{"TopicNamesApart", "No two topic names differ only in '.' and '_'.", "common.internals.Topic.hasCollision",
+      kBasic},
      of<TopicRecord, names_are_apart>},
-    {{"DeletedTopicLeavesNothing", "With a topic go its partitions and its configuration.",
+    {{"DeletedTopicLeavesNothing", "Deleting a topic also deletes its partitions and its configuration.",
       "ReplicationControlManager.replay(RemoveTopicRecord)", kDelta},
      of<RemoveTopicRecord, leaves_nothing>},
-    {{"ProducerIdsGivenOnce", "No producer id is given out twice.", "KIP-730", kDelta},
+    {{"ProducerIdsGivenOnce", "No producer ID is allocated twice.", "KIP-730", kDelta},
      of<ProducerIdsRecord, was_given_once>},
-    {{"TokensEndInTime", "However often a delegation token is renewed, it ends when it was to end at the latest.",
+    {{"TokensEndInTime", "Renewal never extends a delegation token beyond its maximum lifetime.",
       "KIP-48; DelegationTokenControlManager", kDelta},
      of<DelegationTokenRecord, ends_in_time>},
-    {{"AccessRulesDiffer", "No access rule is there twice.", "AclControlManager.createAcls", kBasic},
+    {{"AccessRulesDiffer", "There are no duplicate ACLs.", "AclControlManager.createAcls", kBasic},
      of<AccessControlEntryRecord, is_said_once>},
-    {{"TopicConfigsValid", "A topic's configuration holds only keys and values that brokers can read.",
+    {{"TopicConfigsValid", "A topic's configuration contains only keys and values that brokers can parse.",
       "ControllerConfigurationValidator", kDelta},
      of<ConfigRecord, can_be_read>},
-    {{"QuotasPositive", "A quota permits something.", "ClientQuotaControlManager", kDelta},
+    {{"QuotasPositive", "Every client quota is positive.", "ClientQuotaControlManager", kDelta},
      of<ClientQuotaRecord, permits_something>},
-    {{"UnregisteredBrokerIsFree", "A broker that is unregistered is in no ISR.",
+    {{"UnregisteredBrokerIsFree", "An unregistered broker is not in any ISR.",
       "ReplicationControlManager.handleBrokerUnregistered", kDelta},
      of<UnregisterBrokerRecord, has_no_work_left>},
-    {{"FailedDirectoryLeadsNothing", "When a log directory fails, its broker leads no partition from there any more.",
+    {{"FailedDirectoryLeadsNothing",
+      "When a log directory fails, its broker stops leading the partitions in that directory.",
       "KIP-858; ReplicationControlManager.handleDirectoriesOffline", kDelta},
      of<BrokerRegistrationChangeRecord, leads_nothing>},
 };
@@ -345,7 +351,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
     const auto broken = std::ranges::find_if_not(
         kOfPartitions, [&](const PartitionPromise& promise) { return promise.holds(changed); });
     if (broken == std::end(kOfPartitions)) return std::nullopt;
-    return Violation{broken->card.name, line(*id) + " was " + line(changed.before) + " and is " + line(*now)};
+    return Violation{broken->card.name, line(*id) + " changed from " + line(changed.before) + " to " + line(*now)};
   };
   for (const auto& records : written) {
     for (const MetadataRecord& record : records) {

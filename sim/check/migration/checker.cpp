@@ -19,29 +19,30 @@ namespace {
 
 constexpr Card kEquals{
     "ZookeeperEqualsImage",
-    "Whenever the offset in /migration advances, ZooKeeper has the metadata as of that offset. "
-    "Excepted are topics that a broker was creating for clients when KRaft took over, and what the "
-    "controller has left out, because ZooKeeper lacks a part of such a topic or the session expired.",
+    "Whenever the offset in /migration advances, ZooKeeper has the metadata as of that offset. Does not apply to "
+    "topics that a broker was creating for clients when KRaft took over, or to writes that the controller skipped "
+    "because ZooKeeper lacks part of such a topic or the session expired.",
     "KIP-866; KRaftMigrationDriver.MetadataChangeEvent", kDelta};
 constexpr Card kArrives{"EverythingArrives",
-                        "Once KRaft's controller serves clients, it has every topic, partition, configuration, quota, "
-                        "rule of access, credential, delegation token and producer id that ZooKeeper had, once.",
+                        "Once the KRaft controller serves clients, it has exactly one copy of every topic, partition, "
+                        "configuration, quota, ACL, credential, delegation token and producer ID that ZooKeeper had.",
                         "KIP-866; ZkMigrationClient.readAllMetadata", kDelta};
-constexpr Card kOutlive{"TopicsOutliveTheMove", "No topic vanishes from ZooKeeper that nobody has deleted.",
+constexpr Card kOutlive{"TopicsOutliveTheMove", "A topic disappears from ZooKeeper only if it was deleted.",
                         "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta};
-constexpr Card kCatchesUp{"ZookeeperCatchesUp",
-                          "While KRaft's controller reaches ZooKeeper and has all metadata, the offset in /migration "
-                          "advances at least once a minute, with two seconds more for each 1,000 partitions. Excused "
-                          "is who has lost an answer of ZooKeeper's, or finds a topic there that a broker was creating "
-                          "when KRaft took over.",
-                          "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness};
-constexpr Card kEpochs{"ControllerEpochsRise", "A broker that has obeyed a controller obeys none of a lower epoch.",
+constexpr Card kCatchesUp{
+    "ZookeeperCatchesUp",
+    "While the KRaft controller can reach ZooKeeper and has all metadata, the offset in /migration advances at least "
+    "once a minute, plus two seconds per 1,000 partitions. Does not apply to a controller that has lost a ZooKeeper "
+    "response, or that finds a topic in ZooKeeper that a broker was creating when KRaft took over.",
+    "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness};
+constexpr Card kEpochs{"ControllerEpochsRise",
+                       "A broker that has accepted a controller's request accepts none with a lower controller epoch.",
                        "KIP-866; KAFKA-6082", kDelta};
 
-constexpr Card kReplicas{"BrokersHearOfTheirReplicas",
-                         "While both are written to, a broker that still runs with ZooKeeper is told of each replica "
-                         "that it gets or loses.",
-                         "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta};
+constexpr Card kReplicas{
+    "BrokersHearOfTheirReplicas",
+    "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses.",
+    "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta};
 
 bool same(const zookeeper::Replicas& a, const metadata::Replicas& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end());
@@ -77,8 +78,8 @@ const metadata::Image* image_of(const MigrationCluster& cluster, kraft::NodeId c
 }
 
 std::string gone_text(const std::vector<std::string>& topics) {
-  if (topics.size() == 1) return "topic " + topics.front() + " is gone from ZooKeeper";
-  return fmt::format("{} topics are gone from ZooKeeper, {} first", topics.size(), topics.front());
+  if (topics.size() == 1) return "topic " + topics.front() + " is missing from ZooKeeper";
+  return fmt::format("{} topics are missing from ZooKeeper, starting with {}", topics.size(), topics.front());
 }
 
 /// Without `both_ways`, leaders and ISRs are not compared.
@@ -87,7 +88,7 @@ std::string topic_difference(const zookeeper::ZnodeTree& tree, const kraft::Topi
   const zookeeper::Znode* znode = number ? tree.find(zookeeper::topic_path(*number)) : nullptr;
   if (znode == nullptr) return "ZooKeeper has no topic " + topic.name;
   const auto& assignment = zookeeper::as<zookeeper::AssignmentData>(znode->data);
-  if (id_there(tree, number->value()) != id) return "topic " + topic.name + " has another id in ZooKeeper";
+  if (id_there(tree, number->value()) != id) return "topic " + topic.name + " has a different ID in ZooKeeper";
   if (assignment.partitions.size() != topic.partitions.size()) {
     return fmt::format("topic {} has {} partitions in ZooKeeper, {} in KRaft", topic.name,
                        assignment.partitions.size(), topic.partitions.size());
@@ -100,11 +101,11 @@ std::string topic_difference(const zookeeper::ZnodeTree& tree, const kraft::Topi
     }
     if (!both_ways) continue;
     const zookeeper::Znode* found = tree.find(zookeeper::state_path({*number, p}));
-    if (found == nullptr) return "ZooKeeper has no state of " + name;
+    if (found == nullptr) return "ZooKeeper has no state for " + name;
     const auto& state = zookeeper::as<zookeeper::PartitionState>(found->data);
     if (state.leader != partition.leader || state.leader_epoch != partition.leader_epoch.value() ||
         !same(state.isr, partition.isr)) {
-      return fmt::format("{} is led by n{} in epoch {} by ZooKeeper, by n{} in epoch {} by KRaft", name,
+      return fmt::format("{} has leader n{} (epoch {}) in ZooKeeper, but n{} (epoch {}) in KRaft", name,
                          state.leader.value(), state.leader_epoch, partition.leader.value(),
                          partition.leader_epoch.value());
     }
@@ -117,7 +118,8 @@ std::string settings_difference(const MigrationCluster& cluster, const metadata:
   const zookeeper::ZnodeTree& tree = cluster.zookeeper_part().truth().tree();
   const migration::Names& names = cluster.known_names();
   for (const auto& [resource, values] : image.settings.configs) {
-    if (resource.name == "<default>") return "what is set for all has become the setting of one named <default>";
+    if (resource.name == "<default>")
+      return "a default configuration was migrated as that of a resource named <default>";
   }
   const bool altered = !both_ways && !cluster.spec().workload.administration.empty();  // perhaps already
   std::map<std::string, metadata::SettingZnode> wanted = metadata::settings_in_zookeeper(image.settings);
@@ -162,7 +164,7 @@ std::string MigrationChecker::difference(const MigrationCluster& cluster, const 
   const auto counts_here = [&](const auto& each) { return !excepted.contains(each.value.name); };
   const auto there = std::ranges::count_if(tree.children(zookeeper::path(PathKind::kTopics)), counts_there);
   const auto here = std::ranges::count_if(image.topics, counts_here);
-  if (both_ways && there != here) return fmt::format("ZooKeeper has {} topics, KRaft {}", there, here);
+  if (both_ways && there != here) return fmt::format("ZooKeeper has {} topics, but KRaft has {}", there, here);
   const std::int32_t initial = zookeeper::count_topics(cluster.spec().topics);
   std::int32_t found_initial = 0;
   for (const auto& [id, topic] : image.topics) {
@@ -295,7 +297,7 @@ Broken MigrationChecker::zookeeper_equals_image(const MigrationCluster& cluster)
     if (image.last_offset().value() != now.offset) continue;  // what has just been moved is looked at below
     std::set<std::string> but_for = excepted(cluster, now.controller, image);
     const std::string other = difference(cluster, image, &compared_, but_for);
-    if (!other.empty()) return fmt::format("/migration says offset {}, but {}", now.offset, other);
+    if (!other.empty()) return fmt::format("/migration records offset {}, but {}", now.offset, other);
     compared_ = {.image = latest, .changed = {}, .excepted = std::move(but_for)};
   }
   return {};
@@ -363,7 +365,7 @@ Broken MigrationChecker::replicas_known(const MigrationCluster& cluster) {
     if (!listens(broker)) continue;
     const std::optional<std::int64_t> known = cluster.zookeeper_part().broker(broker).replicas();
     if (!known || *known == count) continue;
-    return fmt::format("n{} has been told of {} replicas, and has {}", broker.value(), *known, count);
+    return fmt::format("n{} was notified of {} replicas, but is assigned {}", broker.value(), *known, count);
   }
   return {};
 }
@@ -388,7 +390,7 @@ Broken MigrationChecker::catches_up(const MigrationCluster& cluster) {
     partitions += std::int64_t{topics.count} * topics.partitions;
   }
   if (now - progress_ < kPatience + kForEach * partitions) return {};
-  return fmt::format("/migration has said offset {} for {}, and KRaft's metadata go on", written_,
+  return fmt::format("/migration has stayed at offset {} for {} while the KRaft metadata log has advanced", written_,
                      kraft::line(now - progress_));
 }
 
@@ -398,7 +400,7 @@ Broken MigrationChecker::epochs_rise(const MigrationCluster& cluster) {
     const std::int64_t epoch = cluster.zookeeper_part().broker(node.id).known_epoch();
     std::int64_t& before = obeyed_[node.id];
     if (epoch != 0 && epoch < before) {  // 0: a process that has just started
-      return fmt::format("n{} obeys a controller of epoch {} after one of epoch {}", node.id.value(), epoch, before);
+      return fmt::format("n{} accepted controller epoch {} after epoch {}", node.id.value(), epoch, before);
     }
     before = epoch;
   }

@@ -13,9 +13,10 @@ namespace kraftsim::check {
 
 class CandidacyNeedsPreVotes {
  public:
-  static constexpr Card kCard{"CandidacyNeedsPreVotes",
-                              "A candidate was pre-voted for by a majority in the epoch before.",
-                              "KIP-996; Raft thesis §9.6", kDelta, kOfOneProcess};
+  static constexpr Card kCard{
+      "CandidacyNeedsPreVotes",
+      "A node becomes a candidate only after a majority granted it pre-votes in the previous epoch.",
+      "KIP-996; Raft thesis §9.6", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {

@@ -17,7 +17,7 @@ namespace kraftsim::check {
 class CheckQuorum {
  public:
   static constexpr Card kCard{"CheckQuorum",
-                              "A leader that no majority talks to for a few check-quorum time-outs has stepped down.",
+                              "A leader resigns within a few check-quorum timeouts of losing contact with a majority.",
                               "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt =
       about::kTalk | about::kTimer | about::kProcess | about::kStanding;
@@ -44,8 +44,8 @@ class CheckQuorum {
     if (!step.timer || step.local - reign.window <= 2 * timeout) return {};
     if (!reign.late) reign.late = step.local;
     if (step.local - *reign.late <= timeout) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " though no majority has talked to it since " +
-           line(reign.window);
+    return "n" + line(now.id) + " leads epoch " + line(now.epoch) +
+           " although it has had no contact with a majority since " + line(reign.window);
   }
 
  private:

@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class CommitsComeFromLeaders {
  public:
-  static constexpr Card kCard{"CommitsComeFromLeaders", "Nobody knows of a commit before a leader made it.",
+  static constexpr Card kCard{"CommitsComeFromLeaders",
+                              "No node's high watermark exceeds the highest offset that a leader has committed.",
                               "KIP-595", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 

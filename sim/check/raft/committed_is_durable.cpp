@@ -21,8 +21,8 @@ Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& commi
     if (kept_its_word || committed.is_held_by(*node.disk_log, node.synced_end)) ++holders;
   }
   if (holders >= voters / 2 + 1) return {};
-  return "records up to " + line(committed.end()) + " are committed but synced on " + std::to_string(holders) + " of " +
-         std::to_string(voters) + " voters' disks";
+  return "records up to " + line(committed.end()) + " are committed but synced on only " + std::to_string(holders) +
+         " of " + std::to_string(voters) + " voters' disks";
 }
 
 }  // namespace kraftsim::check

@@ -14,7 +14,7 @@ namespace kraftsim::check {
 
 class CommittedNeverTruncated {
  public:
-  static constexpr Card kCard{"CommittedNeverTruncated", "No node truncates its log below what is committed.",
+  static constexpr Card kCard{"CommittedNeverTruncated", "No node truncates committed records from its log.",
                               "KIP-595; Raft §5.4.3", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 

@@ -8,13 +8,13 @@ namespace kraftsim::check {
 
 class DamageIsNoticed {
  public:
-  static constexpr Card kCard{"DamageIsNoticed", "No process starts on a batch whose checksum is wrong.",
+  static constexpr Card kCard{"DamageIsNoticed", "No process starts with a batch that has an invalid checksum.",
                               "LogSegment.recover; KAFKA-14104", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess;
 
   [[nodiscard]] Broken check(const Step& step) const {
     if (!step.after->up || !step.after->took_garbled) return {};
-    return "n" + line(step.after->id) + " runs on a log or a snapshot in which a checksum is wrong";
+    return "n" + line(step.after->id) + " is running with a log or snapshot that has an invalid checksum";
   }
 };
 

@@ -10,7 +10,8 @@ namespace kraftsim::check {
 
 class ElectionSafety {
  public:
-  static constexpr Card kCard{"ElectionSafety", "At most one node leads in any epoch, and all agree on which.",
+  static constexpr Card kCard{"ElectionSafety",
+                              "Each epoch has at most one leader, and all nodes agree on its identity.",
                               "Raft §5.2; KIP-595", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   [[nodiscard]] Broken check(const Step& step);

@@ -10,7 +10,7 @@ namespace kraftsim::check {
 class EpochIndexMatchesLog {
  public:
   static constexpr Card kCard{"EpochIndexMatchesLog",
-                              "The epoch index tells the epochs of the records that the log holds.",
+                              "The leader epoch index matches the epochs of the records in the log.",
                               "KIP-595; KAFKA-10706", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
@@ -27,10 +27,10 @@ class EpochIndexMatchesLog {
       const auto end = now.log->end_offset_for_epoch(batches[i]->epoch);
       if (end.epoch == batches[i]->epoch && end.offset == batches[i]->end_offset()) continue;
       return "n" + line(now.id) + "'s index ends epoch " + line(end.epoch) + " at " + line(end.offset) +
-             " where its log holds " + line(*batches[i], 0);
+             ", but its log contains " + line(*batches[i], 0);
     }
     if (now.log->last_epoch() == batches.back()->epoch) return {};
-    return "n" + line(now.id) + "'s index ends with epoch " + line(now.log->last_epoch()) + ", its log with " +
+    return "n" + line(now.id) + "'s index ends with epoch " + line(now.log->last_epoch()) + ", but its log ends with " +
            line(*batches.back(), 0);
   }
 };

@@ -8,7 +8,7 @@ namespace kraftsim::check {
 
 class EpochMonotonic {
  public:
-  static constexpr Card kCard{"EpochMonotonic", "A node's epoch never falls, in memory or on disk.",
+  static constexpr Card kCard{"EpochMonotonic", "A node's epoch never decreases, in memory or on disk.",
                               "Raft §5.1; Kafka's MonotonicEpoch", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState | about::kDisk;
 
@@ -17,11 +17,11 @@ class EpochMonotonic {
     const NodeView& after = *step.after;
     if (after.directory != before.directory) return {};  // what was on the old one is gone, and said so
     if (after.voter && !after.disk_forgot && after.disk_state.leader_epoch < before.disk_state.leader_epoch) {
-      return "n" + line(after.id) + "'s epoch on disk fell from " + line(before.disk_state.leader_epoch) + " to " +
+      return "n" + line(after.id) + "'s epoch on disk decreased from " + line(before.disk_state.leader_epoch) + " to " +
              line(after.disk_state.leader_epoch);
     }
     if (!same_process(step) || after.epoch >= before.epoch) return {};
-    return "n" + line(after.id) + "'s epoch fell from " + line(before.epoch) + " to " + line(after.epoch);
+    return "n" + line(after.id) + "'s epoch decreased from " + line(before.epoch) + " to " + line(after.epoch);
   }
 };
 

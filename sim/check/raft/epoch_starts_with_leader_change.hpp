@@ -12,7 +12,8 @@ namespace kraftsim::check {
 
 class EpochStartsWithLeaderChange {
  public:
-  static constexpr Card kCard{"EpochStartsWithLeaderChange", "The first record of an epoch names its leader.",
+  static constexpr Card kCard{"EpochStartsWithLeaderChange",
+                              "The first record of an epoch is a LeaderChange record that identifies its leader.",
                               "KIP-595; KAFKA-12331", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
@@ -28,7 +29,7 @@ class EpochStartsWithLeaderChange {
       const auto* control = get_if<kraft::records::ControlRecords>(&batch.records);
       const auto* change =
           control == nullptr ? nullptr : get_if<kraft::records::LeaderChangeMessage>(&control->front());
-      if (change == nullptr) return "n" + line(now.id) + " holds an epoch that begins with " + line(batch);
+      if (change == nullptr) return "n" + line(now.id) + " has an epoch that begins with " + line(batch);
       const bool own = now.role == kraft::raft::Role::kLeader && now.epoch == batch.epoch;
       if (own && change->leader_id != now.id) return "n" + line(now.id) + " began its epoch with " + line(batch);
     }

@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class FetchAcknowledgesOnlyDurable {
  public:
-  static constexpr Card kCard{"FetchAcknowledgesOnlyDurable", "A voter fetches only from where its disk is synced.",
+  static constexpr Card kCard{"FetchAcknowledgesOnlyDurable",
+                              "A voter's fetch offset never exceeds the offset that it has synced to disk.",
                               "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kFetches;
 
@@ -18,8 +19,8 @@ class FetchAcknowledgesOnlyDurable {
     for (const Message* message : step.sent) {
       const auto* fetch = get_if<kraft::raft::FetchRequest>(&message->body);
       if (fetch == nullptr || fetch->fetch_offset <= step.after->synced_end) continue;
-      return "n" + line(message->from) + " fetches from " + line(fetch->fetch_offset) + ", its disk is synced to " +
-             line(step.after->synced_end);
+      return "n" + line(message->from) + " fetches from " + line(fetch->fetch_offset) +
+             ", but its disk is synced only to " + line(step.after->synced_end);
     }
     return {};
   }

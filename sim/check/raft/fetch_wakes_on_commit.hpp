@@ -14,9 +14,10 @@ namespace kraftsim::check {
 
 class FetchWakesOnCommit {
  public:
-  static constexpr Card kCard{"FetchWakesOnCommit",
-                              "No Fetch waits for a commit that has been made, nor at a node that does not lead.",
-                              "KIP-1166; KAFKA-13959; KAFKA-10677", kDelta, kOfOneProcess};
+  static constexpr Card kCard{
+      "FetchWakesOnCommit",
+      "A Fetch request is not held for a commit that has already occurred, or by a node that is not the leader.",
+      "KIP-1166; KAFKA-13959; KAFKA-10677", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kTimer | about::kProcess | about::kStanding | about::kCommits | about::kWriting;
 
@@ -45,16 +46,16 @@ class FetchWakesOnCommit {
     for (const Fetch& fetch : waiting.fetches) {
       std::string why;
       if (now.role != kraft::raft::Role::kLeader) {
-        why = "it is " + line(now.role);
+        why = "its role is " + line(now.role);
       } else if (fetch.high_watermark < now.high_watermark) {
-        why = "though " + line(*now.high_watermark) + " is committed, which the fetcher does not know";
+        why = "the fetcher has not been sent the high watermark " + line(*now.high_watermark);
       } else if (step.timer && fetch.until < step.local) {
-        why = "though the wait was to end at " + line(fetch.until);
+        why = "the wait expired at " + line(fetch.until);
       } else {
         continue;
       }
-      return "n" + line(now.id) + " keeps the Fetch #" + line(fetch.id) + " of n" + line(fetch.from) +
-             " waiting: " + why;
+      return "n" + line(now.id) + " is still holding Fetch #" + line(fetch.id) + " from n" + line(fetch.from) +
+             " although " + why;
     }
     return {};
   }

@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class HighWatermarkMonotonic {
  public:
-  static constexpr Card kCard{"HighWatermarkMonotonic", "A process's high watermark never falls.",
+  static constexpr Card kCard{"HighWatermarkMonotonic",
+                              "The high watermark never decreases during the lifetime of a process.",
                               "KIP-595; Kafka's MonotonicHighWatermark", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
   [[nodiscard]] Broken check(const Step& step);

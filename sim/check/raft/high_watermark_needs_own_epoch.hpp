@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class HighWatermarkNeedsOwnEpoch {
  public:
-  static constexpr Card kCard{"HighWatermarkNeedsOwnEpoch", "A leader's last committed record is of its own epoch.",
+  static constexpr Card kCard{"HighWatermarkNeedsOwnEpoch",
+                              "The last record that a leader has committed belongs to its own epoch.",
                               "Raft §5.4.2; KAFKA-12619", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kCommits;
 
@@ -21,7 +22,7 @@ class HighWatermarkNeedsOwnEpoch {
     const Epoch last = now.log->epoch_before(*now.high_watermark);
     if (last == now.epoch) return {};
     return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " and committed up to " +
-           line(*now.high_watermark) + ", where the last record is of epoch " + line(last);
+           line(*now.high_watermark) + ", but the last committed record is from epoch " + line(last);
   }
 };
 

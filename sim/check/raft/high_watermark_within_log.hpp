@@ -8,15 +8,15 @@ namespace kraftsim::check {
 
 class HighWatermarkWithinLog {
  public:
-  static constexpr Card kCard{"HighWatermarkWithinLog", "A node's high watermark does not exceed its log's end.",
+  static constexpr Card kCard{"HighWatermarkWithinLog", "A node's high watermark does not exceed its log end offset.",
                               "KIP-595; Raft §5.3", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kCommits;
 
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || !now.high_watermark || *now.high_watermark <= now.log->end_offset()) return {};
-    return "n" + line(now.id) + " has a high watermark of " + line(*now.high_watermark) + " beyond its log's end " +
-           line(now.log->end_offset());
+    return "n" + line(now.id) + " has a high watermark of " + line(*now.high_watermark) +
+           ", beyond its log end offset " + line(now.log->end_offset());
   }
 };
 

@@ -11,7 +11,8 @@ namespace kraftsim::check {
 
 class HigherEpochHeeded {
  public:
-  static constexpr Card kCard{"HigherEpochHeeded", "A voter that a request tells of a newer epoch enters it.",
+  static constexpr Card kCard{"HigherEpochHeeded",
+                              "A voter that receives a request with a higher epoch transitions to that epoch.",
                               "Raft §5.1; KIP-595", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections;
 
@@ -26,7 +27,7 @@ class HigherEpochHeeded {
                                  },
                                  step.received->body);
     if (now.epoch >= told) return {};
-    return "n" + line(now.id) + " stays in epoch " + line(now.epoch) + " after " + line(*step.received);
+    return "n" + line(now.id) + " remains in epoch " + line(now.epoch) + " after receiving " + line(*step.received);
   }
 };
 

@@ -10,15 +10,17 @@ namespace kraftsim::check {
 
 class JoinsWithoutWaiting {
  public:
-  static constexpr Card kCard{"JoinsWithoutWaiting", "Who asks to join the voters does not wait for its own Fetch.",
-                              "KIP-1186; KAFKA-19400", kDelta, kOfOneProcess};
+  static constexpr Card kCard{
+      "JoinsWithoutWaiting",
+      "A node that requests to join the voter set does not wait for a commit that needs its own Fetch.",
+      "KIP-1186; KAFKA-19400", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kOtherTalk;
 
   [[nodiscard]] Broken check(const Step& step) const {
     for (const Message* message : step.sent) {
       const auto* join = get_if<kraft::raft::AddRaftVoterRequest>(&message->body);
       if (join == nullptr || join->voter.id != step.after->id || !join->ack_when_committed) continue;
-      return "n" + line(step.after->id) + " asks to join and waits until that is committed";
+      return "n" + line(step.after->id) + " requests to join the voter set and blocks until the change is committed";
     }
     return {};
   }

@@ -8,7 +8,7 @@ namespace kraftsim::check {
 
 class LeaderAppendOnly {
  public:
-  static constexpr Card kCard{"LeaderAppendOnly", "While a node leads, its log only grows.", "Raft §5.3",
+  static constexpr Card kCard{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3",
                               kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kLog;
 
@@ -19,7 +19,7 @@ class LeaderAppendOnly {
     if (!leads(before) || !leads(now) || !same_process(step) || before.epoch != now.epoch) return {};
     if (before.log_mark.is_prefix_of(*now.log)) return {};
     return "n" + line(now.id) + " leads epoch " + line(now.epoch) +
-           " and its log no longer has what it had; it ends at " + line(now.log->end_offset());
+           " but has lost records from its log, which ends at " + line(now.log->end_offset());
   }
 };
 

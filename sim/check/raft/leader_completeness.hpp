@@ -9,7 +9,7 @@ namespace kraftsim::check {
 
 class LeaderCompleteness {
  public:
-  static constexpr Card kCard{"LeaderCompleteness", "A new leader's log holds every record committed before it.",
+  static constexpr Card kCard{"LeaderCompleteness", "A new leader's log contains every previously committed record.",
                               "Raft §5.4", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed);

@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class LeaderHasMajority {
  public:
-  static constexpr Card kCard{"LeaderHasMajority", "A leader was voted for by a majority of its voters in its epoch.",
+  static constexpr Card kCard{"LeaderHasMajority",
+                              "A leader has received the votes of a majority of its voter set in its epoch.",
                               "Raft §5.2; KIP-595", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 

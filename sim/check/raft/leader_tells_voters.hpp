@@ -15,7 +15,7 @@ namespace kraftsim::check {
 class LeaderTellsVoters {
  public:
   static constexpr Card kCard{"LeaderTellsVoters",
-                              "A voter that does not fetch is told of the leader again and again.",
+                              "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
                               "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kElections | about::kTimer | about::kProcess | about::kStanding;
@@ -39,8 +39,8 @@ class LeaderTellsVoters {
       if (step.local - heard.at <= most) continue;
       if (!heard.late) heard.late = step.local;
       if (step.local - *heard.late <= most) continue;
-      return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " and has told n" + line(voter) +
-             ", which does not fetch, nothing since " + line(heard.at);
+      return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " but has not notified n" + line(voter) +
+             ", which is not fetching, since " + line(heard.at);
     }
     return {};
   }

@@ -10,7 +10,8 @@ namespace kraftsim::check {
 
 class LeadershipHeldOnce {
  public:
-  static constexpr Card kCard{"LeadershipHeldOnce", "A leadership that ended does not begin again in the same epoch.",
+  static constexpr Card kCard{"LeadershipHeldOnce",
+                              "A node that has stopped leading does not become the leader again in the same epoch.",
                               "KIP-595; KAFKA-10527; KAFKA-18379", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
@@ -27,7 +28,7 @@ class LeadershipHeldOnce {
     Epoch& ended = ended_[step.index];
     if (led) ended = std::max(ended, before.epoch);
     if (!leads || now.epoch > ended) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " again; it had left the leadership of " +
+    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " again after it stopped leading epoch " +
            line(ended);
   }
 

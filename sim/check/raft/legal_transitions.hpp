@@ -9,7 +9,7 @@ namespace kraftsim::check {
 
 class LegalTransitions {
  public:
-  static constexpr Card kCard{"LegalTransitions", "A node changes its role only in the ways KRaft has.",
+  static constexpr Card kCard{"LegalTransitions", "A node makes only the state transitions that KRaft permits.",
                               "KIP-595; KIP-996; KAFKA-16144; KAFKA-18379", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kStanding;
 
@@ -26,8 +26,8 @@ class LegalTransitions {
     const bool moves = stands || (after.epoch > before.epoch ? rises(before.role, after.role)
                                                              : stays(before.role, after.role));
     if ((alone || moves) && !gives_up) return {};
-    return "n" + line(after.id) + " went from " + line(before.role) + " of epoch " + line(before.epoch) + " to " +
-           line(after.role) + " of epoch " + line(after.epoch);
+    return "n" + line(after.id) + " transitioned from " + line(before.role) + " in epoch " + line(before.epoch) +
+           " to " + line(after.role) + " in epoch " + line(after.epoch);
   }
 
  private:

@@ -11,9 +11,10 @@ namespace kraftsim::check {
 
 class LiveFollowerDeniesPreVote {
  public:
-  static constexpr Card kCard{"LiveFollowerDeniesPreVote",
-                              "A follower whose leader told it of commits grants no pre-vote.",
-                              "KIP-996; KAFKA-17641", kDelta, kOfOneProcess};
+  static constexpr Card kCard{
+      "LiveFollowerDeniesPreVote",
+      "A follower that has received a high watermark from its leader rejects pre-vote requests.",
+      "KIP-996; KAFKA-17641", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding | about::kCommits;
 
   [[nodiscard]] Broken check(const Step& step) {
@@ -31,7 +32,7 @@ class LiveFollowerDeniesPreVote {
       if (answer == nullptr || !answer->pre_vote || !answer->vote_granted || !heard) continue;
       // An observer stays a follower when its time is up, and then no longer vouches for its leader.
       if (step.local - *heard >= now.config->election.follower_timeout.low) continue;
-      broken = "n" + line(now.id) + " follows n" + line(*now.leader_id) + ", which answers it, and granted " +
+      broken = "n" + line(now.id) + " follows n" + line(*now.leader_id) + ", which is responding, but granted " +
                line(*message);
     }
     if (stays && step.received != nullptr && step.received->from == now.leader_id &&

@@ -29,7 +29,7 @@ Broken LogMatching::check(const Step& step) {
     const Offset expected = i == 0 ? log.start_offset() : batches[i - 1]->end_offset();
     if (batches[i]->base_offset != expected) {
       return "n" + line(node.id) + " has a gap: " + line(*batches[i], 1) + " where offset " + line(expected) +
-             " is due";
+             " was expected";
     }
     if (Broken broken = check_batch(node.id, batches[i], i == 0 ? log.start().epoch : batches[i - 1]->epoch)) {
       return broken;
@@ -50,11 +50,11 @@ Broken LogMatching::check_batch(NodeId node, const kraft::records::BatchRef& bat
     return {};
   }
   if (place->batch.get() != batch.get() && !place->batch->same_content(*batch)) {
-    return "n" + line(node) + " holds " + line(*batch) + " where another log held " + line(*place->batch);
+    return "n" + line(node) + " has " + line(*batch) + " where another log had " + line(*place->batch);
   }
   if (place->epoch_before != epoch_before) {
-    return "n" + line(node) + " holds " + line(*batch, 1) + " after epoch " + line(epoch_before) +
-           ", another log after epoch " + line(place->epoch_before);
+    return "n" + line(node) + " has " + line(*batch, 1) + " after epoch " + line(epoch_before) +
+           ", but another log has it after epoch " + line(place->epoch_before);
   }
   return {};
 }

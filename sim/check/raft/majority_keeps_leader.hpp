@@ -15,7 +15,7 @@ namespace kraftsim::check {
 class MajorityKeepsLeader {
  public:
   static constexpr Card kCard{"MajorityKeepsLeader",
-                              "A leader that a majority fetches from does not step down for want of one.",
+                              "A leader does not fail its quorum check while a majority is fetching from it.",
                               "KIP-595; Raft thesis §6.2", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kTalk | about::kProcess | about::kStanding;
 
@@ -42,7 +42,7 @@ class MajorityKeepsLeader {
       return fetched.at > since && now.voter_set->contains(fetched.by);
     });
     if (static_cast<std::size_t>(recent) + own < majority_size(*now.voter_set)) return {};
-    return "n" + line(now.id) + " stepped down from epoch " + line(now.epoch) + " though " + std::to_string(recent) +
+    return "n" + line(now.id) + " resigned in epoch " + line(now.epoch) + " although " + std::to_string(recent) +
            " of its " + std::to_string(now.voter_set->size() - own) + " followers have fetched since " + line(since);
   }
 

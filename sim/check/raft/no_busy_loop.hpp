@@ -10,7 +10,7 @@ namespace kraftsim::check {
 
 class NoBusyLoop {
  public:
-  static constexpr Card kCard{"NoBusyLoop", "A node's timers do not fire again and again with next to no time passing.",
+  static constexpr Card kCard{"NoBusyLoop", "A node's timers do not fire repeatedly while almost no time passes.",
                               "KAFKA-17751; KAFKA-19605", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kTimer;
   /// Within `kWindow`, besides one for each node: fetches that wait may all be due at once.

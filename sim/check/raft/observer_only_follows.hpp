@@ -8,7 +8,7 @@ namespace kraftsim::check {
 
 class ObserverOnlyFollows {
  public:
-  static constexpr Card kCard{"ObserverOnlyFollows", "A broker never votes, campaigns or leads.",
+  static constexpr Card kCard{"ObserverOnlyFollows", "A broker never votes, becomes a candidate or leads the quorum.",
                               "KIP-595; KAFKA-17067", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding;
 

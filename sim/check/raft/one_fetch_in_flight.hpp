@@ -10,7 +10,7 @@ namespace kraftsim::check {
 
 class OneFetchInFlight {
  public:
-  static constexpr Card kCard{"OneFetchInFlight", "A replica has at most one Fetch under way.",
+  static constexpr Card kCard{"OneFetchInFlight", "A replica has at most one Fetch request in flight.",
                               "KIP-595; KafkaRaftClient.maybeSendFetch", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kDisconnected | about::kProcess | about::kStanding | about::kQuorumState;
@@ -24,7 +24,8 @@ class OneFetchInFlight {
     for (const Message* message : step.sent) {
       if (!holds_alternative<kraft::raft::FetchRequest>(message->body)) continue;
       if (asked.open && !step.disconnected) {
-        return "n" + line(message->from) + " sends " + line(*message) + " before #" + line(asked.id) + " is answered";
+        return "n" + line(message->from) + " sends " + line(*message) + " while #" + line(asked.id) +
+               " is still in flight";
       }
       asked = {.open = true, .id = message->correlation_id};
     }

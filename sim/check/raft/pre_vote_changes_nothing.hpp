@@ -9,8 +9,9 @@ namespace kraftsim::check {
 
 class PreVoteChangesNothing {
  public:
-  static constexpr Card kCard{"PreVoteChangesNothing", "A pre-vote opens no epoch and leaves nothing on disk.",
-                              "KIP-996", kDelta, kOfOneProcess};
+  static constexpr Card kCard{"PreVoteChangesNothing",
+                              "A pre-vote neither starts a new epoch nor changes the state on disk.", "KIP-996", kDelta,
+                              kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -25,12 +26,12 @@ class PreVoteChangesNothing {
         now.writing && now.log_mark.start == before.log_mark.start && now.snapshot == before.snapshot;
     if (asks && (now.epoch != before.epoch || writes || now.disk_state != before.disk_state)) {
       return "n" + line(now.id) + " went from epoch " + line(before.epoch) + " to " + line(now.epoch) +
-             " to ask for pre-votes; its disk says " + line(now.disk_state);
+             " to request pre-votes; its state on disk is " + line(now.disk_state);
     }
     for (const Message* message : step.sent) {
       if (const auto* asked = get_if<kraft::raft::VoteRequest>(&message->body);
           asked != nullptr && asked->pre_vote && asked->epoch > now.epoch) {
-        return "n" + line(now.id) + " of epoch " + line(now.epoch) + " asks for pre-votes of epoch " +
+        return "n" + line(now.id) + " is in epoch " + line(now.epoch) + " but requests pre-votes for epoch " +
                line(asked->epoch);
       }
       const auto* answer = get_if<kraft::raft::VoteResponse>(&message->body);

@@ -9,9 +9,10 @@ namespace kraftsim::check {
 
 class QuorumStateMatchesDisk {
  public:
-  static constexpr Card kCard{"QuorumStateMatchesDisk",
-                              "A voter that acts in a role has what that role rests on in its quorum-state file.",
-                              "KIP-595; Raft §5.2", kBasic, kOfOneProcess};
+  static constexpr Card kCard{
+      "QuorumStateMatchesDisk",
+      "A voter acts in a role only after persisting the corresponding state in its quorum-state file.",
+      "KIP-595; Raft §5.2", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState | about::kWriting;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -24,8 +25,8 @@ class QuorumStateMatchesDisk {
     const bool epoch = disk.leader_epoch == now.epoch ||
                        (now.role == Role::kUnattached && now.epoch == now.log->last_epoch() && !now.leader_id);
     if (epoch && vote && leader) return {};
-    return "n" + line(now.id) + " is " + line(now.role) + " of epoch " + line(now.epoch) + ", its disk says " +
-           line(disk);
+    return "n" + line(now.id) + " is " + line(now.role) + " in epoch " + line(now.epoch) +
+           ", but its state on disk is " + line(disk);
   }
 
  private:

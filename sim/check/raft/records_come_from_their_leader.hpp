@@ -12,7 +12,7 @@ namespace kraftsim::check {
 class RecordsComeFromTheirLeader {
  public:
   static constexpr Card kCard{"RecordsComeFromTheirLeader",
-                              "A record exists only once the leader of its epoch appended it.",
+                              "Every record in a log was appended by the leader of the record's epoch.",
                               "Raft §5.3; camunda#5360", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
@@ -33,7 +33,7 @@ class RecordsComeFromTheirLeader {
            (now.role == kraft::raft::Role::kResigned && (step.before->role == kraft::raft::Role::kCandidate ||
                                                          step.before->role == kraft::raft::Role::kLeader)));
       if (!leads && !given) {
-        return "n" + line(now.id) + ", " + line(now.role) + " of epoch " + line(now.epoch) + ", holds " + line(batch) +
+        return "n" + line(now.id) + ", " + line(now.role) + " of epoch " + line(now.epoch) + ", has " + line(batch) +
                ", which no leader of epoch " + line(batch.epoch) + " appended";
       }
       end = batch.end_offset();

@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class RemovedLeaderResigns {
  public:
-  static constexpr Card kCard{"RemovedLeaderResigns", "A leader whose removal is committed leads no longer.",
+  static constexpr Card kCard{"RemovedLeaderResigns",
+                              "A leader resigns once its removal from the voter set is committed.",
                               "KIP-853; Raft thesis §4.2.2", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kCommits | about::kWriting;
 
@@ -17,7 +18,7 @@ class RemovedLeaderResigns {
     if (!now.up || now.role != kraft::raft::Role::kLeader || now.writing || now.voter_history == nullptr) return {};
     const auto& latest = now.voter_history->latest();
     if (latest.voters.contains(now.id) || now.high_watermark <= std::optional(latest.offset)) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " though its removal at " + line(latest.offset) +
+    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " although its removal at " + line(latest.offset) +
            " is committed";
   }
 };

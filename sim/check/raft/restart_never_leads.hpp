@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class RestartNeverLeads {
  public:
-  static constexpr Card kCard{"RestartNeverLeads", "A process does not start as a leader of an epoch it was in before.",
+  static constexpr Card kCard{"RestartNeverLeads",
+                              "A restarted process does not resume as the leader of an epoch from before the restart.",
                               "KIP-595; KAFKA-10527", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess;
 

@@ -16,7 +16,7 @@ namespace kraftsim::check {
 class SnapshotArrivesWhole {
  public:
   static constexpr Card kCard{"SnapshotArrivesWhole",
-                              "A fetched snapshot is installed only when all of its parts have come.",
+                              "A fetched snapshot is installed only after all of its chunks have been received.",
                               "KIP-630; RaftSnapshotWriter", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kFetches | about::kProcess | about::kStanding;
 
@@ -32,8 +32,9 @@ class SnapshotArrivesWhole {
       if (part->position <= bytes) bytes = std::max(bytes, part->position + part->bytes);
       const bool is_installed = step.after->snapshot == snapshot && step.before->snapshot != snapshot;
       if (is_installed && bytes < snapshot->size_bytes) {
-        broken = "n" + line(step.after->id) + " installed the snapshot up to " + line(end) + ", of whose " +
-                 std::to_string(snapshot->size_bytes) + " bytes it has only the first " + std::to_string(bytes);
+        broken = "n" + line(step.after->id) + " installed the snapshot up to " + line(end) +
+                 " after receiving only the first " + std::to_string(bytes) + " of " +
+                 std::to_string(snapshot->size_bytes) + " bytes";
       }
     }
     if (step.is_about(about::kProcess | about::kStanding)) arrived = {};

@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class SnapshotAtLogStart {
  public:
-  static constexpr Card kCard{"SnapshotAtLogStart", "What lies before a log's start is in a snapshot of that node.",
+  static constexpr Card kCard{"SnapshotAtLogStart",
+                              "A node has a snapshot that covers all records before its log start offset.",
                               "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kDisk | about::kSnapshots;
 
@@ -16,11 +17,11 @@ class SnapshotAtLogStart {
     const NodeView& now = *step.after;
     if (now.up && !covers(now.snapshot, *now.log)) {
       return "n" + line(now.id) + "'s log starts at " + line(now.log->start_offset()) +
-             ", and it has no snapshot of that";
+             ", but no snapshot covers the earlier records";
     }
     if (covers(now.disk_snapshot, *now.disk_log)) return {};
     return "n" + line(now.id) + "'s log on disk starts at " + line(now.disk_log->start_offset()) +
-           ", and there is no snapshot of that";
+           ", but no snapshot covers the earlier records";
   }
 
  private:

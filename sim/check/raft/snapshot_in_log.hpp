@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class SnapshotInLog {
  public:
-  static constexpr Card kCard{"SnapshotInLog", "The log of a node reaches its latest snapshot, and agrees with it.",
+  static constexpr Card kCard{"SnapshotInLog",
+                              "A node's log extends at least to its latest snapshot and is consistent with it.",
                               "KIP-630; KAFKA-14619", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
@@ -17,7 +18,7 @@ class SnapshotInLog {
     const NodeView& now = *step.after;
     if (!now.up || now.snapshot == nullptr || now.snapshot->is_bootstrap()) return {};
     if (now.log->holds({.offset = now.snapshot->header.end_offset, .epoch = now.snapshot->header.epoch})) return {};
-    return "n" + line(now.id) + " has " + line(*now.snapshot) + ", its log ends at " + line(now.log->end_offset()) +
+    return "n" + line(now.id) + " has " + line(*now.snapshot) + ", but its log ends at " + line(now.log->end_offset()) +
            " in epoch " + line(now.log->last_epoch());
   }
 };

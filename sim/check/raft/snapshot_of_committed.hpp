@@ -9,7 +9,7 @@ namespace kraftsim::check {
 
 class SnapshotOfCommitted {
  public:
-  static constexpr Card kCard{"SnapshotOfCommitted", "A snapshot ends where a committed batch ends.",
+  static constexpr Card kCard{"SnapshotOfCommitted", "A snapshot ends at the end of a committed batch.",
                               "KIP-630; KAFKA-14618; KAFKA-14619", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kSnapshots;
 
@@ -19,7 +19,7 @@ class SnapshotOfCommitted {
     if (same_process(step) && step.before->snapshot == now.snapshot) return {};
     const auto& header = now.snapshot->header;
     if (committed.ends_batch(header.end_offset, header.epoch)) return {};
-    return "n" + line(now.id) + " has " + line(*now.snapshot) + "; committed is up to " + line(committed.end());
+    return "n" + line(now.id) + " has " + line(*now.snapshot) + "; the committed log ends at " + line(committed.end());
   }
 };
 

@@ -8,7 +8,8 @@ namespace kraftsim::check {
 
 class SnapshotTellsVoters {
  public:
-  static constexpr Card kCard{"SnapshotTellsVoters", "A snapshot tells the voters as of its end.", "KIP-853", kBasic};
+  static constexpr Card kCard{"SnapshotTellsVoters", "A snapshot records the voter set as of its end offset.",
+                              "KIP-853", kBasic};
   static constexpr Facets kLooksAt = about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -20,10 +21,9 @@ class SnapshotTellsVoters {
         (quorum.kraft_version == 0 || header.voters == to_record(quorum.voters))) {
       return {};
     }
-    return "n" + line(now.id) + "'s " + line(*now.snapshot) + " tells of " +
-           std::to_string(header.voters.voters.size()) + " voters under kraft.version " +
-           std::to_string(header.kraft_version) + ", its log of " + std::to_string(quorum.voters.size()) + " under " +
-           std::to_string(quorum.kraft_version);
+    return "n" + line(now.id) + "'s " + line(*now.snapshot) + " lists " + std::to_string(header.voters.voters.size()) +
+           " voters under kraft.version " + std::to_string(header.kraft_version) + ", but its log has " +
+           std::to_string(quorum.voters.size()) + " under " + std::to_string(quorum.kraft_version);
   }
 };
 

@@ -12,7 +12,7 @@ namespace kraftsim::check {
 
 class StaleResponseIgnored {
  public:
-  static constexpr Card kCard{"StaleResponseIgnored", "An answer whose question is no longer open changes nothing.",
+  static constexpr Card kCard{"StaleResponseIgnored", "A response to a request that is no longer in flight is ignored.",
                               "KIP-595; KafkaRaftClient.RequestManager", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kTalk | about::kProcess | about::kStanding;
 
@@ -26,9 +26,9 @@ class StaleResponseIgnored {
       const auto open = std::ranges::find(questions, answer->from, &Question::peer);
       const bool expected = open != questions.end() && open->id == answer->correlation_id;
       if (!expected && same_process(step) && before.wake_at > step.local && !same(before, now)) {
-        broken = "n" + line(now.id) + " took " + line(*answer) +
-                 ", which answers nothing that it asks: " + line(before.role) + " of epoch " + line(before.epoch) +
-                 " became " + line(now.role) + " of epoch " + line(now.epoch) + ", its log's end is " +
+        broken = "n" + line(now.id) + " processed " + line(*answer) +
+                 ", which matches no request in flight: " + line(before.role) + " of epoch " + line(before.epoch) +
+                 " became " + line(now.role) + " of epoch " + line(now.epoch) + "; its log end offset is " +
                  line(now.log->end_offset());
       }
       if (expected) questions.erase(open);

@@ -9,7 +9,7 @@ namespace kraftsim::check {
 
 class StateMachineSafety {
  public:
-  static constexpr Card kCard{"StateMachineSafety", "No two nodes call different records at one offset committed.",
+  static constexpr Card kCard{"StateMachineSafety", "No two nodes commit different records at the same offset.",
                               "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic};
   static constexpr Facets kLooksAt = about::kState;
   [[nodiscard]] Broken check(const Step& step) { return history_.extend(step); }

@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class VoteNeedsUpToDateLog {
  public:
-  static constexpr Card kCard{"VoteNeedsUpToDateLog", "Nobody votes for a candidate whose log is behind its own.",
+  static constexpr Card kCard{"VoteNeedsUpToDateLog",
+                              "A node does not vote for a candidate whose log is behind its own.",
                               "Raft §5.4.1; KIP-595", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections;
 
@@ -29,8 +30,8 @@ class VoteNeedsUpToDateLog {
       if (!is_behind(asked.request, *step.after->log)) continue;
       const auto own = step.after->log->end();
       return "n" + line(message->from) + ", whose log ends at " + line(own.offset) + "@" + line(own.epoch) +
-             ", granted n" + line(message->to) + ", whose log ends at " + line(asked.request.last_offset) + "@" +
-             line(asked.request.last_epoch) + ": " + line(*message);
+             ", granted its vote to n" + line(message->to) + ", whose log ends at " + line(asked.request.last_offset) +
+             "@" + line(asked.request.last_epoch) + ": " + line(*message);
     }
     return {};
   }

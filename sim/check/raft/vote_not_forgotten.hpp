@@ -9,7 +9,8 @@ namespace kraftsim::check {
 
 class VoteNotForgotten {
  public:
-  static constexpr Card kCard{"VoteNotForgotten", "Within an epoch, a vote or a leader that is on disk stays there.",
+  static constexpr Card kCard{"VoteNotForgotten",
+                              "A vote or leader ID that has been persisted is retained for the rest of the epoch.",
                               "Raft §5.2; KIP-595; KAFKA-10661", kDelta};
   static constexpr Facets kLooksAt = about::kQuorumState;
 
@@ -23,7 +24,7 @@ class VoteNotForgotten {
     const bool vote_kept = !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading;
     const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id;
     if (vote_kept && leader_kept) return {};
-    return "n" + line(self) + "'s disk forgot " + line(before) + " and says " + line(after);
+    return "n" + line(self) + "'s state on disk regressed from " + line(before) + " to " + line(after);
   }
 };
 

@@ -23,7 +23,7 @@ Broken VoteOnce::check(const Step& step) {
     // A vote repeated in a later epoch's time answers a retry of the old request; what counts then is the first.
     if (first && !on_disk) {
       return "n" + line(vote.voter) + " cast a vote for n" + line(vote.candidate) + " in epoch " + line(vote.epoch) +
-             " that its disk does not hold: " + line(disk);
+             " without persisting it; its state on disk is " + line(disk);
     }
   }
   return {};

@@ -14,7 +14,8 @@ namespace kraftsim::check {
 
 class VoteOnce {
  public:
-  static constexpr Card kCard{"VoteOnce", "A node votes for one candidate per epoch, and only once that is on disk.",
+  static constexpr Card kCard{"VoteOnce",
+                              "A node votes for at most one candidate per epoch, and only after persisting the vote.",
                               "Raft §5.2; KIP-595", kDelta};
   static constexpr Facets kLooksAt = about::kElections;
   [[nodiscard]] Broken check(const Step& step);

@@ -13,7 +13,7 @@ namespace kraftsim::check {
 class VoteRepeated {
  public:
   static constexpr Card kCard{
-      "VoteRepeated", "A voter says its vote as often as its candidate asks with a log that is up to date.",
+      "VoteRepeated", "A voter grants its vote again whenever the same candidate requests it with an up-to-date log.",
       "Raft §5.2; nebula#2419", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections;
 
@@ -31,7 +31,7 @@ class VoteRepeated {
     });
     if (said) return {};
     return "n" + line(before.id) + " has voted for n" + line(ask->candidate.id) + " in epoch " + line(ask->epoch) +
-           " and does not say so again";
+           " but did not grant the repeated request";
   }
 };
 

@@ -32,7 +32,7 @@ namespace kraftsim::check {
 class OneVoterChangeInFlight {
  public:
   static constexpr Card kCard{"OneVoterChangeInFlight",
-                              "A leader changes the voters only when the change before is committed.",
+                              "A leader changes the voter set only after the previous change is committed.",
                               "KIP-853; Raft thesis §4.1", kDelta};
   static constexpr Facets kLooksAt = about::kLog;
 
@@ -42,7 +42,7 @@ class OneVoterChangeInFlight {
     const NodeView& now = *step.after;
     const Offset before = now.voter_history->at(change->base_offset).offset;
     if (before < now.high_watermark.value_or(Offset(0))) return {};
-    return "n" + line(now.id) + " changes the voters with " + line(*change) + " before their change at " +
+    return "n" + line(now.id) + " changes the voter set with " + line(*change) + " before the previous change at " +
            line(before) + " is committed";
   }
 };
@@ -50,7 +50,7 @@ class OneVoterChangeInFlight {
 class NoVoterChangeBeforeOwnCommit {
  public:
   static constexpr Card kCard{"NoVoterChangeBeforeOwnCommit",
-                              "A leader changes the voters only when it has committed in its own epoch.",
+                              "A leader changes the voter set only after committing a record in its own epoch.",
                               "KIP-853; Ongaro, raft-dev, 2015", kDelta};
   static constexpr Facets kLooksAt = about::kLog;
 
@@ -59,7 +59,7 @@ class NoVoterChangeBeforeOwnCommit {
     if (change == nullptr) return {};
     const NodeView& now = *step.after;
     if (now.high_watermark && now.log->epoch_before(*now.high_watermark) == now.epoch) return {};
-    return "n" + line(now.id) + " changes the voters with " + line(*change) + " before anything of its epoch " +
+    return "n" + line(now.id) + " changes the voter set with " + line(*change) + " before any record of its epoch " +
            line(now.epoch) + " is committed";
   }
 };

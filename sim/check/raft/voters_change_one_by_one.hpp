@@ -16,7 +16,7 @@ namespace kraftsim::check {
 
 class VotersChangeOneByOne {
  public:
-  static constexpr Card kCard{"VotersChangeOneByOne", "Successive voter sets differ by one voter at most.",
+  static constexpr Card kCard{"VotersChangeOneByOne", "Successive voter sets differ by at most one voter.",
                               "Raft thesis §4.1; KIP-853", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
@@ -31,10 +31,10 @@ class VotersChangeOneByOne {
         Keys changed;
         std::ranges::set_symmetric_difference(last_, next, std::back_inserter(changed));
         if (!last_.empty() && changed.size() > 1) {
-          return std::to_string(changed.size()) + " voters came or went with " + line(*batch);
+          return std::to_string(changed.size()) + " voters were added or removed by " + line(*batch);
         }
         if (last_.empty() && !upgrades(step.after->configured_voters, next)) {
-          return "an upgrade changed the voters with " + line(*batch);
+          return "an upgrade changed the voter set with " + line(*batch);
         }
         last_ = next;
       }

@@ -13,8 +13,8 @@ namespace kraftsim::check {
 
 class VotersMatchLog {
  public:
-  static constexpr Card kCard{"VotersMatchLog", "A node's voter set is the one that its own snapshot and log tell.",
-                              "KIP-853", kBasic};
+  static constexpr Card kCard{
+      "VotersMatchLog", "A node's voter set matches the one recorded in its own snapshot and log.", "KIP-853", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -24,8 +24,8 @@ class VotersMatchLog {
     const kraft::raft::VoterHistory told(*now.configured_voters, now.snapshot, *now.log);
     const auto& latest = now.voter_history->latest();
     if (told.latest().kraft_version == latest.kraft_version && told.latest().voters == latest.voters) return {};
-    return "n" + line(now.id) + " counts " + std::to_string(latest.voters.size()) + " voters as of " +
-           line(latest.offset) + ", its log tells of " + std::to_string(told.latest().voters.size()) + " as of " +
+    return "n" + line(now.id) + " has " + std::to_string(latest.voters.size()) + " voters as of " +
+           line(latest.offset) + ", but its log records " + std::to_string(told.latest().voters.size()) + " as of " +
            line(told.latest().offset);
   }
 

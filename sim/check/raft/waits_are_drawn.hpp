@@ -15,7 +15,8 @@ namespace kraftsim::check {
 
 class WaitsAreDrawn {
  public:
-  static constexpr Card kCard{"WaitsAreDrawn", "No three waits for an election in a row are equally long.",
+  static constexpr Card kCard{"WaitsAreDrawn",
+                              "Election timeouts are randomised: no three consecutive waits have the same duration.",
                               "Raft §5.2; KAFKA-18345", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
@@ -40,7 +41,7 @@ class WaitsAreDrawn {
     waits.equal = waits.last == wait ? waits.equal + 1 : 1;
     waits.last = wait;
     if (waits.equal < 3) return {};
-    return "n" + line(now.id) + " is the third in a row that was " + line(before.role) + " for exactly " +
+    return "n" + line(now.id) + " ended the third consecutive " + line(before.role) + " wait that lasted exactly " +
            kraft::line(wait);
   }
 
