@@ -62,8 +62,8 @@ std::string caveat_text(const Caveat& caveat, const std::string& label, std::uin
   if (!caveat.is_loss) {
     return fmt::format("{}, not modelled {}: {}{}", label, where, caveat.text, caveat.text.ends_with('.') ? "" : ".");
   }
-  const std::string amount = caveat.amount ? "up to " + count_text(static_cast<std::uint64_t>(*caveat.amount))
-                                           : "their number was not recorded";
+  const std::string amount =
+      caveat.amount ? "up to " + count_text(static_cast<std::uint64_t>(*caveat.amount)) : "count not recorded";
   return fmt::format("{}: {} {}, {} (seed {}).", label, caveat.text, where, amount, caveat.seed);
 }
 

@@ -21,12 +21,12 @@ struct Felt {
 constexpr std::array kFelt{
     Felt{"metadata_lost", "metadata lost"},
     Felt{"records_lost", "records lost"},
-    Felt{"unavailable_controller", "time without a controller"},
-    Felt{"unavailable_changes", "time without metadata changes"},
-    Felt{"unavailable_partitions_longest", "a partition without a leader"},
-    Felt{"unavailable_writing_longest", "a partition not writable"},
-    Felt{"unavailable_reading_longest", "a partition not readable"},
-    Felt{"operation_latency", "time of a metadata change"},
+    Felt{"unavailable_controller", "controller unavailability"},
+    Felt{"unavailable_changes", "metadata write unavailability"},
+    Felt{"unavailable_partitions_longest", "longest partition outage"},
+    Felt{"unavailable_writing_longest", "longest produce outage"},
+    Felt{"unavailable_reading_longest", "longest consume outage"},
+    Felt{"operation_latency", "metadata operation latency"},
 };
 
 std::optional<measure::RunValue> value_of(const RunResult& run, const Metric& metric) {

@@ -10,10 +10,15 @@
 
 namespace kraftsim::scenario {
 
+/// The value of a setting that a scenario does not specify.
+inline constexpr std::string_view kNotSet = "nothing";
+
 struct Contrast {
-  std::string what;  // "/cluster/brokers/count", "a silent controller is given up after"
+  std::string what;  // "/cluster/brokers/count", "broker session timeout"
   std::string a;     // "nothing" where a file has nothing
   std::string b;
+  std::string key_a{};  // the configuration keys that determine `a` and `b`; empty if `what` is a path or a count
+  std::string key_b{};
   friend bool operator==(const Contrast&, const Contrast&) = default;
 };
 

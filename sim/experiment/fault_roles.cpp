@@ -37,8 +37,8 @@ std::string roles_text(const RolesHit& hit) {
   if (hit.broker == 0) {
     text = (hit.dedicated_controller > 0 ? dedicated : "a ZooKeeper server") + ", which leads no partitions";
   } else {
-    text = "a broker, with the partitions that it leads" + std::string(hit.broker == hit.times ? "" : ",") +
-           cases(hit.broker) + (hit.dedicated_controller > 0 ? ", and " + dedicated : "");
+    text = "a broker and its partition leaders" + cases(hit.broker) +
+           (hit.dedicated_controller > 0 ? ", and " + dedicated : "");
   }
   return text + (hit.active_controller == 0 ? " (never the active controller)"
                                             : fmt::format(" (the active controller{})", cases(hit.active_controller)));
@@ -86,7 +86,7 @@ std::vector<RoleDifference> role_differences(std::span<const RolesHit> baseline,
 
 std::string role_difference_text(const RoleDifference& difference, const scenario::Scenario& scenario,
                                  const std::string& baseline, const std::string& variant) {
-  return fmt::format("Not like for like: '{}' hits different roles. {}: {}. {}: {}.",
+  return fmt::format("Not like for like: '{}' affects different roles. {}: {}. {}: {}.",
                      line(scenario.faults.at(difference.baseline.fault).action), baseline,
                      roles_text(difference.baseline), variant, roles_text(difference.variant));
 }

@@ -32,19 +32,19 @@ std::vector<Column> endings(Runs runs) {
   using Texts = Column::Texts;
   using Numbers = Column::Numbers;
   return {
-      column<Texts>("verdict", Unit::kNone, "held, violated or inconclusive", runs,
+      column<Texts>("verdict", Unit::kNone, "held (passed), violated or inconclusive", runs,
                     [](Run run) { return line(run.verdict); }),
-      column<Texts>("invariant", Unit::kNone, "the promise that was broken, if one was", runs,
+      column<Texts>("invariant", Unit::kNone, "the violated invariant, if any", runs,
                     [](Run run) { return run.invariant.value_or(""); }),
-      column<Texts>("detail", Unit::kNone, "what it says, or why the run is inconclusive", runs,
+      column<Texts>("detail", Unit::kNone, "the violation message, or the reason why the run is inconclusive", runs,
                     [](Run run) { return run.detail; }),
-      column<Texts>("digest", Unit::kNone, "over every event: the same run has the same", runs,
+      column<Texts>("digest", Unit::kNone, "hash of all events; identical runs have identical digests", runs,
                     [](Run run) { return kraft::hex(run.digest); }),
       column<Numbers>("events", Unit::kCount, "events simulated", runs,
                       [](Run run) { return static_cast<std::int64_t>(run.events); }),
       column<Numbers>("simulated_ns", Unit::kNanoseconds, "simulated time, from the start of the cluster", runs,
                       [](Run run) { return run.simulated.count(); }),
-      column<Numbers>("wall_ns", Unit::kNanoseconds, "how long it took here", runs,
+      column<Numbers>("wall_ns", Unit::kNanoseconds, "wall-clock time of the run", runs,
                       [](Run run) { return run.wall.count(); }),
   };
 }
@@ -120,7 +120,7 @@ Frame frame(const measure::TableCard& table, Runs runs, std::vector<Column> firs
   for (const ColumnCard& card : columns_of(table)) frame.columns.push_back(filled(card, table, runs));
   if (table.per == "failover") {
     const ColumnCard compared{"compared", Unit::kNone,
-                              "1 if comparisons count it: a fault caused it, or the run has none",
+                              "1 if comparisons include the failover: a fault caused it, or the run has no faults",
                               +[](const measure::Measures& m, std::size_t i) -> std::optional<std::int64_t> {
                                 return is_compared(m, m.failovers[i]) ? 1 : 0;
                               }};
@@ -205,14 +205,15 @@ Frame trace_frame(const RunResult& run) {
     return Column{.name = std::move(name), .unit = line(unit), .what = std::move(what), .values = std::move(values)};
   };
   return {.name = "trace",
-          .what = "every event that was simulated, with its cause; kept if the run was asked to",
-          .columns = {column("at_ns", Unit::kNanoseconds, "when it happened", std::move(at)),
-                      column("event", Unit::kNone, "its number", std::move(events)),
-                      column("cause", Unit::kNone, "the number of the event that led to it", std::move(causes)),
-                      column("node", Unit::kNone, "where it happened; empty: nowhere in particular", std::move(nodes)),
+          .what = "every simulated event and its cause; recorded only if tracing is enabled",
+          .columns = {column("at_ns", Unit::kNanoseconds, "time of the event", std::move(at)),
+                      column("event", Unit::kNone, "event number", std::move(events)),
+                      column("cause", Unit::kNone, "number of the event that caused it", std::move(causes)),
+                      column("node", Unit::kNone, "node on which it occurred; empty if not specific to a node",
+                             std::move(nodes)),
                       column("kind", Unit::kNone, "message, timer, disk, process, connection, fault, workload or note",
                              std::move(kinds)),
-                      column("text", Unit::kNone, "what happened", std::move(texts))}};
+                      column("text", Unit::kNone, "description of the event", std::move(texts))}};
 }
 
 }  // namespace kraftsim::report

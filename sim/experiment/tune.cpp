@@ -280,21 +280,20 @@ std::optional<double> false_failovers_per_hour(const std::string& text) {
 
 std::string why_not_tunable(const Scenario& scenario) {
   if (scenario.coordination.front() == Coordination::kMigration) {
-    return "a cluster on its way from ZooKeeper to KRaft has the time-outs of both; choose those of the new quorum "
-           "with --coordination kraft";
+    return "a migrating cluster uses both ZooKeeper and KRaft timeouts; tune the new quorum with --coordination kraft";
   }
   for (const cluster::Fault& fault : scenario.faults) {
     const bool kills = holds_alternative<cluster::CrashFault>(fault.action) ||
                        holds_alternative<cluster::StopFault>(fault.action) ||
                        holds_alternative<cluster::RestartFault>(fault.action);
     if (kills) {
-      return fmt::format("'{}' ends a process, and a failover after it is no false one; leave such faults out",
+      return fmt::format("'{}' terminates a process, so a failover after it is not a false failover; remove this fault",
                          line(fault.action));
     }
     if (fault.every == engine::Quantiles() || fault.times != 0 || fault.until < Time(scenario.duration)) {
       return fmt::format(
-          "'{}' does not go on to the end, so that there is no rate; give it an \"every\", and as \"until\" the "
-          "scenario's duration",
+          "'{}' does not last until the end of the run, so no rate can be measured; add \"every\" and set \"until\" to "
+          "the scenario's duration",
           line(fault.action));
     }
   }

@@ -96,7 +96,7 @@ class Chain {
     steps_.push_back({.at = ends_,
                       .event = over > 0 ? over : event_at(effect_.at, effect_.nodes),
                       .nodes = effect_.nodes,
-                      .text = "thus: " + effect_.text});
+                      .text = "result: " + effect_.text});
     return std::move(steps_);
   }
 
@@ -246,7 +246,8 @@ class Chain {
     const cluster::Reason& reason = effect_.reasons.front();
     if (!reason.client || !reason.timeout) return;
     add(std::min(ends_, effect_.at + *reason.timeout), 0, {},
-        measure::describe(reason, run_.coordination) + "; only then does the client refresh its metadata and retry");
+        measure::describe(reason, run_.coordination) +
+            "; the client refreshes its metadata and retries only after this timeout");
   }
 
   [[nodiscard]] bool ended_root(const Entry& over, const std::vector<std::size_t>& roots) const {
@@ -277,7 +278,8 @@ class Chain {
         constexpr Duration kLately = std::chrono::seconds(4);  // two heartbeats, if nobody has changed their interval
         if (!heard || *heard < effect_.at || until - *heard > kLately) continue;
         add(*heard, event_at(*heard, {controller}), {controller, broker},
-            fmt::format("heartbeats of {} still reach {}, so it is not fenced, and nobody takes over its partitions",
+            fmt::format("heartbeats from {} still reach {}, so the broker is not fenced and no new leaders are elected "
+                        "for its partitions",
                         name(broker), name(controller)));
       }
     }
@@ -301,7 +303,7 @@ class Chain {
       const NodeId broker = entry.nodes.front();
       if (const auto heard = last_heard(active.front(), broker, "BrokerHeartbeat", entry.at)) {
         add(entry.at, event_at(entry.at, active), {active.front(), broker},
-            fmt::format("no heartbeat of {} has reached {} for {}{}", name(broker), name(active.front()),
+            fmt::format("no heartbeat from {} has reached {} for {}{}", name(broker), name(active.front()),
                         about(entry.at - *heard), why_silent(broker, active.front(), *heard, entry.at)));
       }
     }
@@ -334,13 +336,14 @@ class Chain {
         gave_up[*move.leader].push_back(&move);
       } else if (move.from == "leader" && move.to == "resigned") {
         add(at, move.entry->event, {node},
-            fmt::format("{} resigns as the leader ({}){}", name(node), move.reason,
-                        move.reason == "check quorum" ? ": no majority has fetched from it in time" : ""));
+            fmt::format(
+                "{} resigns as leader ({}){}", name(node), move.reason,
+                move.reason == "check quorum" ? ": it did not receive Fetch requests from a majority in time" : ""));
       } else if (move.to == "candidate") {
         stood[move.epoch].push_back(&move);
       } else if (move.to == "leader") {
         won.insert(move.epoch);
-        add(at, move.entry->event, {node}, fmt::format("{} wins the election of epoch {}", name(node), move.epoch));
+        add(at, move.entry->event, {node}, fmt::format("{} wins the election in epoch {}", name(node), move.epoch));
       }
     }
     for (const auto& [leader, who] : gave_up) tell_gave_up(leader, who);
@@ -358,10 +361,9 @@ class Chain {
     const std::string names = cluster::names(nodes, run_.coordination);
     const bool one = nodes.size() == 1;
     const auto heard = last_heard(first.node, leader, "FetchResponse", at);
-    std::string text = fmt::format("{} {} up on {}, {} leader", names, one ? "gives" : "give", name(leader),
-                                   one ? "its" : "their");
+    std::string text = fmt::format("{} {} out waiting for the leader, {}", names, one ? "times" : "time", name(leader));
     if (heard) {
-      text += fmt::format(": no answer to a Fetch has come from it for {}{}", about(at - *heard),
+      text += fmt::format(": no Fetch response from it for {}{}", about(at - *heard),
                           why_silent(leader, first.node, *heard, at));
     }
     nodes.push_back(leader);
@@ -378,12 +380,12 @@ class Chain {
       for (const Move* move : candidates) nodes.push_back(move->entry->node);
       const bool split = candidates.size() > 1;
       add(since_zero(candidates.back()->entry->at), candidates.back()->entry->event, nodes,
-          fmt::format("{} {} for epoch {} and {}", cluster::names(nodes, run_.coordination),
-                      split ? "both stand" : "stands", epoch,
-                      split ? "split the votes: nobody wins" : "does not get the votes of a majority"));
+          fmt::format("{} {} in epoch {} {}", cluster::names(nodes, run_.coordination),
+                      split ? "become candidates" : "becomes a candidate", epoch,
+                      split ? "and split the vote: no leader is elected" : "but does not win a majority"));
     }
     if (lost > kMostAlike) {
-      steps_.back().text += fmt::format("; so do {} more elections", lost - kMostAlike);
+      steps_.back().text += fmt::format("; further failed elections: {}", lost - kMostAlike);
     }
   }
 
@@ -458,7 +460,7 @@ std::vector<Step> causes(const RunResult& run, const std::vector<Settled>& fault
   }
   std::ranges::reverse(steps);
   std::ranges::stable_sort(steps, {}, &Step::at);
-  steps.push_back({.at = broken.at, .nodes = std::move(nodes), .text = "thus: " + broken.text});
+  steps.push_back({.at = broken.at, .nodes = std::move(nodes), .text = "result: " + broken.text});
   return steps;
 }
 

@@ -97,21 +97,20 @@ std::string Explainer::amount(std::int64_t size) const {
 }
 
 void Explainer::answer() {
-  std::string text;
-  const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
+  const auto add = [&](const std::string& part) { result_.causes.push_back(part); };
   std::vector<std::string> together;
   for (const Tried& tried : result_.tried) {
     const std::string what = tried.text.substr(0, tried.text.find(';'));
     if (tried.verdict == Tried::Verdict::kNeeded) add(what);
-    if (tried.verdict == Tried::Verdict::kEnough) add(what + " (enough alone, as others were)");
+    if (tried.verdict == Tried::Verdict::kEnough) add(what + " (sufficient alone, like other faults in this run)");
     if (tried.verdict == Tried::Verdict::kTogether) together.push_back(what);
     if (tried.verdict == Tried::Verdict::kAdds) add(fmt::format("{} (adds {})", what, amount(tried.cost)));
   }
-  if (!together.empty()) add(fmt::format("{} (together; one alone would not do)", fmt::join(together, ", and ")));
+  if (!together.empty()) add(fmt::format("{} (sufficient only in combination)", fmt::join(together, ", and ")));
   for (const Tried& setting : result_.defaults) {
     if (!matters(setting)) continue;
     const bool gone = setting.usual == 0 || !result_.effect->is_time;
-    add(fmt::format("{} ({} with {})", setting.text, gone ? "gone" : amount(setting.cost) + " less",
+    add(fmt::format("{} ({} if set to {})", setting.text, gone ? "no symptom" : amount(setting.cost) + " shorter",
                     setting.value.dump()));
   }
   const Luck& luck = result_.luck;
@@ -122,28 +121,31 @@ void Explainer::answer() {
   const auto is_needed = [](const Tried& tried) { return tried.verdict == Tried::Verdict::kNeeded; };
   if (luck.cost > 0 && !(whenever_ && std::ranges::any_of(result_.tried, is_needed))) {
     const std::uint64_t others = luck.split_vote ? luck.splits : luck.as_much;
-    add(fmt::format("bad luck adds {}: {} {} of {} runs with other seeds", amount(luck.cost),
-                    luck.split_vote ? "the votes were split, as in" : "it is as much in", others, luck.runs));
+    add(fmt::format("timing adds {}: {} {} of {} reruns with other seeds", amount(luck.cost),
+                    luck.split_vote ? "a split vote, which also occurs in" : "the symptom is this severe in", others,
+                    luck.runs));
   }
   if (!untested.empty() && luck.runs >= kFewest) {
-    const std::string rare = fmt::format("it recurs too rarely ({} of {} runs) to rule out: {}", luck.still,
-                                         luck.runs, fmt::join(untested, ", "));
-    if (text.empty()) {
+    const std::string rare =
+        fmt::format("the symptom recurs too rarely ({} of {} reruns) to rule out the following: {}", luck.still,
+                    luck.runs, fmt::join(untested, ", "));
+    if (result_.causes.empty()) {
       result_.doubt = rare;
       return;
     }
     add(rare);
   }
-  result_.answer = std::move(text);
+  result_.answer = fmt::format("{}", fmt::join(result_.causes, "; "));
   if (!result_.answer.empty()) return;
   if (luck.runs < kFewest) {
-    result_.doubt = fmt::format("too few runs to tell: {}, and {} are needed", luck.runs, kFewest);
+    result_.doubt = fmt::format("too few reruns ({}; at least {} are needed)", luck.runs, kFewest);
   } else if (const std::string move = last_move(); !move.empty()) {
-    result_.doubt = "just before: " + move;
+    result_.doubt = "the preceding migration step was: " + move;
   } else if (result_.effect->what == Effect::What::kPromise && !result_.effect->expectation &&
              4 * luck.still >= 3 * luck.runs) {
-    result_.doubt = fmt::format("it breaks in {} of {} runs, whatever is left out: the cause is in the code",
-                                luck.still, luck.runs);
+    result_.doubt = fmt::format(
+        "the violation recurs in {} of {} reruns regardless of which fault is removed, so the cause is in the code",
+        luck.still, luck.runs);
   }
 }
 

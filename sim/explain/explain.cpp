@@ -128,7 +128,7 @@ measure::Kind kind_named(const std::string& name) {
     if (names.back() == name) return kind;
   }
   const std::string meant = nearest(name, names);
-  throw std::invalid_argument(fmt::format("a story has no '{}'{}; it has {}", name,
+  throw std::invalid_argument(fmt::format("unknown event type '{}'{}; expected one of: {}", name,
                                           meant.empty() ? "" : " (did you mean " + meant + "?)",
                                           fmt::join(names, ", ")));
 }

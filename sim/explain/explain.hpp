@@ -99,6 +99,7 @@ struct Explanation {
   std::vector<Tried> defaults;   // timeouts that the effect waited out at their default values
   Luck luck;
   std::string answer;            // in one sentence; empty: no fault or setting explains it
+  std::vector<std::string> causes;  // the clauses of `answer`
   std::string doubt;             // then: what else can be said, if anything
   bool interrupted = false;      // not everything was tried
 };

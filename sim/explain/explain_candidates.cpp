@@ -103,7 +103,7 @@ void add_links(const Document& document, std::vector<Tried>& tried) {
                                                     targets_text(links[i].at("to")));
     tried.push_back({.what = Tried::What::kSetting,
                      .text = link,
-                     .changed = link + " like the others",
+                     .changed = link + " reset to the network's defaults",
                      .pointers = {together ? "/network/links" : fmt::format("/network/links/{}", i)}});
   }
 }
@@ -267,7 +267,7 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
                        .changed = !owner.empty() && !of_move
                                       ? fmt::format("{} as on the other nodes", stated.key())
                                       : fmt::format("{} = {}, {}", stated.key(), key->default_value,
-                                                    of_move ? "as the operator sets it" : "the default"),
+                                                    of_move ? "as the migration procedure sets it" : "the default"),
                        .pointers = {where}});
     }
   };
@@ -286,8 +286,8 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
     }
     tried[known.at(text)].pointers.push_back(pointer);
   }
-  forgets("forget_migration", "the way back leaves /migration behind", "/migration is deleted");
-  forgets("forget_epoch", "the way back leaves /controller_epoch as it is", "/controller_epoch is raised");
+  forgets("forget_migration", "the rollback does not delete /migration", "/migration deleted");
+  forgets("forget_epoch", "the rollback does not raise /controller_epoch", "/controller_epoch raised");
   for (const char* role : roles_of(spec.coordination)) look(fmt::format("/cluster/{}/config", role), node_keys, "");
   for (const std::string& config : client_configs(document)) look(config, data::client_keys(), "");
   if (const Document::json_pointer nodes("/cluster/nodes"); document.contains(nodes)) {
@@ -295,10 +295,11 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
       look(fmt::format("/cluster/nodes/{}/config", node.key()), node_keys, node.key());
       for (const char* key : {"voters", "cluster_id"}) {
         if (!node.value().contains(key)) continue;
-        const std::string text = fmt::format("{} of its own for some nodes", key);
+        const std::string text = fmt::format("some nodes override {}", key);
         auto same = std::ranges::find(tried, text, &Tried::text);
         if (same == tried.end()) {
-          tried.push_back({.what = Tried::What::kSetting, .text = text, .changed = fmt::format("the same {}", key)});
+          tried.push_back(
+              {.what = Tried::What::kSetting, .text = text, .changed = fmt::format("the same {} on all nodes", key)});
           same = std::prev(tried.end());
         }
         same->pointers.push_back(fmt::format("/cluster/nodes/{}/{}", node.key(), key));
@@ -334,21 +335,21 @@ std::vector<Tried> surroundings_to_try(const Document& document, const cluster::
   }
   if (states(document, "/cluster/machines")) {
     tried.push_back({.what = Tried::What::kSetting,
-                     .text = "nodes share the cores of their machines",
-                     .changed = "a machine for each node",
+                     .text = "nodes on the same machine share CPU cores",
+                     .changed = "one machine per node",
                      .pointers = {"/cluster/machines"}});
   }
   add_links(document, tried);
   if (const std::uint32_t loss = spec.link.loss_millionths; loss > 0) {
     tried.push_back({.what = Tried::What::kSetting,
-                     .text = fmt::format("the network loses {:g} % of all segments", loss / 1e4),
-                     .changed = "a network that loses nothing",
+                     .text = fmt::format("the network has {:g} % packet loss", loss / 1e4),
+                     .changed = "no packet loss",
                      .pointers = {"/network/loss"},
                      .value = 0});
   }
   if (!spec.pauses.empty()) {
     tried.push_back({.what = Tried::What::kSetting,
-                     .text = "every process has the pauses that the profile or the scenario records",
+                     .text = "every process has the GC pauses recorded in the profile or scenario",
                      .changed = "no recorded pauses",
                      .pointers = {"/pauses"},
                      .value = {{"after", Document::array()}, {"for", Document::array()}}});

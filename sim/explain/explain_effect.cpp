@@ -136,7 +136,8 @@ const Entry* closest(const std::vector<Entry>& story, const Question& question) 
 std::optional<Effect> choose_effect(const RunResult& run, const Question& question) {
   if (question.metric) {
     const measure::Metric* metric = measure::find_metric(*question.metric);
-    if (metric == nullptr) throw std::invalid_argument(fmt::format("there is no metric '{}'", *question.metric));
+    if (metric == nullptr)
+      throw std::invalid_argument(fmt::format("unknown metric '{}'; see 'kraftsim list metrics'", *question.metric));
     const measure::Censored samples(metric->observed(run.measures));
     if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", *question.metric));
     const bool is_time = metric->unit == measure::Unit::kNanoseconds;
@@ -166,13 +167,14 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
   if (question.kind || question.at) {
     const Entry* entry = closest(story, question);
     if (entry == nullptr) {
-      throw std::invalid_argument(question.kind ? fmt::format("this run has no '{}'", line(*question.kind))
-                                                : std::string("nothing happened in this run"));
+      throw std::invalid_argument(question.kind
+                                      ? fmt::format("this run has no event of type '{}'", line(*question.kind))
+                                      : std::string("this run has no event to explain"));
     }
     const Time over = entry->at + entry->duration.value_or(Duration{});
     if (question.at && (*question.at + kShift < entry->at || *question.at > over + kShift)) {
       throw std::invalid_argument(
-          fmt::format("nothing that needs explaining was going on at {}; the nearest is at {}: {}",
+          fmt::format("no symptom at {}; the nearest is at {}: {}",
                       about(question.at->time_since_epoch()), about(entry->at.time_since_epoch()), entry->text));
     }
     return effect_of(*entry, story);
@@ -180,13 +182,13 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
   if (run.invariant) {
     Effect effect{.what = Effect::What::kPromise,
                   .text = *run.invariant + ": " + run.detail,
-                  .entry = as_entry(run.violated_at, {}, *run.invariant + " is broken"),
+                  .entry = as_entry(run.violated_at, {}, *run.invariant + " is violated"),
                   .name = *run.invariant,
                   .size = 1};
     const auto missed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
     if (*run.invariant == "Expectation" && missed != run.expect.end()) {
-      effect.text = "an expectation is missed: " + run.detail;
-      effect.entry->text = "an expectation is missed";
+      effect.text = "an expectation failed: " + run.detail;
+      effect.entry->text = "an expectation failed";
       effect.expectation = static_cast<std::size_t>(missed - run.expect.begin());
     }
     return effect;

@@ -32,18 +32,18 @@ void note_faults(const RunResult& run, Noted& noted) {
     const std::string_view kind = cluster::card(fault.action).name;
     const int number = ++alike[kind];
     const std::string name = number == 1 ? fmt::format("the {}", kind) : fmt::format("{} {}", kind, number);
-    noted.times[name + " strikes at"] = kraft::nanos(fault.at);
+    noted.times[name + " is injected after"] = kraft::nanos(fault.at);
     noted.times[name + " lasts"] = cluster::length(fault.action).count();
-    if (i > 0) noted.times[name + " follows the fault before it after"] = (fault.at - run.faults[i - 1].at).count();
+    if (i > 0) noted.times[name + " follows the previous fault by"] = (fault.at - run.faults[i - 1].at).count();
     const auto struck = std::ranges::find(run.measures.faults, fault.at, &measure::Struck::at);
     if (struck == run.measures.faults.end()) continue;
     for (const cluster::NodeId node : struck->nodes) {
-      noted.has.insert(fmt::format("{} strikes {}", name, cluster::name(node, run.coordination)));
+      noted.has.insert(fmt::format("{} targets {}", name, cluster::name(node, run.coordination)));
     }
     for (const measure::Term& term : run.measures.terms) {
       const bool active = term.from < fault.at && fault.at <= term.to.value_or(kraft::kNever);
       if (active && std::ranges::count(struck->nodes, term.controller) > 0) {
-        noted.has.insert(name + " strikes the active controller");
+        noted.has.insert(name + " targets the active controller");
       }
     }
   }
@@ -55,7 +55,7 @@ void note_failover(const RunResult& run, Noted& noted) {
   };
   const auto longest = std::ranges::max_element(run.measures.failovers, {}, length);
   if (longest == run.measures.failovers.end()) return;
-  if (longest->elections > 1) noted.has.insert("the longest failover takes several elections: the votes are split");
+  if (longest->elections > 1) noted.has.insert("the longest failover needs more than one election (split vote)");
   if (!longest->cause.empty()) noted.has.insert("the longest failover begins with: " + longest->cause);
   std::vector<std::pair<Duration, cluster::Phase>> reached;
   for (int i = 0; i < cluster::kPhases; ++i) {
@@ -65,7 +65,7 @@ void note_failover(const RunResult& run, Noted& noted) {
   std::ranges::stable_sort(reached);
   Duration before{};
   for (const auto& [at, phase] : reached) {
-    noted.times[fmt::format("the longest failover's step to '{}' takes", line(phase))] = (at - before).count();
+    noted.times[fmt::format("phase '{}' of the longest failover takes", line(phase))] = (at - before).count();
     before = at;
   }
 }
@@ -76,11 +76,14 @@ Noted note(const RunResult& run) {
   note_failover(run, noted);
   for (const measure::Entry& entry : run.measures.story) {
     if (entry.kind != measure::Kind::kFault && entry.kind != measure::Kind::kFaultOver) {
-      noted.has.insert("its story has: " + title(entry.kind));
+      noted.has.insert("the run includes: " + title(entry.kind));
     }
   }
   for (std::size_t i = 0; i < check::kMarkers; ++i) {
-    if (run.markers[i] > 0) noted.has.insert(fmt::format("it meets {}", check::marker_names()[i].name));
+    if (run.markers[i] == 0) continue;
+    const auto& marker = check::marker_names()[i];
+    const std::string_view sentence = marker.what;  // begins with "A " and ends with a full stop
+    noted.has.insert(fmt::format("a{} ({})", sentence.substr(1, sentence.size() - 2), marker.name));
   }
   return noted;
 }

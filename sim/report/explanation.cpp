@@ -31,7 +31,7 @@ std::string amount(const Effect& effect, std::int64_t size) {
   const bool to_the_end = effect.open && size >= effect.size - effect.size / 10;
   if (effect.is_time) return size == 0 ? "none" : (to_the_end ? "> " : "") + duration_text(size);
   if (effect.what == Effect::What::kMetric) return cluster::grouped(size);
-  return size > 0 ? "there" : "none";
+  return size > 0 ? "present" : "none";
 }
 
 std::string steps_text(const Explanation& explanation) {
@@ -41,7 +41,7 @@ std::string steps_text(const Explanation& explanation) {
   for (const scenario::Step& step : explanation.steps) {
     std::string said = step.text;
     if (&step == &explanation.steps.back() && explanation.effect->entry && explanation.effect->entry->at < step.at) {
-      said += fmt::format("; it began at {}", moment(explanation.effect->entry->at));
+      said += fmt::format("; started at {}", moment(explanation.effect->entry->at));
     }
     if (step.event > 0) said += fmt::format(" [#{}]", step.event);
     std::string lines = paragraph(said, width + 4);
@@ -63,13 +63,27 @@ std::map<std::size_t, std::size_t> numbers_of_faults(const Explanation& explanat
   return numbers;
 }
 
+/// `line(verdict)` is the JSON value.
+std::string verdict_text(Tried::Verdict verdict) {
+  switch (verdict) {
+    case Tried::Verdict::kNeeded: return "necessary";
+    case Tried::Verdict::kEnough: return "sufficient alone";
+    case Tried::Verdict::kTogether: return "jointly sufficient";
+    case Tried::Verdict::kAdds: return "contributes";
+    case Tried::Verdict::kReduces: return "worse with this change";
+    case Tried::Verdict::kIrrelevant: return "no effect";
+    case Tried::Verdict::kUnknown: return "unknown";
+  }
+  return {};
+}
+
 std::string tried_text(const Explanation& explanation) {
   const Effect& effect = *explanation.effect;
   const Luck& luck = explanation.luck;
   Table table({kLeft, kRight, kRight, kRight, kLeft});
-  table.row({"the run", "at least half of it", "median", "change in pairs", ""});
+  table.row({"rerun", "recurs", "median", "difference", "finding"});
   const auto has = [](std::uint64_t still, std::uint64_t runs) { return fmt::format("{} of {}", still, runs); };
-  table.row({"as it was", has(luck.still, luck.runs), amount(effect, luck.usual), "", ""});
+  table.row({"unchanged", has(luck.still, luck.runs), amount(effect, luck.usual), "", ""});
   const auto numbers = numbers_of_faults(explanation);
   std::map<std::size_t, std::string> keys;
   std::vector<Tried> all = explanation.tried;
@@ -80,14 +94,14 @@ std::string tried_text(const Explanation& explanation) {
     if (fault) {
       const std::size_t number = numbers.at(tried.faults.front());
       const kraft::Time at = explanation.faults[tried.faults.front()].fault.at;
-      name = fmt::format("without ({})", number);
+      name = fmt::format("without fault ({})", number);
       keys[number] = paragraph(fmt::format("({}) {}: {}", number, moment(at), tried.text), 2);
     }
     const std::string cost = effect.is_time && tried.cost != 0
                                  ? (tried.cost > 0 ? "-" : "+") + duration_text(std::abs(tried.cost)) +
                                        (effect.open ? " or more" : "")
                                  : "";
-    std::string verdict = line(tried.verdict);
+    std::string verdict = verdict_text(tried.verdict);
     if (tried.enough_runs > 0) verdict += ": " + has(tried.enough_still, tried.enough_runs);
     table.row({name, has(tried.still, tried.runs), amount(effect, tried.usual), cost, verdict});
   }
@@ -114,28 +128,31 @@ Json names_json(const std::vector<cluster::NodeId>& nodes, cluster::Coordination
 std::string explanation_text(const Explanation& explanation, const std::string& command, const TextOptions& options) {
   const Paint paint(options.colour);
   if (!explanation.effect)
-    return "Nothing happened in this run that needs explaining.\n" + not_modelled_text(explanation.run.measures);
-  std::string text = paragraph(explanation.effect->text);
-  if (!explanation.answer.empty()) {
-    text += paragraph("Because: " + explanation.answer + ".");
+    return "This run has no symptom to explain.\n" + not_modelled_text(explanation.run.measures);
+  std::string text = paragraph("Symptom: " + explanation.effect->text);
+  if (!explanation.causes.empty()) {
+    text += explanation.causes.size() == 1 ? "Cause:\n" : "Causes:\n";
+    for (const std::string& cause : explanation.causes) text += paragraph(cause, 4).replace(0, 4, "  - ");
   } else {
-    text += paragraph("No fault or setting explains it" +
+    text += paragraph("No fault or setting was identified as the cause" +
                       (explanation.doubt.empty() ? "." : "; " + explanation.doubt + "."));
   }
   text += not_modelled_text(explanation.run.measures);
-  if (!explanation.steps.empty()) text += "\n" + heading("How it came about", paint) + steps_text(explanation);
+  if (!explanation.steps.empty()) text += "\n" + heading("Causal chain", paint) + steps_text(explanation);
   if (explanation.luck.runs > 0) {
-    text += "\n" + heading("Tried again", paint);
+    text += "\n" + heading("Counterfactual reruns", paint);
     const std::string chosen =
         explanation.leading
-            ? ", those that make " + cluster::name(*explanation.leading, explanation.coordination) + " active"
+            ? ", selected so that " + cluster::name(*explanation.leading, explanation.coordination) + " is active"
             : "";
-    text += paragraph(fmt::format("The same run with {} other seeds ({} to {}{}):", explanation.luck.runs,
+    text += paragraph(fmt::format("Each row uses {} additional seeds ({} to {}{}):", explanation.luck.runs,
                                   explanation.seeds.front(), explanation.seeds.back(), chosen));
     text += tried_text(explanation);
+    text += paragraph("\"Recurs\" counts the reruns with at least half of the symptom. \"Difference\" is the median "
+                      "difference from the unchanged run with the same seed.");
   }
-  text += "\nsee it  " + command + " --html run.html\n";
-  if (!explanation.steps.empty()) text += "        [#...] is an event's number in what --trace FILE writes\n";
+  text += "\nHTML report: " + command + " --html run.html\n";
+  if (!explanation.steps.empty()) text += "[#N] is the event's number in the output of --trace FILE.\n";
   return text;
 }
 
@@ -146,19 +163,20 @@ scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& 
 
 std::string in_common_text(const scenario::InCommon& found, const std::string& command, const TextOptions& options) {
   if (found.worst.empty()) {
-    return fmt::format("Too few runs have a value of {}: {}.\n", found.metric, found.runs);
+    return fmt::format("Too few runs have a sample of {} (found {}).\n", found.metric, found.runs);
   }
   const auto size = [&](std::int64_t value) {
     return found.is_time ? duration_text(value) : cluster::grouped(value);
   };
   const Paint paint(options.colour);
-  std::string text = heading("What the worst have in common", paint);
-  text += paragraph(fmt::format("The worst {} of {} runs by {}: {} to {}. The median of all is {}.", found.worst.size(),
-                                count_text(found.runs), found.metric, size(found.least), size(found.most),
-                                size(found.median)));
+  std::string text = heading("Common features of the worst runs", paint);
+  text += paragraph(fmt::format("The worst {} of {} runs by {}: {} to {}. The median of all runs is {}.",
+                                found.worst.size(), count_text(found.runs), found.metric, size(found.least),
+                                size(found.most), size(found.median)));
   if (found.open > 0) {
-    text += paragraph(fmt::format("In {} of the runs it had not ended, so these figures are lower bounds.",
-                                  found.open == found.runs ? "all" : count_text(found.open)));
+    text += paragraph(
+        fmt::format("The interval was still open at the end of {} of the runs, so these figures are lower bounds.",
+                    found.open == found.runs ? "all" : count_text(found.open)));
   }
   Table table({kLeft, kRight, kRight});
   table.row({"", "worst", "others"});
@@ -167,9 +185,11 @@ std::string in_common_text(const scenario::InCommon& found, const std::string& c
                share_text(trait.rest, found.runs - found.worst.size())});
   }
   if (found.open < found.runs) {
-    text += found.traits.empty() ? paragraph("Nothing that the others do not have as often.") : "\n" + table.text(2);
+    text += found.traits.empty() ? paragraph("No feature is more common in the worst runs than in the others.")
+                                 : "\n" + table.text(2);
   }
-  return text + fmt::format("\nwhy     {} --seed {} --metric {}\n", command, found.worst.front(), found.metric);
+  return text + fmt::format("\nTo explain the worst run:\n  {} --seed {} --metric {}\n", command, found.worst.front(),
+                            found.metric);
 }
 
 std::string in_common_json(const Build& build, const scenario::Scenario& scenario, const scenario::InCommon& found) {

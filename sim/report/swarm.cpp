@@ -45,8 +45,8 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
     if (files->result) {
       text += fmt::format("  shrunk     {}\n", shrunk_text(*files->result));
       text += fmt::format("  replay     kraftsim replay {}\n", scenario::shell_word(files->shrunk));
-      text += fmt::format("  why        kraftsim explain {}\n", scenario::shell_word(files->shrunk));
-      if (!files->page.empty()) text += fmt::format("  see it     {}\n", files->page);
+      text += fmt::format("  explain    kraftsim explain {}\n", scenario::shell_word(files->shrunk));
+      if (!files->page.empty()) text += fmt::format("  report     {}\n", files->page);
     }
   }
   return text + fmt::format("  reproduce  {}\n", reproduce_line(result, failure));
@@ -91,7 +91,7 @@ std::string ways_to_see_it(const SwarmFacts& facts, const SwarmResult& result, c
   if (files == nullptr || !files->result) return text;
   text += fmt::format("\nshrunk: {}\nreplay: kraftsim replay {}", shrunk_text(*files->result),
                       scenario::shell_word(files->shrunk));
-  if (!files->page.empty()) text += "\nsee it: " + files->page;
+  if (!files->page.empty()) text += "\nHTML report: " + files->page;
   return text;
 }
 
@@ -103,7 +103,7 @@ std::string unmet_text(const SwarmResult& result) {
 
 std::string met_text(const SwarmResult& result) {
   Table markers({kLeft, kRight});
-  markers.row({"runs that met", ""});
+  markers.row({"coverage marker", "runs"});
   for (std::size_t i = 0; i < check::kMarkers; ++i) {
     markers.row({std::string(check::marker_names()[i].name), count_text(result.markers[i])});
   }
@@ -114,7 +114,7 @@ std::string met_text(const SwarmResult& result) {
 
 std::string shrunk_text(const ShrinkResult& result) {
   return fmt::format("{} -> {}{}; {}", size_text(result.before), size_text(result.after),
-                     result.minimal ? ", 1-minimal" : ", cut short", count_text(result.runs, "run", "runs"));
+                     result.minimal ? ", 1-minimal" : ", stopped early", count_text(result.runs, "run", "runs"));
 }
 
 std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmResult& result,
@@ -128,16 +128,17 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
     text += fmt::format("and {} more failing seeds\n\n", result.failures.size() - kMostShown);
   }
   Table faults({kLeft, kRight});
-  faults.row({"runs with", ""});
+  faults.row({"fault type", "runs"});
   for (const auto& [kind, runs] : result.faults) faults.row({kind, count_text(runs)});
   text += faults.text(2) + "\n";
   if (result.coordination == scenario::Coordination::kKraft) text += met_text(result) + "\n";
   const std::string never = unmet_text(result);
-  if (!never.empty()) text += paint.doubtful("never met, though so many runs should have: " + never) + "\n";
+  if (!never.empty())
+    text += paint.doubtful("coverage markers not hit, although expected in this many runs: " + never) + "\n";
   for (const auto& [reason, alike] : result.inconclusive) {
-    text += fmt::format("  inconclusive {}: {} (as seed {})\n", count_text(alike.runs), reason, alike.seed);
+    text += fmt::format("  inconclusive {}: {} (for example, seed {})\n", count_text(alike.runs), reason, alike.seed);
   }
-  text += fmt::format("seeds {}-{}: {}, {} held, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
+  text += fmt::format("seeds {}-{}: {}, {} passed, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
                       count_text(result.runs(), "run", "runs"), count_text(result.held), count_text(result.violated),
                       count_text(result.runs() - result.held - result.violated));
   const double s = static_cast<double>(facts.wall_ns) / 1e9;
@@ -205,7 +206,7 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   std::string text = fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
       "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\" time=\"{:.3f}\">\n"
-      "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} held\" time=\"{:.3f}\"/>\n",
+      "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} passed\" time=\"{:.3f}\"/>\n",
       failures + 1, failures, s, result.held, facts.seeds.first, facts.seeds.last, s);
   for (const SwarmFailure& failure : result.failures) {
     text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"
@@ -214,9 +215,10 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
                         escaped(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
   }
   if (!never.empty()) {
-    text += fmt::format("<testcase classname=\"swarm\" name=\"markers\">\n<failure message=\"never met\">{}</failure>\n"
-                        "</testcase>\n",
-                        escaped(never));
+    text += fmt::format(
+        "<testcase classname=\"swarm\" name=\"markers\">\n<failure message=\"coverage markers not hit\">{}</failure>\n"
+        "</testcase>\n",
+        escaped(never));
   }
   return text + "</testsuite>\n</testsuites>\n";
 }
@@ -228,7 +230,7 @@ std::string swarm_annotations(const SwarmFacts& facts, const SwarmResult& result
                         one_line(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
   }
   if (const std::string never = unmet_text(result); !never.empty()) {
-    text += fmt::format("::error title=swarm: markers never met::{}\n", one_line(never));
+    text += fmt::format("::error title=swarm: coverage markers not hit::{}\n", one_line(never));
   }
   return text;
 }

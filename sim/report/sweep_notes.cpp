@@ -6,6 +6,13 @@
 #include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::report {
+namespace {
+
+std::string shown_label(const Side& side) { return side.point.empty() ? shown_title(side) : label_of(side); }
+
+}  // namespace
+
+std::string shown_title(const Side& side) { return side.label == "as it is" ? "baseline" : title_of(side); }
 
 std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
   std::vector<std::string> sentences;
@@ -13,7 +20,7 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
     for (const Summary& summary : sides) {
       for (const Caveat& caveat : summary.caveats) {
         if (caveat.is_loss != losses) continue;
-        sentences.push_back(caveat_text(caveat, label_of(*summary.side), summary.side->runs.size()));
+        sentences.push_back(caveat_text(caveat, shown_label(*summary.side), summary.side->runs.size()));
       }
     }
   }
@@ -31,7 +38,7 @@ std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {
     }
     for (const RoleDifference& roles : role_differences(sides[baseline].roles, sides[i].roles)) {
       found.push_back({baseline, i, roles,
-                       role_difference_text(roles, *first.scenario, title_of(first), title_of(*sides[i].side))});
+                       role_difference_text(roles, *first.scenario, shown_title(first), shown_title(*sides[i].side))});
     }
   }
   return found;
@@ -46,7 +53,7 @@ std::vector<std::string> role_sentences(const std::vector<Summary>& sides) {
 }
 
 std::string expectation_sentence(const Summary& side, const scenario::ExpectationResult& result) {
-  return label_of(*side.side) + ": " + scenario::sweep_result_text(result);
+  return shown_label(*side.side) + ": " + scenario::sweep_result_text(result);
 }
 
 }  // namespace kraftsim::report

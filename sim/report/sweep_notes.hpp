@@ -11,8 +11,11 @@
 namespace kraftsim::report {
 
 inline constexpr std::string_view kLowerBoundNote =
-    "\">\" marks a lower bound: an outage had not ended when its run did, or depends on behaviour that is not "
-    "modelled. More seeds do not change that; a longer duration may.";
+    "\">\" marks a lower bound: the outage outlasted its run or depends on behaviour that is not modelled. More seeds "
+    "will not resolve this; a longer duration may.";
+
+/// `title_of`, for prose: the unchanged scenario, labelled "as it is" in JSON and saved results, is "baseline".
+[[nodiscard]] std::string shown_title(const Side& side);
 
 /// The caveats of all sides, losses first.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);

@@ -27,8 +27,8 @@ std::string length_text(kraft::Duration duration) { return kraft::line(duration)
 
 std::string curve_text(const Tuned& tuned) {
   Table table({kRight, kRight, kRight, kRight, kLeft, kRight, kRight, kLeft, kRight, kRight, kLeft});
-  table.row({"", "false", "failovers", "", "|", "noticed", "after", "|", "replaced", "after", ""});
-  table.row({"time-out", "seen", "in hours", "an hour, at most", "|", "p50", "p99", "|", "p50", "p99", ""});
+  table.row({"", "false", "simulated", "per hour,", "|", "detection", "", "|", "failover", "", ""});
+  table.row({"timeout", "failovers", "hours", "at most", "|", "p50", "p99", "|", "p50", "p99", ""});
   for (const Trade& trade : tuned.curve) {
     const auto quantile = [](const measure::Censored& samples, std::uint32_t millionths) {
       return sample_text(samples.quantile(millionths), measure::Unit::kNanoseconds);
@@ -37,8 +37,8 @@ std::string curve_text(const Tuned& tuned) {
     table.row({length_text(trade.timeout), none ? "-" : count_text(trade.failovers), fmt::format("{:.0f}", trade.hours),
                rate_text(trade.most_per_hour), "|", quantile(trade.noticed, 500'000), quantile(trade.noticed, 990'000),
                "|", quantile(trade.back, 500'000), quantile(trade.back, 990'000),
-               none                            ? "the cluster never got ready"
-               : tuned.chosen == trade.timeout ? "<- chosen"
+               none                            ? "the cluster never became ready"
+               : tuned.chosen == trade.timeout ? "<- selected"
                                                : ""});
   }
   return table.text();
@@ -46,16 +46,17 @@ std::string curve_text(const Tuned& tuned) {
 
 std::string check_text(const Trade& trade, double wanted, const Paint& paint) {
   const bool below = trade.keeps(wanted);
-  return fmt::format("  {}: {} in {:.0f} hours, at most {} an hour: {}\n", length_text(trade.timeout),
+  return fmt::format("  {}: {} in {:.0f} hours, at most {} per hour: {}\n", length_text(trade.timeout),
                      count_text(trade.failovers, "false failover", "false failovers"), trade.hours,
-                     rate_text(trade.most_per_hour), below ? paint.good("below") : paint.bad("not below"));
+                     rate_text(trade.most_per_hour),
+                     below ? paint.good("meets the target") : paint.bad("misses the target"));
 }
 
 std::string influences_text(const Tuned& tuned, const measure::Metric& metric, const Paint& paint) {
-  std::string text = heading(fmt::format("Which settings move {} most?", metric.name), paint);
+  std::string text = heading(fmt::format("Settings with the largest effect on {}", metric.name), paint);
   Table table({kLeft, kRight, kLeft, kRight});
   table.row({"", "", "", "false"});
-  table.row({"", "from, to", "difference of the means", "failovers"});
+  table.row({"", "from, to", "mean difference [95 % CI]", "failovers"});
   std::size_t shown = 0;
   for (const scenario::Influence& influence : tuned.influences) {
     const bool found =
@@ -78,11 +79,11 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
           ? ""
           : paragraph(fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
                                   count_text(undecided, "change", "changes"), metric.name));
-  if (shown == 0) return text + (open.empty() ? "None of them, by half or by double.\n" : open);
+  if (shown == 0) return text + (open.empty() ? "No setting has a significant effect when halved or doubled.\n" : open);
   return text + table.text() + open +
-         paragraph(fmt::format("Each of {} was halved and doubled by itself, with the time-outs chosen above; a "
-                               "controller was killed in each run. Shown is what is more than chance (Holm 1979), and "
-                               "how often controllers that lived were replaced in {} runs of {}.",
+         paragraph(fmt::format("Each of {} was halved and doubled separately, using the timeouts selected above. A "
+                               "controller was killed in each run. Only statistically significant effects are listed "
+                               "(Holm 1979). False failovers are counted over {} runs of {}.",
                                count_text(tuned.influences.size() / 2, "setting", "settings"), tuned.influence_runs,
                                length_text(tuned.influence_length)));
 }
@@ -119,21 +120,20 @@ std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, 
   const Paint paint(options.colour);
   std::string text = heading(scenario.name, paint) + paragraph(scenario.description) + '\n' + curve_text(tuned) + '\n';
   const std::string wanted = rate_text(how.wanted_per_hour);
-  if (tuned.interrupted) return text + "Interrupted: this is what was known by then.\n";
+  if (tuned.interrupted) return text + "Interrupted: the results are partial.\n";
   if (!tuned.chosen) {
-    return text + paragraph(fmt::format("No time-out of up to 30 s keeps false failovers below {} an hour.", wanted));
+    return text + paragraph(fmt::format("No timeout of up to 30 s keeps false failovers below {} per hour.", wanted));
   }
   const std::string chosen = length_text(*tuned.chosen);
   text += paint.bold(tuned.fresh_smaller
-                         ? fmt::format("The smallest time-out that keeps false failovers below {} an hour is {}:",
+                         ? fmt::format("The lowest timeout that keeps false failovers below {} per hour is {}:",
                                        wanted, chosen)
-                         : fmt::format("{} keeps false failovers below {} an hour, and is the smallest time-out that "
-                                       "is tried:",
+                         : fmt::format("{}, the lowest timeout tested, keeps false failovers below {} per hour:",
                                        chosen, wanted)) +
           '\n';
   for (const scenario::Override& set : tuned.fresh->settings)
     text += fmt::format("  --set {}={}\n", set.pointer, set.value);
-  text += "\nWith fresh seeds, upper 95 % bounds:\n";
+  text += "\nConfirmation with new seeds (95 % upper confidence bounds):\n";
   if (tuned.fresh_smaller) text += check_text(*tuned.fresh_smaller, how.wanted_per_hour, paint);
   text += check_text(*tuned.fresh, how.wanted_per_hour, paint);
   return text + '\n' + influences_text(tuned, *how.metric, paint);

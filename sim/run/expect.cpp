@@ -27,18 +27,19 @@ std::string words(const Expectation& expected) {
 std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule, cluster::Coordination coordination) {
   const std::vector<measure::Alert>& fired = alerts.fired;
   if (fired.empty() && alerts.undecided) {
-    return "none yet, and the condition had held for " + measure::about(*alerts.undecided) + " when the run ended";
+    return "not fired yet, but the condition had been true for " + measure::about(*alerts.undecided) +
+           " when the run ended";
   }
   if (fired.empty() && alerts.blind >= std::max(rule.lasts, measure::kNoticed)) {
-    return "none, since for " + measure::about(alerts.blind) +
-           " no node reported this metric; only a rule with absent() sees that";
+    return "not fired, because no node reported this metric for " + measure::about(alerts.blind) +
+           "; only a rule with absent() detects that";
   }
   if (fired.empty()) return "none";
   const measure::Alert& first = fired.front();
-  std::string text = "it fires at " + measure::about(first.at.time_since_epoch()) + " and stands for " +
-                     measure::about(first.stood) + "; the value is " + std::to_string(first.value);
+  std::string text = "fired at " + measure::about(first.at.time_since_epoch()) + " and stayed active for " +
+                     measure::about(first.stood) + "; the value was " + std::to_string(first.value);
   if (first.node) text += " on " + cluster::name(*first.node, coordination);
-  if (fired.size() > 1) text += "; in all it fires " + std::to_string(fired.size()) + " times";
+  if (fired.size() > 1) text += "; fired " + std::to_string(fired.size()) + " times in total";
   return text;
 }
 
@@ -85,7 +86,7 @@ std::optional<bool> is_within(const measure::Range& range, const Expectation& ex
 void discount_if_incomplete(const measure::Measures& measures, ExpectationResult& result) {
   if (!measures.is_incomplete() || result.held == false) return;
   result.held.reset();
-  result.observed = measures.cut_short ? "no violation until the run ended early"
+  result.observed = measures.cut_short ? "no violation, but the run ended early"
                                        : "no violation, but the run ended before a fault was injected";
 }
 
@@ -121,7 +122,7 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
     const measure::Sample sum = *all.sum();
     if (sum.value > *expected.most || !sum.open) result.held = sum.value <= *expected.most;
     result.lower_bound = sum.open;
-    result.observed = "there were " + std::to_string(sum.value) + (sum.open ? " so far" : "");
+    result.observed = "observed " + std::to_string(sum.value) + (sum.open ? " so far" : "");
   } else {
     const measure::Range range = *all.quantile_range(expected.quantile_millionths);
     result.held = is_within(range, expected);
@@ -152,7 +153,7 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
       result.detail = judged.text + "; ";
       result.detail += !judged.observed.empty() ? judged.observed
                        : judged.observed_ns     ? "observed " + kraft::line(kraft::Duration(*judged.observed_ns))
-                                                : "observed never";
+                                                : "never observed";
     }
   }
 }

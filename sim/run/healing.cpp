@@ -85,10 +85,12 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   }
   const auto why = liveness_->excuse(check::candidates(kraft(plane), judge.committed()));
   if (!why.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: the voters have changed since, and " + why);
+    judge.end(Verdict::kInconclusive, "unrecoverable: the voter set changed after the faults ended, and " + why);
   } else {
-    judge.violated(liveness_->missing().invariant,
-                   liveness_->missing().detail + "; the core was whole for " + kraft::line(result_.bound), plane);
+    judge.violated(
+        liveness_->missing().invariant,
+        liveness_->missing().detail + "; a healthy, connected majority was available for " + kraft::line(result_.bound),
+        plane);
   }
 }
 

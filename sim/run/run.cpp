@@ -132,7 +132,7 @@ bool Run::go_on(Time until) {
   const Time before = world.now();
   const world::Happening* happening = world.advance(std::min(until, ends_at_));
   at_once_ = world.now() == before ? at_once_ + 1 : 0;
-  ENSURE_LE(at_once_, kAtOnce, "time stands still: each event brings about another at the same moment");
+  ENSURE_LE(at_once_, kAtOnce, "simulated time is not advancing: each event schedules another at the same instant");
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
   if (happening == nullptr && until < ends_at_) return false;
   if (happening == nullptr && !began_ && has_mistakes_) {
@@ -296,7 +296,7 @@ RunResult Run::result() const {
       blame_assumption(result, broken_assumption_);
       result.violated_at = world.now();
     } else {
-      const std::string lost = durability_lost().value_or("a disk lost what it had called durable");
+      const std::string lost = durability_lost().value_or("a disk lost synced writes");
       end_inconclusive(result, lost + "; then " + broken_assumption_);
     }
   }

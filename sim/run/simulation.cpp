@@ -108,11 +108,12 @@ cluster::Fault Simulation::read_fault(const std::string& text) const {
 }
 
 std::string Simulation::inject(const std::string& text, const Stop& stop) {
-  if (run_.is_over()) throw mistake({}, "the run is over: nothing strikes any more");
-  if (run_.is_healing()) throw mistake({}, "the faults are over: the cluster was healed, to show that it lives");
+  if (run_.is_over()) throw mistake({}, "cannot inject a fault: the run has ended");
+  if (run_.is_healing()) throw mistake({}, "cannot inject a fault: the cluster has been healed for the liveness check");
   const Document stated = Document::parse(text, nullptr, /*allow_exceptions=*/false);
-  if (stated.is_discarded()) throw mistake({}, "this is no JSON");
-  if (stated.contains("between")) throw mistake("/between", "here no time is drawn; write \"at\", or nothing for now");
+  if (stated.is_discarded()) throw mistake({}, "expected a fault in JSON, got invalid JSON");
+  if (stated.contains("between"))
+    throw mistake("/between", "a random time is not supported here; use \"at\", or omit it to inject the fault now");
   Document item;
   item["at"] = duration_value(next_ - zero());
   if (stated.is_object()) item.update(stated);
@@ -120,8 +121,8 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
   const cluster::Fault fault = read_fault(written);
   const Time strikes = zero() + fault.at.time_since_epoch();
   if (strikes < next_) {
-    throw mistake("/at", fmt::format("{} is over: it is {}", kraft::line(fault.at.time_since_epoch()),
-                                     kraft::line(next_ - zero())));
+    throw mistake("/at", fmt::format("{} is in the past; the current time is {}",
+                                     kraft::line(fault.at.time_since_epoch()), kraft::line(next_ - zero())));
   }
   source_.overrides.push_back(faults_ == 0 ? Override{"/faults", "[" + written + "]"}
                                            : Override{fmt::format("/faults/{}", faults_), written});

@@ -506,7 +506,7 @@ class Shrinker {
     }
     const std::string from = best_.value("name", path_.find('<') == std::string::npos ? path_ : "");
     best_["description"] =
-        fmt::format("Shrunk{}{}: breaks {}.", from.empty() ? "" : " from ", from, *best_run_.invariant);
+        fmt::format("Shrunk{}{}: violates {}.", from.empty() ? "" : " from ", from, *best_run_.invariant);
     if (!best_["replay"].value("shuffle_ties", false)) best_["replay"].erase("shuffle_ties");
     best_["replay"]["invariant"] = *best_run_.invariant;
     best_["replay"]["digest"] = kraft::hex(best_run_.digest);

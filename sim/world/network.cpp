@@ -25,7 +25,7 @@ NodeId column(NodeId server, Channel channel) {
 /// for every one of them. The length is assumed.
 constexpr Duration kTogether = std::chrono::milliseconds(1);
 
-constexpr const char* kLosesAll = "a link that loses everything is a cut";
+constexpr const char* kLosesAll = "a link with 100 % loss must be modelled as a cut";
 
 void check(const LinkProfile& profile) {
   ENSURE_LT(profile.loss_millionths, kMillion, kLosesAll);

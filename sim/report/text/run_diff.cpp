@@ -43,19 +43,20 @@ std::optional<RunDiff> diff_runs(const scenario::Scenario& first, std::uint64_t 
                                                   [](const auto& x, const auto& y) { return line(x) == line(y); });
   const bool same_traces = in_a == a.trace.entries().end() && in_b == b.trace.entries().end();
   if (same_traces && a.digest == b.digest) {
-    return RunDiff{true, std::nullopt, fmt::format("the same: {} events, digest {}\n", a.events, kraft::hex(a.digest))};
+    return RunDiff{true, std::nullopt,
+                   fmt::format("identical: {} events, digest {}\n", a.events, kraft::hex(a.digest))};
   }
   std::string text = fmt::format("- {} {} seed {}\n+ {} {} seed {}\n\n", first.path, line(a.coordination), a.seed,
                                  second.path, line(b.coordination), b.seed);
   if (same_traces) {
-    text += fmt::format("The traces are the same, the digests are not: {} and {}\n", kraft::hex(a.digest),
+    text += fmt::format("The traces are identical, but the digests differ: {} and {}\n", kraft::hex(a.digest),
                         kraft::hex(b.digest));
     return RunDiff{false, std::nullopt, text};
   }
   constexpr std::size_t kExcerptLines = 5;
   const auto at = static_cast<std::size_t>(in_a - a.trace.entries().begin());
   const kraft::Time zero = a.began.value_or(kraft::Time{});
-  text += fmt::format("The first {} entries are the same; then they part:\n\n", at);
+  text += fmt::format("The traces diverge after {} identical entries:\n\n", at);
   text += trace_excerpt(a, zero, at - std::min(at, kExcerptLines), at, " ");
   text += trace_excerpt(a, zero, at, at + kExcerptLines, "-");
   text += trace_excerpt(b, zero, at, at + kExcerptLines, "+");
@@ -66,13 +67,14 @@ std::string replay_outcome_text(const scenario::Scenario& scenario, const scenar
   const scenario::Replay& told = scenario.replay;
   if (run.verdict != scenario::Verdict::kViolated) {
     const std::string why = run.verdict == scenario::Verdict::kInconclusive ? ": " + run.detail : "";
-    if (told.invariant.empty()) return line(run.verdict) + why;
-    return fmt::format("{}{}; it no longer breaks {}", line(run.verdict), why, told.invariant);
+    const std::string verdict = run.verdict == scenario::Verdict::kHeld ? "passed" : "inconclusive";
+    if (told.invariant.empty()) return verdict + why;
+    return fmt::format("{}{}; it no longer violates {}", verdict, why, told.invariant);
   }
-  std::string broken = fmt::format("breaks {}", *run.invariant);
+  std::string broken = fmt::format("violates {}", *run.invariant);
   if (told.invariant.empty()) return broken;
-  if (told.invariant != *run.invariant) return fmt::format("{}, where it broke {}", broken, told.invariant);
-  return broken + (told.digest == kraft::hex(run.digest) ? " again, in the same run to the byte" : " again");
+  if (told.invariant != *run.invariant) return fmt::format("{} (previously {})", broken, told.invariant);
+  return broken + (told.digest == kraft::hex(run.digest) ? " again, with the same digest" : " again");
 }
 
 }  // namespace kraftsim::report

@@ -4,7 +4,6 @@
 #include <cmath>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "core/base/check.hpp"
 #include "sim/experiment/comparison.hpp"
@@ -26,7 +25,7 @@ constexpr std::size_t kMostDifferences = 8;
 std::vector<std::string> names_of(const std::vector<Summary>& sides) {
   constexpr std::size_t kLongest = 22;
   std::vector<std::string> names;
-  for (const Summary& summary : sides) names.push_back(title_of(*summary.side));
+  for (const Summary& summary : sides) names.push_back(shown_title(*summary.side));
   const bool fits = std::ranges::all_of(names, [](const std::string& name) { return name.size() <= kLongest; });
   if (fits) return names;
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -62,8 +61,8 @@ std::string finding_text(Finding finding, const Paint& paint) {
   switch (finding) {
     case Finding::kBetter: return paint.good("better");
     case Finding::kWorse: return paint.bad("worse");
-    case Finding::kAlike: return "alike";
-    case Finding::kOpen: return paint.doubtful("open");
+    case Finding::kAlike: return "equivalent";
+    case Finding::kOpen: return paint.doubtful("inconclusive");
   }
   return {};
 }
@@ -71,7 +70,7 @@ std::string finding_text(Finding finding, const Paint& paint) {
 std::string numbers_text(const std::vector<Summary>& sides, const Comparison& comparison,
                          const std::vector<std::string>& names, const Paint& paint) {
   Table table({kLeft, kRight, kRight, kLeft, kRight, kLeft});
-  table.row({"", "p50", "p99", "difference of the means", "wins", ""});
+  table.row({"", "p50", "p99", "mean difference [95 % CI]", "wins", ""});
   const Metric* shown = nullptr;
   const auto quantiles = [&](std::size_t side, const Metric& metric) {
     const measure::Censored samples = compared_on(*sides[side].side, metric);
@@ -95,97 +94,106 @@ std::string numbers_text(const std::vector<Summary>& sides, const Comparison& co
   return table.text();
 }
 
-/// "ZooKeeper against KRaft: worse: time without a controller (+17.291 s); better: ...".
+/// The findings for one variant, one row for each metric.
 std::string answer_text(const std::vector<Summary>& sides, const Comparison& comparison,
-                        const std::vector<std::string>& names, std::size_t side) {
-  struct Said {
-    Finding finding;
-    std::string words;
-  };
-  const std::string alike = fmt::format("within {:g} %", 100 * comparison.question.matters);
+                        const std::vector<std::string>& names, std::size_t side, const Paint& paint) {
   const auto same = [&](const Versus& versus) {
     const auto& difference = versus.judged.difference;
     return versus.side != side ||
            (difference && difference->low == 0 && difference->high == 0 && !versus.judged.has_lower_bounds());
   };
-  std::string text;
+  const double percent = 100 * comparison.question.matters;
+  Table table({kLeft, kRight, kLeft});
+  bool has_rows = false;
   double seeds = 0;  // that it takes
-  for (const Said& said : {Said{Finding::kBetter, "better"}, Said{Finding::kWorse, "worse"},
-                           Said{Finding::kAlike, alike}, Said{Finding::kOpen, "not clear"}}) {
-    std::string list;
+  for (const Finding finding : {Finding::kBetter, Finding::kWorse, Finding::kAlike, Finding::kOpen}) {
     for (const Versus& versus : comparison.versus) {
       const measure::Judged& judged = versus.judged;
-      if (versus.side != side || judged.finding != said.finding) continue;
-      list += (list.empty() ? "" : ", ") + words(*versus.metric);
-      if (judged.difference) list += fmt::format(" ({})", mean_difference_text(judged, versus.metric->unit));
-      if (said.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
+      if (versus.side != side || judged.finding != finding) continue;
+      has_rows = true;
+      table.row({words(*versus.metric), judged.difference ? mean_difference_text(judged, versus.metric->unit) : "-",
+                 finding_text(finding, paint) +
+                     (finding == Finding::kAlike ? fmt::format(" (within {:g} %)", percent) : "")});
+      if (finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
       const double runs_per_pair =
           static_cast<double>(sides.front().side->runs.size()) / static_cast<double>(judged.pairs);
       seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
     }
-    if (!list.empty()) text += (text.empty() ? "" : "; ") + said.words + ": " + list;
   }
-  if (text.empty()) {
-    text = "nothing that could be compared";
+  std::string text = paragraph(fmt::format("{} compared with {}:", names[side], baseline_of(names)));
+  if (!has_rows) {
+    text += paragraph("No metric could be compared.", 2);
   } else if (std::ranges::all_of(comparison.versus, same)) {
     const bool is_decided = seeds == 0;  // no row is open
-    text = is_decided ? "no difference in any run, so that nothing in this scenario depends on what was changed"
-                      : "not clear: no run differs, but there are too few to conclude that the designs are alike";
+    text += paragraph(is_decided ? "No difference in any run: the change has no effect in this scenario."
+                                 : "Inconclusive: no run differs, but there are too few runs to show equivalence.",
+                      2);
+  } else {
+    text += table.text(2);
   }
-  text += '.';
   if (seeds > static_cast<double>(sides.front().side->runs.size())) {
-    text += fmt::format(" To find a difference of {:g} % takes about {} seeds.", 100 * comparison.question.matters,
-                        count_text(static_cast<std::uint64_t>(seeds)));
+    text += paragraph(fmt::format("Detecting a difference of {:g} % requires about {} seeds.", percent,
+                                  count_text(static_cast<std::uint64_t>(seeds))),
+                      2);
   }
-  return paragraph(fmt::format("{} against {}: {}", names[side], baseline_of(names), text));
+  return text;
+}
+
+/// A titled list after an empty line; nothing if there are no items.
+std::string list_text(const std::string& title, const std::vector<std::string>& items) {
+  if (items.empty()) return {};
+  std::string text = '\n' + paragraph(title);
+  for (const std::string& item : items) text += paragraph(item, 4).replace(0, 4, "  - ");
+  return text;
 }
 
 std::string outcomes_text(const Comparison& comparison, const std::vector<std::string>& names) {
-  std::string text;
+  std::vector<std::string> items;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Outcomes& outcomes = comparison.outcomes[i];
     if (outcomes.none + outcomes.unfinished == 0) continue;
     const std::uint64_t runs = outcomes.failovers + outcomes.none + outcomes.unfinished;
-    text += fmt::format("{}{}: a failover in {} of {} runs", text.empty() ? "" : "; ", names[i],
-                        count_text(outcomes.failovers + outcomes.unfinished), count_text(runs));
+    items.push_back(fmt::format("{}: {} of {}", names[i], count_text(outcomes.failovers + outcomes.unfinished),
+                                count_text(runs)));
     if (outcomes.unfinished > 0) {
-      text += fmt::format(", {} not over at the end, so that its times are at least what is shown",
-                          count_text(outcomes.unfinished));
+      items.back() += fmt::format(" ({} unfinished at the end of the run, so times are at least those shown)",
+                                  count_text(outcomes.unfinished));
     }
   }
-  return text.empty() ? text : paragraph(text + ".");
+  return list_text("Runs with a failover:", items);
+}
+
+/// "18s (zookeeper.session.timeout.ms)".
+std::string setting_text(const std::string& value, const std::string& key) {
+  if (value == scenario::kNotSet) return "not set";
+  return key.empty() ? value : fmt::format("{} ({})", value, key);
 }
 
 std::string also_text(const Comparison& comparison, const std::vector<std::string>& names) {
   std::string text;
   for (std::size_t i = 1; i < names.size(); ++i) {
     const auto& also = comparison.also_different[i];
-    if (also.empty()) continue;
-    std::string list;
+    std::vector<std::string> items;
     for (std::size_t j = 0; j < std::min(also.size(), kMostDifferences); ++j) {
-      list += fmt::format("{}{} {} instead of {}", j == 0 ? "" : "; ", also[j].what, also[j].b, also[j].a);
+      items.push_back(fmt::format("{}: {} vs {}", also[j].what, setting_text(also[j].b, also[j].key_b),
+                                  setting_text(also[j].a, also[j].key_a)));
     }
-    if (also.size() > kMostDifferences) list += fmt::format("; and {} more", also.size() - kMostDifferences);
-    text += paragraph(fmt::format("{} also differs from {}: {}.", names[i], names.front(), list));
+    if (also.size() > kMostDifferences) items.push_back(fmt::format("and {} more", also.size() - kMostDifferences));
+    text += list_text(fmt::format("Other differences, {} vs {}:", names[i], names.front()), items);
   }
   return text;
-}
-
-std::string beside_text(const std::vector<Summary>& sides, const std::vector<std::string>& names) {
-  const std::vector<std::string> sentences = to_be_weighed(sides, names);
-  return sentences.empty() ? "" : paragraph(fmt::format("To be weighed against that: {}", fmt::join(sentences, " ")));
 }
 
 std::string limits_text(const Comparison& comparison, const std::vector<std::string>& names, const Paint& paint) {
   std::string text;
   for (const LimitKept& kept : comparison.limits) {
-    const std::string verdict = !kept.has_values ? paint.doubtful("cannot be judged, there is no such value")
+    const std::string verdict = !kept.has_values ? paint.doubtful("inconclusive (the metric has no samples)")
                                 : !kept.held && kept.has_lower_bounds
-                                    ? paint.doubtful("not decided, a value is only a lower bound")
-                                : !kept.held ? paint.doubtful("not decided, more seeds would tell")
-                                : *kept.held ? paint.good("kept")
-                                             : paint.bad("broken");
-    text += fmt::format("limit {} for {}: {}\n", kept.limit, names[kept.side], verdict);
+                                    ? paint.doubtful("inconclusive (a value is only a lower bound)")
+                                : !kept.held ? paint.doubtful("inconclusive (more seeds are needed)")
+                                : *kept.held ? paint.good("passed")
+                                             : paint.bad("exceeded");
+    text += fmt::format("Limit {} for {}: {}\n", kept.limit, names[kept.side], verdict);
   }
   return text;
 }
@@ -201,14 +209,14 @@ bool has_others(const Summary& summary) {
 
 std::string method_text(const std::vector<Summary>& sides, const Comparison& comparison) {
   std::string text =
-      "The difference is taken seed by seed; in brackets its 95 % confidence interval. \"Wins\" says in how many "
-      "seeds the design did better than the baseline; ties count half.";
+      "Differences are paired by seed; brackets show the 95 % confidence interval (CI). \"Wins\" is the fraction of "
+      "seeds in which the variant beat the baseline; ties count half.";
   const auto of_failovers = [](const Versus& versus) { return versus.metric->per == "failover"; };
   if (std::ranges::any_of(comparison.versus, of_failovers) && std::ranges::any_of(sides, has_others)) {
-    text += " Failovers that no fault has led to do not count.";
+    text += " Failovers that were not caused by a fault are excluded.";
   }
   if (comparison.versus.size() > 1) {
-    text += fmt::format(" All {} findings together are wrong in at most 5 % of such comparisons (Holm 1979).",
+    text += fmt::format(" The family-wise error rate of the {} findings is at most 5 % (Holm 1979).",
                         comparison.versus.size());
   }
   if (comparison.looks.size() > 1) {
@@ -219,7 +227,8 @@ std::string method_text(const std::vector<Summary>& sides, const Comparison& com
                                                    : ", ") +
                count_text(comparison.looks[i].seeds);
     }
-    text += fmt::format(" Looked at after {} seeds, which the intervals allow for (Lan and DeMets 1983).", seeds);
+    text +=
+        fmt::format(" The intervals are adjusted for interim analyses after {} seeds (Lan and DeMets 1983).", seeds);
   }
   return paragraph(text);
 }
@@ -228,7 +237,8 @@ std::string method_text(const std::vector<Summary>& sides, const Comparison& com
 std::string worst_text(const std::vector<Summary>& sides, const Comparison& comparison) {
   const std::vector<WorstRun> runs = worst_runs(sides, comparison);
   if (runs.empty()) return {};
-  std::string text = paragraph(fmt::format("The worst run of each by {}, to be seen again:", words(*runs[0].metric)));
+  std::string text =
+      paragraph(fmt::format("To reproduce each configuration's worst run by {}:", words(*runs[0].metric)));
   for (const WorstRun& worst : runs) {
     text += "  " + report::reproduce_line(*sides[worst.side].side->scenario, *worst.run) + '\n';
   }
@@ -239,20 +249,22 @@ std::string worst_text(const std::vector<Summary>& sides, const Comparison& comp
 
 std::string side_by_side_text(const std::vector<Summary>& sides, const Comparison& comparison, const Paint& paint) {
   const std::vector<std::string> names = names_of(sides);
-  std::string text = heading("Side by side", paint);
+  std::string text = heading("Conclusion", paint);
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const std::string title = title_of(*sides[i].side);
+    const std::string title = shown_title(*sides[i].side);
     if (names[i] != title) text += paragraph(names[i] + ": " + title);
   }
-  for (std::size_t i = 1; i < names.size(); ++i) text += answer_text(sides, comparison, names, i);
-  for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence);
+  for (std::size_t i = 1; i < names.size(); ++i) text += answer_text(sides, comparison, names, i, paint);
+  if (!comparison.limits.empty()) text += '\n' + limits_text(comparison, names, paint);
+  std::vector<std::string> caveats = caveat_sentences(sides);
+  for (std::string& sentence : role_sentences(sides)) caveats.push_back(std::move(sentence));
+  text += list_text("Caveats:", caveats) + list_text("Trade-offs:", to_be_weighed(sides, names)) +
+          outcomes_text(comparison, names) + also_text(comparison, names);
+  text += '\n' + heading("Metrics", paint) + numbers_text(sides, comparison, names, paint) + '\n';
   if (std::ranges::any_of(comparison.versus, [](const Versus& versus) { return versus.judged.has_lower_bounds(); })) {
     text += paragraph(kLowerBoundNote);
   }
-  text += beside_text(sides, names) + outcomes_text(comparison, names) + also_text(comparison, names) +
-          limits_text(comparison, names, paint);
-  return text + '\n' + numbers_text(sides, comparison, names, paint) + '\n' + method_text(sides, comparison) +
-         worst_text(sides, comparison);
+  return text + method_text(sides, comparison) + worst_text(sides, comparison);
 }
 
 }  // namespace kraftsim::report

@@ -24,11 +24,11 @@ std::vector<GridColumn> default_grid_columns(const std::vector<Summary>& sides) 
   constexpr std::array kCandidates{
       Candidate{"metadata_lost", "metadata lost"},
       Candidate{"records_lost", "records lost", true},
-      Candidate{"unavailable_writing_longest", "not writable", true},
-      Candidate{"unavailable_reading_longest", "not readable", true},
-      Candidate{"unavailable_controller", "no controller acted"},
-      Candidate{"unavailable_changes", "no change got done"},
-      Candidate{"unavailable_partitions_longest", "partition without leader"},
+      Candidate{"unavailable_writing_longest", "unwritable", true},
+      Candidate{"unavailable_reading_longest", "unreadable", true},
+      Candidate{"unavailable_controller", "controller unavailability"},
+      Candidate{"unavailable_changes", "metadata write unavailability"},
+      Candidate{"unavailable_partitions_longest", "longest partition outage"},
   };
   std::vector<GridColumn> columns;
   for (const Candidate& candidate : kCandidates) {
@@ -60,7 +60,7 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const GridCo
   }
   if (with_verdicts) {
     heads.insert(heads.end(), {"|", "runs"});
-    names.insert(names.end(), {"|", "held"});
+    names.insert(names.end(), {"|", "passed"});
     columns.insert(columns.end(), {kLeft, kRight});
   }
   Table table(columns);
@@ -96,12 +96,14 @@ std::string grid_text(const SweepFacts& facts, const std::vector<Summary>& sides
   columns.reserve(facts.metrics.size());
   for (const measure::Metric* metric : facts.metrics) columns.push_back({metric, metric->name});
   if (columns.empty()) columns = default_grid_columns(sides);
-  std::string text = heading("Point by point", paint);
+  std::string text = heading("Results by grid point", paint);
   for (std::size_t first = 0; first == 0 || first < columns.size(); first += kColumnsPerTable) {
     const auto some = std::span(columns).subspan(first, std::min(kColumnsPerTable, columns.size() - first));
     text += (first == 0 ? "" : "\n") + grid_table(sides, some, first == 0);
   }
-  return text + paragraph("Medians and 99th percentiles over the failovers, or over the runs, of a point.");
+  return text +
+         paragraph(
+             "p50 and p99 are taken over the runs of each grid point, or over its failovers for a failover metric.");
 }
 
 }  // namespace kraftsim::report

@@ -29,7 +29,7 @@ constexpr std::uint32_t kMedian = 500'000;
 /// What columns are headed by: the titles, or letters where these are too long for that.
 std::array<std::string, 2> column_names(const Summary& a, const Summary& b) {
   constexpr std::size_t kLongest = 12;
-  std::array<std::string, 2> names{title_of(*a.side), title_of(*b.side)};
+  std::array<std::string, 2> names{shown_title(*a.side), shown_title(*b.side)};
   if (std::max(names[0].size(), names[1].size()) > kLongest) names = {"A", "B"};
   return names;
 }
@@ -44,8 +44,9 @@ std::string faults_text(const scenario::Scenario& scenario) {
   if (text.empty()) return text;
   text += '.';
   if (scenario::random_start(scenario)) {
-    text += " In every run they strike at the same moment of the nodes' timers, which moves what is shown by up to a "
-            "period of these; 'kraftsim compare' draws the moment.";
+    text +=
+        " Every run injects them at the same phase of the nodes' timers, which can bias the results by up to one timer "
+        "period; 'kraftsim compare' randomises the phase.";
   }
   return paragraph(text);
 }
@@ -57,20 +58,19 @@ std::string head_text(const SweepFacts& facts, const std::vector<Summary>& sides
   for (std::size_t i = 1; i < sides.size() && sides.front().side->point.empty(); ++i) {
     const scenario::Scenario& other = *sides[i].side->scenario;
     const bool same = other.name == scenario.name && other.description == scenario.description;
-    if (!same) text += paragraph("Beside it: " + other.name + ". " + other.description);
+    if (!same) text += paragraph("Compared with: " + other.name + ". " + other.description);
   }
   if (!facts.recorded_by.empty()) {
-    text += paragraph(fmt::format("These runs were recorded by kraftsim {}. Its simulator differs from this one, so "
-                                  "running a seed again may give another result.",
-                                  facts.recorded_by));
+    text +=
+        paragraph(fmt::format("These runs were recorded by kraftsim {}. The simulator differs in this version, so "
+                              "rerunning a seed may give a different result.",
+                              facts.recorded_by));
   }
-  const std::vector<std::string> caveats = caveat_sentences(sides);
-  if (!caveats.empty()) text += '\n';
-  for (const std::string& sentence : caveats) text += paragraph(sentence);
   return text;
 }
 
-std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {
+std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& sides, const TextOptions& options) {
+  const Paint paint(options.colour);
   std::uint64_t runs = 0;
   std::uint64_t events = 0;
   Verdicts all;
@@ -81,13 +81,13 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
     all.held += summary.verdicts.held;
     all.violated += summary.verdicts.violated;
     all.inconclusive += summary.verdicts.inconclusive;
-    breakdown += fmt::format("{}{} of {}", breakdown.empty() ? "" : ", ", count_text(summary.side->runs.size()),
-                             title_of(*summary.side));
+    breakdown += fmt::format("{}{} {}", breakdown.empty() ? "" : ", ", count_text(summary.side->runs.size()),
+                             shown_title(*summary.side));
   }
-  if (!sides.front().side->point.empty()) breakdown = count_text(sides.size(), "line", "lines") + " above";
-  std::string text = fmt::format("{} ({}), {} simulated.", count_text(runs, "run", "runs"), breakdown,
-                                 count_text(events, "event", "events"));
-  if (facts.interrupted) text += " Interrupted: these are the runs that had ended.";
+  if (!sides.front().side->point.empty()) breakdown = count_text(sides.size(), "configuration", "configurations");
+  std::string text = fmt::format("{} ({}){}.", count_text(runs, "run", "runs"), breakdown,
+                                 options.verbose ? ", " + count_text(events, "event", "events") + " simulated" : "");
+  if (facts.interrupted) text += " Interrupted: only completed runs are included.";
   text += '\n';
   std::string over_sweep;
   for (const Summary& summary : sides) {
@@ -96,26 +96,27 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
     }
   }
   if (all.held == runs && !over_sweep.empty()) {
-    text += "All invariants and per-run expectations held.\n";
+    text += "All runs passed their invariants and per-run expectations.\n";
   } else if (all.held == runs) {
-    text += paint.good("All invariants and expectations held in every run.") + '\n';
+    text += paint.good("All runs passed: no invariant or expectation was violated.") + '\n';
   } else {
-    text += fmt::format("{} held, {} violated, {} inconclusive.\n", count_text(all.held), count_text(all.violated),
+    text += fmt::format("{} passed, {} violated, {} inconclusive.\n", count_text(all.held), count_text(all.violated),
                         count_text(all.inconclusive));
   }
   return text + over_sweep;
 }
 
-std::string met_text(const std::vector<Summary>& sides, const Paint& paint) {
+std::string met_text(const std::vector<Summary>& sides, const TextOptions& options) {
+  const Paint paint(options.colour);
   std::string text;
   for (const Summary& summary : sides) {
     const std::string label = sides.size() > 1 ? label_of(*summary.side) : "";
-    text += markers_text(summary.markers, 0, label);
+    if (options.verbose) text += markers_text(summary.markers, 0, label);
     std::string unmet;
     for (const check::Marker marker : summary.unmet) unmet += (unmet.empty() ? "" : ", ") + line(marker);
     if (unmet.empty()) continue;
     text += paint.doubtful(label + (label.empty() ? "" : ", ") +
-                           "markers that the scenario asks for and no run met: " + unmet) + '\n';
+                           "required coverage markers that no run hit: " + unmet) + '\n';
   }
   return text;
 }
@@ -141,7 +142,8 @@ std::string failures_text(const Build& build, const std::vector<Summary>& sides,
 }
 
 std::string digest_text(const std::vector<Summary>& sides) {
-  return fmt::format("digest {}: the same seeds give the same on every machine\n", kraft::hex(digest_of(sides)));
+  return fmt::format("digest {} (deterministic: identical for these seeds on every machine)\n",
+                     kraft::hex(digest_of(sides)));
 }
 
 // ---- tables ----
@@ -165,7 +167,7 @@ std::vector<Group> groups_of(const Side& side) {
   for (std::size_t i = 0; i < faults.size(); ++i) {
     groups[i].fault = fmt::format("{} at {}", line(faults[i].action), line(faults[i].at));
   }
-  groups.back().fault = "without a fault";
+  groups.back().fault = "not caused by a fault";
   for (const RunResult* run : side.runs) {
     for (std::size_t row = 0; row < run->measures.failovers.size(); ++row) {
       const measure::Failover& failover = run->measures.failovers[row];
@@ -203,18 +205,18 @@ std::optional<std::int64_t> median_of_voting(const Group& group, bool several) {
 std::string rounds_text(const Group& group) {
   const auto count = static_cast<std::uint64_t>(std::ranges::count_if(
       group.failovers, [](const measure::Failover* failover) { return failover->elections > 1; }));
-  std::string text = fmt::format("A second round of votes was needed in {} of {} failovers ({})", count_text(count),
+  std::string text = fmt::format("More than one election was needed in {} of {} failovers ({})", count_text(count),
                                  count_text(group.failovers.size()), share_text(count, group.failovers.size()));
   const auto with = median_of_voting(group, true);
   const auto without = median_of_voting(group, false);
-  if (with) text += fmt::format(": {} of voting", duration_text(*with));
-  if (with && without) text += fmt::format(", not {}", duration_text(*without));
+  if (with) text += fmt::format("; their median election time was {}", duration_text(*with));
+  if (with && without) text += fmt::format(", compared with {} for the others", duration_text(*without));
   return paragraph(text + ".");
 }
 
 std::string group_text(const Group& group, cluster::Coordination coordination) {
   Table table({kLeft, kRight, kRight, kRight, kRight, kLeft});
-  table.row({"", "p50", "p90", "p99", "max", "until"});
+  table.row({"", "p50", "p90", "p99", "max", "milestone"});
   for (const cluster::Phase phase : phases_of(coordination)) {
     const Metric& metric = measure::phase_metric(phase);
     const measure::Censored samples = phase_samples(group, metric);
@@ -229,11 +231,11 @@ std::string group_text(const Group& group, cluster::Coordination coordination) {
 
 std::string phases_text(const Summary& summary, const Paint& paint) {
   const std::uint64_t failovers = summary["epochs"].count();  // one sample each
-  std::string text = heading(fmt::format("{}: time after the fault, over {}", title_of(*summary.side),
+  std::string text = heading(fmt::format("{}: time after the fault, by phase ({})", shown_title(*summary.side),
                                          count_text(failovers, "failover", "failovers")),
                              paint);
   const std::vector<Group> groups = groups_of(*summary.side);
-  if (groups.empty()) text += summary.side->runs.empty() ? "No run had ended.\n" : "No failover in any run.\n";
+  if (groups.empty()) text += summary.side->runs.empty() ? "No run completed.\n" : "No failover in any run.\n";
   for (const Group& group : groups) {
     if (groups.size() > 1) {
       text += fmt::format("{}{} ({})\n", &group == &groups.front() ? "" : "\n", group.fault,
@@ -248,7 +250,7 @@ std::string phases_text(const Summary& summary, const Paint& paint) {
 std::string happened_text(const Summary& summary, const Paint& paint) {
   if (summary.happened.empty()) return {};
   Table table({kLeft, kRight, kRight, kRight, kRight});
-  table.row({"", "runs", "times", "longest", "worst seed"});
+  table.row({"", "runs", "count", "longest", "worst seed"});
   for (const Happened& what : summary.happened) {
     table.row(
         {title(what.kind), fmt::format("{} of {}", count_text(what.runs), count_text(summary.side->runs.size())),
@@ -256,7 +258,7 @@ std::string happened_text(const Summary& summary, const Paint& paint) {
          what.longest ? sample_text(measure::Sample{what.longest->count(), what.open > 0}, Unit::kNanoseconds) : "",
          fmt::format("{}", what.worst_seed)});
   }
-  return heading(title_of(*summary.side) + ": what happened", paint) + table.text();
+  return heading(shown_title(*summary.side) + ": events", paint) + table.text();
 }
 
 /// The metrics that were asked for, or else those that are not phases and have samples.
@@ -321,7 +323,7 @@ std::string chart_text(const Summary& a, const Summary& b, const Paint& paint) {
   std::uint64_t greatest = 1;
   for (const auto& [of_a, of_b] : bins) greatest = std::max({greatest, of_a, of_b});
 
-  std::string text = heading("Failovers by the time from the fault until a controller was active again", paint);
+  std::string text = heading("Distribution of failover time (from the fault until a controller is active)", paint);
   Table table({kRight, kLeft, kRight, kLeft, kRight});
   const auto [left_name, right_name] = column_names(a, b);
   table.row({"from", "| " + left_name, "", "| " + right_name, ""});
@@ -332,7 +334,7 @@ std::string chart_text(const Summary& a, const Summary& b, const Paint& paint) {
   }
   const std::size_t open_left = compared_on(*a.side, metric).open();
   const std::size_t open_right = compared_on(*b.side, metric).open();
-  if (open_left + open_right > 0) table.row({"not over", "|", count_text(open_left), "|", count_text(open_right)});
+  if (open_left + open_right > 0) table.row({"unfinished", "|", count_text(open_left), "|", count_text(open_right)});
   return text + table.text();
 }
 
@@ -342,7 +344,10 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
                        const TextOptions& options) {
   ENSURE(!sides.empty());
   const Paint paint(options.colour);
-  std::string text = head_text(facts, sides, paint) + '\n';
+  std::string text = head_text(facts, sides, paint) + '\n' + verdicts_text(facts, sides, options) + '\n';
+  const std::vector<std::string> caveats = caveat_sentences(sides);
+  for (const std::string& sentence : caveats) text += paragraph(sentence);
+  if (!caveats.empty()) text += '\n';
   for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence) + '\n';
   const bool grid = !sides.front().side->point.empty();
   if (grid) text += grid_text(facts, sides, paint) + '\n';
@@ -352,20 +357,19 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
     text += phases_text(summary, paint) + '\n' + other_metrics_text(facts, summary) + '\n';
   }
   if (std::ranges::any_of(sides, has_lower_bounds)) text += paragraph(kLowerBoundNote) + '\n';
-  text += verdicts_text(facts, sides, paint) + met_text(sides, paint) + digest_text(sides);
+  text += met_text(sides, options) + digest_text(sides);
   return text + failures_text(build, sides, options);
 }
 
 std::string compare_text(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                          const Comparison& comparison, const TextOptions& options) {
   const Paint paint(options.colour);
-  std::string text = head_text(facts, sides, paint) + '\n';
+  std::string text = head_text(facts, sides, paint) + '\n' + side_by_side_text(sides, comparison, paint) + '\n';
   if (sides.size() == 2) {  // of more, `sweep` shows each by itself
     for (const Summary& summary : sides) text += phases_text(summary, paint) + '\n';
     if (const std::string chart = chart_text(sides[0], sides[1], paint); !chart.empty()) text += chart + '\n';
   }
-  text += side_by_side_text(sides, comparison, paint) + '\n';
-  return text + verdicts_text(facts, sides, paint) + digest_text(sides) + failures_text(build, sides, options);
+  return text + verdicts_text(facts, sides, options) + digest_text(sides) + failures_text(build, sides, options);
 }
 
 }  // namespace kraftsim::report

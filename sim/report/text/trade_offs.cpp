@@ -77,7 +77,7 @@ Voters voters_of(const Side& side) {
 }  // namespace
 
 std::string baseline_of(const std::vector<std::string>& names) {
-  return names.front() == "as it is" ? "the scenario as it is" : names.front();
+  return names.front() == "as it is" || names.front() == "baseline" ? "the baseline" : names.front();
 }
 
 std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides, const std::vector<std::string>& names) {
@@ -89,36 +89,38 @@ std::vector<std::string> to_be_weighed(const std::vector<Summary>& sides, const 
     const Voters mine = voters_of(side);
     const Voters theirs = voters_of(baseline);
     if (mine.all != theirs.all) {
-      sentences.push_back(fmt::format("{} can do without {} of {} voters, {} without {} of {}.", names[i],
+      sentences.push_back(fmt::format("{} tolerates the loss of {} of {} voters; {} tolerates {} of {}.", names[i],
                                       mine.to_spare(), mine.all, baseline_of(names), theirs.to_spare(), theirs.all));
       if (!mine.to_the_limit.empty() && theirs.in_rack < theirs.to_spare()) {
-        sentences.push_back(fmt::format("After losing rack {}, {} can lose no further one.",
+        sentences.push_back(fmt::format("After losing rack {}, {} cannot tolerate another voter failure.",
                                         fmt::join(mine.to_the_limit, " or "), names[i]));
       }
     }
     if (2 * mine.in_rack >= mine.all && 2 * theirs.in_rack < theirs.all) {
-      sentences.push_back(fmt::format("{} has {} of {} voters in rack {}, and cannot do without that rack.", names[i],
-                                      mine.in_rack, mine.all, mine.rack));
+      sentences.push_back(fmt::format("{} has {} of {} voters in rack {} and loses its quorum if that rack fails.",
+                                      names[i], mine.in_rack, mine.all, mine.rack));
     }
     if (patience(side) < patience(baseline)) {
-      sentences.push_back(fmt::format("{} waits {} for a silent controller, {} {}: it may also replace one that only "
-                                      "pauses, and 'kraftsim tune' tells how often.",
-                                      names[i], duration_text(patience(side).count()), baseline_of(names),
-                                      duration_text(patience(baseline).count())));
+      sentences.push_back(
+          fmt::format("{} has a controller timeout of {} ({}: {}), so a pause may cause a false failover; 'kraftsim "
+                      "tune' estimates how often.",
+                      names[i], duration_text(patience(side).count()), baseline_of(names),
+                      duration_text(patience(baseline).count())));
     }
     const bool kraft = side.coordination == cluster::Coordination::kKraft;
     if (const auto rates = more_often(sides.front(), sides[i], &RunValues::failovers)) {
-      sentences.push_back(fmt::format("{} has {} failovers a run, {} {}.", names[i],
+      sentences.push_back(fmt::format("{} averages {} failovers per run ({}: {}).", names[i],
                                       mean_text(rates->design), baseline_of(names), mean_text(rates->baseline)));
     }
     if (const auto rates = more_often(sides.front(), sides[i], &RunValues::live_brokers_fenced)) {
-      sentences.push_back(fmt::format("{} {} {} live brokers a run{}, {} {}.", names[i], kraft ? "fences" : "takes",
-                                      mean_text(rates->design), kraft ? "" : " for dead", baseline_of(names),
+      sentences.push_back(fmt::format("{} {} an average of {} running brokers per run ({}: {}).", names[i],
+                                      kraft ? "fences" : "deregisters", mean_text(rates->design), baseline_of(names),
                                       mean_text(rates->baseline)));
     } else if (kraft && patience_with_brokers(side) < patience_with_brokers(baseline)) {
-      sentences.push_back(fmt::format("{} waits {} for a silent broker, {} {}: it may also fence one that only pauses.",
-                                      names[i], duration_text(patience_with_brokers(side).count()), baseline_of(names),
-                                      duration_text(patience_with_brokers(baseline).count())));
+      sentences.push_back(fmt::format(
+          "{} has a broker.session.timeout.ms of {} ({}: {}), so it may fence a broker that is only paused.", names[i],
+          duration_text(patience_with_brokers(side).count()), baseline_of(names),
+          duration_text(patience_with_brokers(baseline).count())));
     }
   }
   return sentences;

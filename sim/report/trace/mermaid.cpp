@@ -33,7 +33,7 @@ std::vector<Turn> turns_of(const scenario::RunResult& run) {
   }
   for (const measure::Stretch& off : m.processes) {
     turns.push_back({off.from, {off.node}, off.what});
-    if (off.to) turns.push_back({*off.to, {off.node}, "runs again"});
+    if (off.to) turns.push_back({*off.to, {off.node}, "running again"});
   }
   std::erase_if(turns, [](const Turn& turn) { return turn.at < Time{}; });
   std::ranges::stable_sort(turns, {}, &Turn::at);

@@ -43,11 +43,11 @@ class TraceWriter {
     }
     for (const measure::Struck& fault : m.faults) beside(kCluster, "fault", fault.fault, fault.at, fault.to);
     for (const measure::Missed& missed : m.missed) {
-      beside(kCluster, "not to be had", "no " + line(missed.what), missed.from, missed.to);
+      beside(kCluster, "unavailability", "no " + line(missed.what), missed.from, missed.to);
     }
     for (const measure::Asked& asked : m.operations.asked) {
       const std::string error = asked.error.empty() ? "" : ": " + asked.error;
-      beside(cluster::kClientNode, "change", "metadata change" + error, asked.at, asked.at + asked.took);
+      beside(cluster::kClientNode, "operation", "metadata operation" + error, asked.at, asked.at + asked.took);
     }
     for (const measure::Entry& entry : m.story) {
       event(kCluster, "i", entry.text, entry.at, fmt::format(R"(,"tid":{},"s":"p")", static_cast<int>(Track::kStory)));
@@ -90,10 +90,10 @@ class TraceWriter {
 
   void name_groups() {
     const std::string title = run_.coordination == cluster::Coordination::kKraft ? "KRaft" : "ZooKeeper";
-    name(kCluster, "process_name", title + ": the cluster", 0);
+    name(kCluster, "process_name", title + ": cluster", 0);
     name(cluster::kClientNode, "process_name", title + ": clients", 0);
     name(kCluster, "thread_name", "active controller", static_cast<int>(Track::kController));
-    name(kCluster, "thread_name", "story", static_cast<int>(Track::kStory));
+    name(kCluster, "thread_name", "events", static_cast<int>(Track::kStory));
     std::vector<NodeId> nodes;
     for (const auto* stretches : {&run_.measures.roles, &run_.measures.processes}) {
       for (const measure::Stretch& stretch : *stretches) nodes.push_back(stretch.node);
