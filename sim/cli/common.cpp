@@ -118,6 +118,10 @@ void add_result_options(Options& options, std::size_t formats) {
        "colour the text output; auto uses colour on a terminal unless NO_COLOR is set");
 }
 
+void add_verbose_option(Options& options) {
+  options.add_options()("verbose", po::bool_switch(), "also print coverage markers and event counts");
+}
+
 void add_html_option(Options& options) {
   options.add_options()("html", po::value<std::string>()->value_name("FILE"),
                         "also write a self-contained HTML report to this file");
@@ -221,9 +225,10 @@ std::string said_coordination(const Arguments& arguments) {
 
 report::TextOptions text_options(const Arguments& arguments) {
   const std::size_t when = choice("color", arguments["color"].as<std::string>(), kColours);
-  if (when > 0) return {.colour = when == 1};
+  const bool verbose = arguments.count("verbose") > 0 && flag(arguments, "verbose");
+  if (when > 0) return {.colour = when == 1, .verbose = verbose};
   const char* no_color = std::getenv("NO_COLOR");  // https://no-color.org: set and not empty
-  return {.colour = isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0')};
+  return {.colour = isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0'), .verbose = verbose};
 }
 
 void print(const std::string& text) {

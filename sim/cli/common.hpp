@@ -26,6 +26,8 @@ void add_run_options(Options& options, std::size_t formats = 3);
 void add_result_options(Options& options, std::size_t formats = 2);
 void add_format_option(Options& options, std::size_t formats = 2);
 void add_coordination_option(Options& options, const char* what);
+/// --verbose, which text_options() reads.
+void add_verbose_option(Options& options);
 /// --html.
 void add_html_option(Options& options);
 /// Reserves the file that --html names, if it is given.

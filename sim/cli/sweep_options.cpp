@@ -93,7 +93,7 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 void add_report_options(Options& options) {
   add_table_option(options);
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
-  options.add_options()("verbose", po::bool_switch(), "also print coverage markers and event counts");
+  add_verbose_option(options);
 }
 
 SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : points_(points) {
@@ -120,11 +120,7 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
   }
   facts.metrics = chosen_metrics(arguments);
   switch (format(arguments)) {
-    case Format::kText: {
-      report::TextOptions options = text_options(arguments);
-      options.verbose = flag(arguments, "verbose");
-      return report::sweep_text(report::this_build(), facts, summaries_, options);
-    }
+    case Format::kText: return report::sweep_text(report::this_build(), facts, summaries_, text_options(arguments));
     case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries_);
     case Format::kCsv: return facts.samples ? report::samples_csv(sides_, facts) : report::sweep_csv(summaries_, facts);
     case Format::kOpenMetrics:

@@ -137,6 +137,7 @@ void compare_options(Options& options) {
        "code 4 if that is inconclusive, as it always is with fewer than 20 seeds; may be repeated");
   add_metric_option(options, "compare this metric instead of the client-visible impact metrics; may be repeated");
   add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
+  add_verbose_option(options);
 }
 
 // ---- designs ----

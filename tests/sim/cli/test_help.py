@@ -114,7 +114,8 @@ def test_json_help_takes_no_command() -> None:
     assert kraftsim("help", "run", "--json").returncode == 2
 
 
-def test_sweep_and_merge_accept_verbose(tmp_path: Path) -> None:
+def test_verbose_adds_to_the_report(tmp_path: Path) -> None:
     saved = tmp_path / "saved.runs"
-    for command in (["sweep", "election_leader_killed", "--seeds", "1", "--keep", str(saved)], ["merge", str(saved)]):
+    sweep = ["sweep", "election_leader_killed", "--seeds", "1", "--keep", str(saved)]
+    for command in (sweep, ["merge", str(saved)], ["compare", "demo", "--seeds", "1"]):
         assert len(kraftsim(*command, "--verbose").stdout) > len(kraftsim(*command).stdout) > 0
