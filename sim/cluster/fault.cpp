@@ -74,8 +74,8 @@ std::string tell(const FaultAction& action, const Telling& of) {
   const Length length(action);
   const Duration lasts = length.value.fixed();
   if (length.name == kRestartAfter.name) {
-    if (lasts == Duration::zero()) return text + (of.one() ? "; it stays down" : "; they stay down");
-    return text + (of.one() ? "; it starts again after " : "; they start again after ") + about(lasts);
+    if (lasts == Duration::zero()) return text + (of.one() ? " and is not restarted" : " and are not restarted");
+    return text + (of.one() ? " and restarts after " : " and restart after ") + about(lasts);
   }
   return lasts == Duration::zero() ? text : text + " for " + about(lasts);
 }

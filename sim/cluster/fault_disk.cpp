@@ -21,7 +21,7 @@ std::string DamageFault::text() const {
 }
 
 std::string DamageFault::told(const Telling& of) const {
-  return of.disks("has", "have") + fmt::format(" damaged a part of the {}, unnoticed so far",
+  return of.disks("has", "have") + fmt::format(" undetected corruption in the {}",
                                                kFiles[static_cast<std::size_t>(file)]);
 }
 

@@ -16,7 +16,7 @@
 
 namespace kraftsim::cluster {
 
-inline std::string disks_work_again(const Telling& of) { return of.disks("works again", "work again"); }
+inline std::string disks_work_again(const Telling& of) { return of.disks("recovers", "recover"); }
 
 struct SlowDiskFault {
   /// On top of the disk's own times; by itself it adds nothing.
@@ -28,13 +28,13 @@ struct SlowDiskFault {
 
   static constexpr FaultCard kCard{
       .name = "slow_disk",
-      .what = "A disk is slow. The values are added to the disk's own times.",
+      .what = "Slows a disk down. The values are added to the disk's normal latencies.",
       .example = R"({"node": "coordinator:leader", "fsync": {"p50": "5ms", "p99": "200ms"}, "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.latency({.name = "write", .what = "Additional time to hand one write to the kernel."}, disk.write);
-    keys.latency({.name = "fsync", .what = "Additional time of one fsync."}, disk.fsync);
-    keys.rate({.name = "bandwidth", .what = "Without it there is no limit."}, disk.bandwidth_bytes_per_s);
+    keys.latency({.name = "write", .what = "Additional latency of a write to the page cache."}, disk.write);
+    keys.latency({.name = "fsync", .what = "Additional latency of an fsync."}, disk.fsync);
+    keys.rate({.name = "bandwidth", .what = "Throughput limit. Unlimited by default."}, disk.bandwidth_bytes_per_s);
     keys.span(kFor, length);
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const {
@@ -44,7 +44,7 @@ struct SlowDiskFault {
   [[nodiscard]] std::string text() const { return "slow disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("is slow", "are slow"); }
   [[nodiscard]] std::string over(const Telling& of) const {
-    return of.disks("is as fast as before", "are as fast as before");
+    return of.disks("returns to normal speed", "return to normal speed");
   }
   static void set(ControlPlane& plane, NodeId node, const SlowDiskFault* to) {
     plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
@@ -57,7 +57,7 @@ struct StallDiskFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "stall_disk",
-                                   .what = "A disk completes no write and no fsync.",
+                                   .what = "Stalls a disk: no write or fsync completes.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
@@ -65,7 +65,7 @@ struct StallDiskFault {
   }
   [[nodiscard]] static FaultEffects effects() { return {.stalls_disks = true}; }
   [[nodiscard]] std::string text() const { return "stalled disk of " + line(node); }
-  [[nodiscard]] std::string told(const Telling& of) const { return of.disks("writes nothing", "write nothing"); }
+  [[nodiscard]] std::string told(const Telling& of) const { return of.disks("stalls", "stall"); }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
   void strike(Hand& hand) const {
     hand.each(node, [&](NodeId each) { hand.world().stall_disk(each, length.fixed()); });
@@ -80,12 +80,12 @@ struct FailDiskFault {
 
   static constexpr FaultCard kCard{
       .name = "fail_disk",
-      .what = "A disk answers with errors. A process whose write fails halts; one that cannot read its disk does not "
-              "start. Both are started again when the fault is over.",
+      .what = "Makes a disk return I/O errors. A process halts when a write fails, and does not start if it cannot "
+              "read its disk. In both cases it is restarted when the fault ends.",
       .example = R"({"node": "active_controller", "error": "full", "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.word<world::DiskError>({.name = "error", .what = "What fails.", .required = true},
+    keys.word<world::DiskError>({.name = "error", .what = "The type of error.", .required = true},
                                 {{"full", world::DiskError::kFull},
                                  {"eio_write", world::DiskError::kWrite},
                                  {"eio_fsync", world::DiskError::kSync},
@@ -99,7 +99,7 @@ struct FailDiskFault {
   }
   [[nodiscard]] std::string told(const Telling& of) const {
     return error == world::DiskError::kFull ? of.disks("is full", "are full")
-                                            : of.disks("returns errors", "return errors");
+                                            : of.disks("returns I/O errors", "return I/O errors");
   }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
   static void set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
@@ -115,13 +115,14 @@ struct FailLogDirFault {
 
   static constexpr FaultCard kCard{
       .name = "fail_log_dir",
-      .what = "One of a broker's log directories (`log_dirs`) fails for good, with the replicas in it. The broker goes "
-              "on with the others; without the first, which holds the metadata log, it ends (kraft only).",
+      .what = "Permanently fails one of a broker's log directories (`log_dirs`) and the replicas in it. The broker "
+              "continues with its other directories, but exits if it loses the first, which contains the metadata log "
+              "(kraft only).",
       .example = R"({"node": "broker:1"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.number({.name = "directory",
-                 .what = "Its number, from 1; by default the last of those that work.",
+                 .what = "Number of the directory, from 1. Defaults to the last working directory.",
                  .min = 1,
                  .max = 100},
                 directory);
@@ -131,7 +132,7 @@ struct FailLogDirFault {
     return "fail log directory " + (directory == 0 ? "" : std::to_string(directory) + " ") + "of " + line(node);
   }
   [[nodiscard]] std::string told(const Telling& of) const {
-    return (of.one() ? "a log directory of " : "a log directory of each of ") + of.they("fails", "fails");
+    return (of.one() ? "a log directory of " : "one log directory on each of ") + of.they("fails", "fails");
   }
   void strike(Hand& hand) const {
     hand.each(node, [&](NodeId each) { return hand.plane().fail_log_dir(each, directory); });
@@ -145,8 +146,8 @@ struct LyingFsyncFault {
 
   static constexpr FaultCard kCard{
       .name = "lying_fsync",
-      .what = "A disk reports data as synced that it only caches: a power failure loses what was written since (kraft "
-              "only).",
+      .what = "Makes a disk acknowledge fsync for data that is only cached. A power failure loses everything written "
+              "since the fault began (kraft only).",
       .example = R"({"node": "controller:1", "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
@@ -155,7 +156,7 @@ struct LyingFsyncFault {
   [[nodiscard]] bool breaks_durability() const { return true; }
   [[nodiscard]] std::string text() const { return "lying fsync of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const {
-    return of.disks("reports", "report") + " as synced what a power failure would lose";
+    return of.disks("reports", "report") + " successful fsyncs without persisting the data";
   }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
   static void set(ControlPlane& plane, NodeId node, const LyingFsyncFault* to) {
@@ -186,7 +187,8 @@ struct DamageFault {
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.offsets(
-        {.name = "offsets", .what = "Record offsets in the batches that are damaged; by default the fault chooses."},
+        {.name = "offsets", .what = "Record offsets that select the batches to corrupt. Chosen automatically by "
+                                    "default."},
         offsets);
   }
   [[nodiscard]] bool breaks_durability() const { return true; }
@@ -201,44 +203,46 @@ struct DamageFault {
 struct BitRotFault : DamageFault {
   static constexpr FaultCard kCard{
       .name = "bit_rot",
-      .what = "A bit on the disk turns over, in the metadata log or beside it. The next start reads what has become of "
-              "the file: where the checksum of a batch is wrong, it cuts the log; a damaged snapshot or quorum-state "
-              "file keeps it from starting. What no checksum covers, it takes as it is (kraft only).",
+      .what = "Flips a bit in the metadata log or a related file. The node reads the corrupt file at its next start: "
+              "it truncates the log at a batch with a bad checksum, and fails to start on a corrupt snapshot or "
+              "quorum-state file. Corruption that no checksum covers is not detected (kraft only).",
       .example = R"({"node": "controller:1", "byte": 80})"};
   BitRotFault() : DamageFault{.damage = DiskDamage::kBitRot} {}
   void keys(Keys& keys) {
     DamageFault::keys(keys);
-    keys.word<DamagedFile>({.name = "file", .what = "Which file: the log, the latest snapshot or quorum-state."},
+    keys.word<DamagedFile>({.name = "file", .what = "The file to corrupt: the log, the latest snapshot or "
+                                                    "quorum-state."},
                            {{"log", DamagedFile::kLog},
                             {"snapshot", DamagedFile::kSnapshot},
                             {"quorum-state", DamagedFile::kQuorumState}},
                            file);
     keys.number({.name = "byte",
-                 .what = "Which byte, counted from 0 at the front of the batch, or of the file if it is not the log; "
-                         "by default random. Of a batch, 0 to 7 are its offset, 8 to 11 its length, 12 to 15 its "
-                         "epoch, 17 to 20 its checksum."},
+                 .what = "Byte position, from 0, within the batch (for the log) or the file (otherwise). Random by "
+                         "default. In a batch, bytes 0 to 7 are the offset, 8 to 11 the length, 12 to 15 the epoch and "
+                         "17 to 20 the checksum."},
                 byte);
-    keys.number({.name = "bit", .what = "Which bit of it, from 0, the lowest; by default random.", .max = 7}, bit);
+    keys.number({.name = "bit", .what = "Bit within the byte; 0 is the least significant. Random by default.",
+                 .max = 7}, bit);
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const {
     if (offsets.empty() || file == DamagedFile::kLog) return {};
-    return {{"offsets", "only the log has offsets"}};
+    return {{"offsets", "offsets apply only to the log; remove them or set \"file\": \"log\""}};
   }
 };
 struct LostWriteFault : DamageFault {
   static constexpr FaultCard kCard{
       .name = "lost_write",
-      .what = "A write that the disk reported as done, by default the last one, never reached it: there are zeros in "
-              "its place, where the next start cuts the log (kraft only).",
+      .what = "Drops a write that the disk acknowledged, by default the last one. Zeros take its place, and the node "
+              "truncates the log there at its next start (kraft only).",
       .example = R"({"node": "controller:1"})"};
   LostWriteFault() : DamageFault{.damage = DiskDamage::kLostWrite} {}
 };
 struct MisdirectedWriteFault : DamageFault {
   static constexpr FaultCard kCard{
       .name = "misdirected_write",
-      .what = "A write, by default the last one, hit the place of another batch, and left zeros in its own. The next "
-              "start cuts the log where it finds one of them; it does not notice a batch that took the place of one "
-              "just as long (kraft only).",
+      .what = "Redirects a write, by default the last one, to the position of another batch and leaves zeros in its "
+              "own. At its next start the node truncates the log where it detects either. It does not detect a batch "
+              "that replaced one of the same length (kraft only).",
       .example = R"({"node": "controller:1"})"};
   MisdirectedWriteFault() : DamageFault{.damage = DiskDamage::kMisdirected} {}
 };

@@ -75,11 +75,12 @@ struct Key {
   std::int64_t min = 0;  // of a number, or of a duration in nanoseconds
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
 };
-inline constexpr Key kNode{.name = "node", .what = "The nodes it hits.", .required = true};
-inline constexpr Key kFor{.name = "for", .what = "How long it lasts.", .required = true};
-inline constexpr Key kForOrToTheEnd{.name = "for", .what = "How long it lasts; by default to the end."};
+inline constexpr Key kNode{.name = "node", .what = "The target nodes.", .required = true};
+inline constexpr Key kFor{.name = "for", .what = "Duration of the fault.", .required = true};
+inline constexpr Key kForOrToTheEnd{.name = "for", .what = "Duration of the fault. By default it lasts until the end "
+                                                           "of the run."};
 inline constexpr Key kRestartAfter{.name = "restart_after",
-                                   .what = "After this long it is started again; by default never."};
+                                   .what = "Delay before the process is restarted. By default it is not restarted."};
 
 /// Goes over a fault's keys and the members that hold their values. Who does so overrides what concerns it. A value is
 /// at its default, and not worth writing, if it is empty, zero or the first of its words.

@@ -139,13 +139,13 @@ std::string links_cut(const Groups& links, const Telling& of) {
     }
   }
   if (links.size() > 1 && links.size() == ends.size() * (ends.size() - 1) / 2) {
-    return of.names(ends) + " no longer reach each other";
+    return of.names(ends) + " are isolated from each other";
   }
   std::string pairs;
   for (const auto& link : links) {
     pairs += (pairs.empty() ? "" : ", ") + of.names({link[0]}) + " from " + of.names({link[1]});
   }
-  return "the network cuts off " + pairs;
+  return "a network partition separates " + pairs;
 }
 
 }  // namespace
@@ -153,19 +153,19 @@ std::string links_cut(const Groups& links, const Telling& of) {
 std::vector<Mistake> PartitionFault::mistakes() const {
   std::vector<Mistake> found;
   for (const auto& link : links) {
-    if (link.size() != 2) found.push_back({"links", "a link joins two nodes"});
+    if (link.size() != 2) found.push_back({"links", "expected exactly two nodes in each link"});
   }
   std::vector<Target> all;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     for (const Target& member : groups[i]) {
       if (std::ranges::find(all, member) == all.end()) continue;
-      found.push_back({"groups", fmt::format("'{}' is in an earlier group too", line(member)), i});
+      found.push_back({"groups", fmt::format("'{}' is already in an earlier group", line(member)), i});
     }
     all.insert(all.end(), groups[i].begin(), groups[i].end());
   }
   if (groups.size() < 2) {
     found.push_back(
-        {"groups", "a partition has two groups or more; \"*\" names the nodes that no other group names"});
+        {"groups", "expected at least two groups; use \"*\" for the nodes that are in no other group"});
   }
   return found;
 }
@@ -181,18 +181,18 @@ std::string PartitionFault::text() const {
 
 std::string PartitionFault::told(const Telling& of) const {
   if (!links.empty()) return links_cut(links, of);
-  if (groups.empty()) return "the network falls apart around " + of.names();
+  if (groups.empty()) return "the network is partitioned around " + of.names();
   if (groups.size() == 2) {
     if (std::ranges::any_of(groups, names_everything)) {
-      return of.they("is cut off", "are cut off") + " from everybody else";
+      return of.they("is isolated", "are isolated") + " from all other nodes";
     }
-    return "the network cuts off " + of.names(groups[0]) + " from " + of.names(groups[1]);
+    return "a network partition separates " + of.names(groups[0]) + " from " + of.names(groups[1]);
   }
   std::string sides;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     sides += (i == 0 ? "" : i + 1 == groups.size() ? " and " : ", ") + of.names(groups[i]);
   }
-  return "the network separates " + sides + " from each other";
+  return "a network partition separates " + sides + " from each other";
 }
 
 void PartitionFault::settle(Hand& hand) {
@@ -256,17 +256,20 @@ void cut_between(Hand& hand, const std::vector<Target>& from, const std::vector<
 }
 
 std::string CutFault::told(const Telling& of) const {
-  if (from == to || both) return "nothing gets through " + of.between(from, to, both);
-  if (names_everything(from)) return "nothing that others send reaches " + of.names(to);
-  return "nothing from " + of.names(from) + " reaches " + (names_everything(to) ? "anybody else" : of.names(to));
+  if (from == to || both) return "all traffic is dropped " + of.between(from, to, both);
+  if (names_everything(from)) return "the network drops all traffic to " + of.names(to);
+  return "the network drops traffic from " + of.names(from) + " to " +
+         (names_everything(to) ? "all other nodes" : of.names(to));
 }
 
 std::vector<Mistake> BadLinkFault::mistakes() const {
   std::vector<Mistake> found;
   if (damage.loss_millionths == 1'000'000) {
-    found.push_back({"loss", "a link that loses everything is cut; write \"cut\""});
+    found.push_back({"loss", "expected a loss below 1; use a \"cut\" fault to drop all traffic"});
   }
-  if (damage == world::LinkDamage{}) found.push_back({"", "nothing is wrong with this link"});
+  if (damage == world::LinkDamage{}) {
+    found.push_back({"", "expected at least one impairment, such as \"latency\" or \"loss\""});
+  }
   return found;
 }
 
@@ -288,7 +291,7 @@ std::string BadLinkFault::text() const {
 
 std::string BadLinkFault::told(const Telling& of) const {
   const std::string where = of.between(from, to, both);
-  if (damage.unreachable) return "no new connection can be made " + where;
+  if (damage.unreachable) return "new connections cannot be established " + where;
   if (damage.connect != engine::Quantiles()) {
     return fmt::format("new connections {} take {} longer", where, about(damage.connect.quantile(500'000)));
   }
@@ -297,9 +300,9 @@ std::string BadLinkFault::told(const Telling& of) const {
                        damage.loss_millionths / 1'000 % 10, where);
   }
   if (damage.latency != engine::Quantiles()) {
-    return fmt::format("the network {} is slower by {}", where, about(damage.latency.quantile(500'000)));
+    return fmt::format("network latency {} increases by {}", where, about(damage.latency.quantile(500'000)));
   }
-  return "the network " + where + " works badly";
+  return "the network " + where + " is degraded";
 }
 
 void BadLinkFault::strike(Hand& hand) const {

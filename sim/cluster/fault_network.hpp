@@ -26,28 +26,29 @@ struct PartitionFault {
 
   static constexpr FaultCard kCard{
       .name = "partition",
-      .what = "The network is split.",
+      .what = "Partitions the network.",
       .example = R"({"groups": [["coordinator:leader", "broker:1"], ["*"]], "for": "30s"})"};
   void keys(Keys& keys) {
     keys.groups({.name = "groups",
-                 .what = "Two or more groups that cannot reach each other. \"*\" is every node that no other group "
-                         "names. A node in no group reaches everybody."},
+                 .what = "Two or more groups that cannot reach each other. \"*\" matches every node that is in no "
+                         "other group. A node in no group can reach all nodes."},
                 groups);
     keys.groups({.name = "links", .what = "Pairs of nodes that cannot reach each other."}, links);
-    keys.targets({.name = "isolate", .what = "These nodes on one side, everybody else on the other."}, isolate);
-    keys.targets({.name = "bridge", .what = "The coordinators in two random halves, joined only by these."}, bridge);
+    keys.targets({.name = "isolate", .what = "Isolates these nodes, as a group, from all other nodes."}, isolate);
+    keys.targets({.name = "bridge", .what = "Splits the coordinators into two random halves that are connected only "
+                                            "through these nodes."}, bridge);
     keys.targets({.name = "majorities_ring",
-                  .what = "These nodes in a random ring, of which each reaches just enough neighbours for a majority, "
-                          "no two the same one. At least four nodes."},
+                  .what = "Arranges these nodes in a random ring. Each reaches just enough neighbours for a majority, "
+                          "and no two reach the same majority. Requires at least four nodes."},
                  majorities_ring);  // Jepsen's nemesis
-    keys.targets({.name = "random", .what = "Each of these nodes is put on one of two sides at random."}, random);
+    keys.targets({.name = "random", .what = "Assigns each of these nodes to one of two sides at random."}, random);
     keys.span(kForOrToTheEnd, length);
     keys.one_of({"groups", "links", "isolate", "bridge", "majorities_ring", "random"});
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const;
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
-  [[nodiscard]] std::string over(const Telling&) const { return "the network is whole again"; }
+  [[nodiscard]] std::string over(const Telling&) const { return "the network partition heals"; }
   void settle(Hand& hand);
   void strike(Hand& hand) const;
   friend bool operator==(const PartitionFault&, const PartitionFault&) = default;
@@ -59,10 +60,10 @@ template <class LinkFault>
 void keys_of_ends(LinkFault& fault, Keys& keys, const Key& from, const Key& to) {
   keys.targets(from, fault.from);
   keys.targets(to, fault.to);
-  keys.flag({.name = "both", .what = "The opposite direction as well."}, fault.both);
+  keys.flag({.name = "both", .what = "Also applies to the opposite direction."}, fault.both);
 }
-inline constexpr Key kLostFrom{.name = "from", .what = "The nodes whose messages are lost.", .required = true};
-inline constexpr Key kLostTo{.name = "to", .what = "The nodes that these messages do not reach.", .required = true};
+inline constexpr Key kLostFrom{.name = "from", .what = "The nodes whose messages are dropped.", .required = true};
+inline constexpr Key kLostTo{.name = "to", .what = "The destinations of the dropped messages.", .required = true};
 
 template <class LinkFault>
 std::string text_of_ends(const LinkFault& fault) {
@@ -82,7 +83,8 @@ struct CutFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "cut",
-                                   .what = "Messages from some nodes to others are lost, in one direction or in both.",
+                                   .what = "Drops messages from one set of nodes to another, in one or both "
+                                           "directions.",
                                    .example = R"({"from": "active_controller", "to": "brokers", "for": "20s"})"};
   void keys(Keys& keys) {
     keys_of_ends(*this, keys, kLostFrom, kLostTo);
@@ -90,7 +92,7 @@ struct CutFault {
   }
   [[nodiscard]] std::string text() const { return "cut " + text_of_ends(*this); }
   [[nodiscard]] std::string told(const Telling& of) const;
-  [[nodiscard]] std::string over(const Telling&) const { return "that cut is healed"; }
+  [[nodiscard]] std::string over(const Telling&) const { return "the network link is restored"; }
   void strike(Hand& hand) const { cut_between(hand, from, to, both); }
   friend bool operator==(const CutFault&, const CutFault&) = default;
 };
@@ -106,21 +108,21 @@ struct FlakyFault {
 
   static constexpr FaultCard kCard{
       .name = "flaky",
-      .what = "A cut that comes and goes.",
+      .what = "Repeatedly cuts and restores links.",
       .example = R"({"from": "controller:1", "to": "*", "both": true, "down": "2s", "up": "5s", "for": "1m"})"};
   void keys(Keys& keys) {
     keys_of_ends(*this, keys, kLostFrom, kLostTo);
-    keys.duration({.name = "down", .what = "How long it is cut each time.", .required = true, .min = 1}, down);
-    keys.duration({.name = "up", .what = "How long it works in between.", .required = true, .min = 1}, up);
+    keys.duration({.name = "down", .what = "Duration of each outage.", .required = true, .min = 1}, down);
+    keys.duration({.name = "up", .what = "Time between outages.", .required = true, .min = 1}, up);
     keys.span(kForOrToTheEnd, length);
   }
   [[nodiscard]] std::string text() const {
     return "flaky " + text_of_ends(*this) + ", " + kraft::line(down) + " down, " + kraft::line(up) + " up";
   }
   [[nodiscard]] std::string told(const Telling& of) const {
-    return "the network " + of.between(from, to, both) + " comes and goes";
+    return "the network " + of.between(from, to, both) + " fails intermittently";
   }
-  [[nodiscard]] std::string over(const Telling&) const { return "that network is stable again"; }
+  [[nodiscard]] std::string over(const Telling&) const { return "the network link is stable again"; }
   [[nodiscard]] Duration stays(bool whole) const { return whole ? up : down; }
   void strike(Hand& hand) const { cut_between(hand, from, to, both); }
   friend bool operator==(const FlakyFault&, const FlakyFault&) = default;
@@ -135,20 +137,21 @@ struct BadLinkFault {
 
   static constexpr FaultCard kCard{
       .name = "bad_link",
-      .what = "Links that work badly. The values are added to those of the links. TCP hides the rest: a process sees "
-              "delays, and nothing lost, doubled or out of order.",
+      .what = "Degrades links. The values are added to those of the links. Because of TCP, a process sees only delays, "
+              "never lost, duplicated or reordered messages.",
       .example = R"({"from": "coordinators", "to": "coordinators", "loss": 0.05, "for": "1m"})"};
   void keys(Keys& keys) {
-    keys_of_ends(*this, keys, {.name = "from", .what = "The nodes that send.", .required = true},
-                 {.name = "to", .what = "The nodes that receive.", .required = true});
-    keys.latency({.name = "latency", .what = "Additional latency, one way, per message."}, damage.latency);
-    keys.rate({.name = "bandwidth", .what = "Per direction of a link."}, damage.bandwidth_bytes_per_s);
-    keys.share({.name = "loss", .what = "Share of segments lost, connection attempts included; below 1."},
+    keys_of_ends(*this, keys, {.name = "from", .what = "The sending nodes.", .required = true},
+                 {.name = "to", .what = "The receiving nodes.", .required = true});
+    keys.latency({.name = "latency", .what = "Additional one-way latency per message."}, damage.latency);
+    keys.rate({.name = "bandwidth", .what = "Bandwidth limit per direction of a link."}, damage.bandwidth_bytes_per_s);
+    keys.share({.name = "loss", .what = "Fraction of segments lost, including connection attempts. Must be below 1."},
                damage.loss_millionths);
-    keys.share({.name = "duplicate", .what = "Share of segments that arrive twice."}, damage.duplicate_millionths);
-    keys.share({.name = "reorder", .what = "Share of segments that later ones overtake."}, damage.reorder_millionths);
-    keys.latency({.name = "connect", .what = "Additional time to answer an attempt to connect."}, damage.connect);
-    keys.flag({.name = "unreachable", .what = "Attempts to connect get no answer; open connections go on."},
+    keys.share({.name = "duplicate", .what = "Fraction of segments that are duplicated."}, damage.duplicate_millionths);
+    keys.share({.name = "reorder", .what = "Fraction of segments that are reordered."}, damage.reorder_millionths);
+    keys.latency({.name = "connect", .what = "Additional time to establish a connection."}, damage.connect);
+    keys.flag({.name = "unreachable", .what = "Connection attempts get no response. Established connections are not "
+                                              "affected."},
               damage.unreachable);
     keys.span(kForOrToTheEnd, length);
   }
@@ -156,7 +159,7 @@ struct BadLinkFault {
   [[nodiscard]] FaultEffects effects() const { return {.refuses_connections = damage.unreachable}; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
-  [[nodiscard]] std::string over(const Telling&) const { return "that network works well again"; }
+  [[nodiscard]] std::string over(const Telling&) const { return "the network link recovers"; }
   void strike(Hand& hand) const;
   friend bool operator==(const BadLinkFault&, const BadLinkFault&) = default;
 };

@@ -36,7 +36,7 @@ std::string with(const ConfigValues& config) {
 std::string RestartFault::text() const { return "restart " + line(node) + with(config) + ","; }
 
 std::string RestartFault::over(const Telling& of) const {
-  return of.they("starts again", "start again") + with(config);
+  return of.they("restarts", "restart") + with(config);
 }
 
 std::string ClockFault::text() const {
@@ -46,7 +46,7 @@ std::string ClockFault::text() const {
 
 std::string ClockFault::told(const Telling& of) const {
   if (drift_ppm != 0) {
-    return fmt::format("{} {} us a second",
+    return fmt::format("{} {} us per second",
                        drift_ppm > 0 ? of.clocks("gains", "gain") : of.clocks("loses", "lose"), std::abs(drift_ppm));
   }
   return fmt::format("{} set {} by {}", of.clocks("is", "are"), back > forward ? "back" : "forward",

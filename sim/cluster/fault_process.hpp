@@ -27,26 +27,26 @@ struct PauseFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "pause",
-                                   .what = "A process stops running for a while, as in a long garbage collection.",
+                                   .what = "Pauses a process, as a long GC pause does.",
                                    .example = R"({"node": "active_controller", "for": "8s"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.span({.name = "for", .what = "How long it lasts."}, length);
+    keys.span({.name = "for", .what = "Duration of the pause."}, length);
     const std::vector<GcPauses> collectors = gc_pauses();
     std::vector<std::string_view> names;
     for (const GcPauses& pauses : collectors) names.push_back(pauses.name);
     std::optional<std::size_t> gc;  // a length by another name: it is written as one
     keys.word({.name = "gc",
-               .what = "Drawn from the pauses of a garbage collector: g1_6gb (a broker's healthy heap), g1_128gb, "
-                       "zgc, full_1gb (a full collection), mixture (g1_6gb, with one in a hundred three times as "
-                       "long and one in a thousand a full collection)."},
+               .what = "Samples the duration from a distribution of GC pauses: g1_6gb (a healthy broker heap), "
+                       "g1_128gb, zgc, full_1gb (a full collection) or mixture (g1_6gb, with one pause in a hundred "
+                       "three times as long and one in a thousand a full collection)."},
               names, gc);
     if (gc) length = collectors[*gc].length;
     keys.one_of({"for", "gc"});
   }
   [[nodiscard]] std::string text() const { return "pause " + line(node); }
-  [[nodiscard]] std::string told(const Telling& of) const { return of.they("stops running", "stop running"); }
-  [[nodiscard]] std::string over(const Telling& of) const { return of.they("runs again", "run again"); }
+  [[nodiscard]] std::string told(const Telling& of) const { return of.they("pauses", "pause"); }
+  [[nodiscard]] std::string over(const Telling& of) const { return of.they("resumes", "resume"); }
   void strike(Hand& hand) const {
     hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
       hand.world().pause(nodes.front(), length.fixed());
@@ -77,16 +77,17 @@ struct CrashFault {
   std::optional<std::uint32_t> torn_at{};  // none: drawn
 
   static constexpr FaultCard kCard{.name = "crash",
-                                   .what = "A process is killed (kill -9).",
+                                   .what = "Kills a process (kill -9).",
                                    .example = R"({"node": "active_controller", "restart_after": "30s"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span(kRestartAfter, restart_after);
-    keys.flag({.name = "machine", .what = "The whole machine dies: peers get no connection reset."}, machine);
-    keys.flag({.name = "wipe", .what = "It comes back with an empty disk (kraft only)."}, wipe);
+    keys.flag({.name = "machine", .what = "Fails the whole machine, so that peers receive no connection reset."},
+              machine);
+    keys.flag({.name = "wipe", .what = "Restarts the node with an empty disk (kraft only)."}, wipe);
     keys.word<Unsynced>({.name = "unsynced",
-                         .what = "What happens to writes that were not synced, including one in progress: all lost, "
-                                 "all kept, the last one torn, or a random part kept (kraft only)."},
+                         .what = "The outcome of unsynced writes, including one in progress: all are lost, all are "
+                                 "kept, the last is torn, or a random subset is kept (kraft only)."},
                         {{"lost", Unsynced::kLost},
                          {"kept", Unsynced::kKept},
                          {"torn", Unsynced::kTorn},
@@ -94,14 +95,14 @@ struct CrashFault {
                         unsynced);
     std::optional<std::int64_t> bits = subset;
     keys.number({.name = "subset",
-                 .what = "For \"random\": a bit for each write, lowest first, 1 if it is kept; by default random.",
+                 .what = "For \"random\": a bit mask of the writes to keep, lowest bit first. Random by default.",
                  .max = UINT32_MAX},
                 bits);
     if (bits) subset = static_cast<std::uint32_t>(*bits);
     std::optional<std::int64_t> byte = torn_at;
     keys.number({.name = "torn_at",
-                 .what = "For \"torn\": so many bytes of the last write are kept; by default random. Where it has "
-                         "fewer, what is beyond its end counts from its front again.",
+                 .what = "For \"torn\": the number of bytes of the last write to keep. Random by default. A value "
+                         "beyond the end of the write wraps around to its start.",
                  .max = UINT32_MAX},
                 byte);
     if (byte) torn_at = static_cast<std::uint32_t>(*byte);
@@ -109,10 +110,10 @@ struct CrashFault {
   [[nodiscard]] std::vector<Mistake> mistakes() const {
     std::vector<Mistake> found;
     if (subset && unsynced != Unsynced::kSubset) {
-      found.push_back({"subset", "these bits are read with \"unsynced\": \"random\" only"});
+      found.push_back({"subset", "\"subset\" requires \"unsynced\": \"random\""});
     }
     if (torn_at && unsynced != Unsynced::kTorn) {
-      found.push_back({"torn_at", "this is read with \"unsynced\": \"torn\" only"});
+      found.push_back({"torn_at", "\"torn_at\" requires \"unsynced\": \"torn\""});
     }
     return found;
   }
@@ -122,9 +123,9 @@ struct CrashFault {
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const {
     return (machine ? of.they("loses power", "lose power") : of.they("is killed", "are killed")) +
-           (wipe ? (of.one() ? " and its disk is wiped" : " and their disks are wiped") : "");
+           (wipe ? (of.one() ? ", loses its disk" : ", lose their disks") : "");
   }
-  [[nodiscard]] std::string over(const Telling& of) const { return of.they("starts again", "start again"); }
+  [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
   void settle(Hand& hand) {
     if (unsynced == Unsynced::kSubset && !subset) subset = static_cast<std::uint32_t>(hand.rng().next());
     if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(hand.rng().below(kLongWrite));
@@ -146,7 +147,7 @@ struct StopFault {
   Span restart_after{};
 
   static constexpr FaultCard kCard{.name = "stop",
-                                   .what = "A process is stopped cleanly (SIGTERM).",
+                                   .what = "Shuts a process down cleanly (SIGTERM).",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
@@ -154,8 +155,8 @@ struct StopFault {
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
   [[nodiscard]] std::string text() const { return "stop " + line(node); }
-  [[nodiscard]] std::string told(const Telling& of) const { return of.they("is told to stop", "are told to stop"); }
-  [[nodiscard]] std::string over(const Telling& of) const { return of.they("starts again", "start again"); }
+  [[nodiscard]] std::string told(const Telling& of) const { return of.they("receives SIGTERM", "receive SIGTERM"); }
+  [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
   void strike(Hand& hand) const {
     hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
       for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each) + 1);
@@ -174,13 +175,13 @@ struct RestartFault {
 
   static constexpr FaultCard kCard{
       .name = "restart",
-      .what = "A process is asked to stop and started again, with other settings if any are given.",
+      .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration.",
       .example = R"({"node": "controller:1", "config": {"controller.quorum.fetch.timeout.ms": 4000}})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.settings({.name = "config", .what = "Configuration keys and their new values; the others stay as they were."},
+    keys.settings({.name = "config", .what = "Configuration keys to change. Other keys keep their values."},
                   config);
-    keys.span({.name = kRestartAfter.name, .what = "Starts it again so long after; by default 10s."}, restart_after);
+    keys.span({.name = kRestartAfter.name, .what = "Delay before the restart. Defaults to 10s."}, restart_after);
     if (restart_after == Span()) restart_after = std::chrono::seconds(10);
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
@@ -190,8 +191,8 @@ struct RestartFault {
     for (const auto& [key, value] : config) {
       text += (text.empty() ? "" : ", ") + key + "=" + std::to_string(value);
     }
-    return text.empty() ? of.they("is told to stop", "are told to stop")
-                        : of.they("restarts with ", "restart with ") + text;
+    return text.empty() ? of.they("receives SIGTERM", "receive SIGTERM")
+                        : of.they("receives SIGTERM, is", "receive SIGTERM, are") + " reconfigured with " + text;
   }
   [[nodiscard]] std::string over(const Telling& of) const;
   void strike(Hand& hand) const {
@@ -208,7 +209,7 @@ struct StartFault {
   Whom node{};
 
   static constexpr FaultCard kCard{.name = "start",
-                                   .what = "A process that is down is started.",
+                                   .what = "Starts a process that is down.",
                                    .example = R"({"node": "broker:1"})"};
   void keys(Keys& keys) { keys.targets(kNode, node.targets); }
   [[nodiscard]] std::string text() const { return "start " + line(node); }
@@ -230,12 +231,12 @@ struct SlowCpuFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "slow_cpu",
-                                   .what = "Everything that a node computes takes longer.",
+                                   .what = "Slows down all processing on a node.",
                                    .example = R"({"node": "active_controller", "percent": 300, "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.number({.name = "percent",
-                 .what = "Percent of the usual time: 200 is half as fast.",
+                 .what = "Processing time as a percentage of normal: 200 is half the speed.",
                  .required = true,
                  .min = 1,
                  .max = 100'000},
@@ -246,10 +247,10 @@ struct SlowCpuFault {
     return "slow CPU of " + line(node) + " to " + std::to_string(percent) + " %";
   }
   [[nodiscard]] std::string told(const Telling& of) const {
-    return of.they("needs ", "need ") + std::to_string(percent) + " % of the usual time for everything";
+    return of.they("is slowed to ", "are slowed to ") + std::to_string(percent) + " % of normal processing time";
   }
   [[nodiscard]] std::string over(const Telling& of) const {
-    return of.they("is as fast as before", "are as fast as before");
+    return of.they("returns to normal speed", "return to normal speed");
   }
   static constexpr bool kOfProcess = true;
   static void set(ControlPlane& plane, NodeId node, const SlowCpuFault* to) {
@@ -268,16 +269,16 @@ struct ClockFault {
 
   static constexpr FaultCard kCard{
       .name = "clock",
-      .what = "A machine's clock goes wrong. KRaft's timers use the wall clock: set forward, all of them fire at once; "
-              "set back, they wait until it has caught up. ZooKeeper's use a monotonic clock, which can only "
-              "drift.",
+      .what = "Steps a machine's clock or makes it drift. KRaft timers use the wall clock: they all fire at once after "
+              "a forward step, and wait for the clock to catch up after a backward step. ZooKeeper timers use a "
+              "monotonic clock, which can only drift.",
       .example = R"({"node": "coordinator:leader", "forward": "5s", "for": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.duration({.name = "forward", .what = "How far it is set forward.", .min = 1}, forward);
-    keys.duration({.name = "back", .what = "How far it is set back.", .min = 1}, back);
+    keys.duration({.name = "forward", .what = "Size of the forward step.", .min = 1}, forward);
+    keys.duration({.name = "back", .what = "Size of the backward step.", .min = 1}, back);
     keys.number({.name = "drift_ppm",
-                 .what = "Microseconds that it gains in a second; below 0: loses.",
+                 .what = "Drift in microseconds per second. A negative value makes the clock slow.",
                  .min = -500'000,
                  .max = 500'000},
                 drift_ppm);
@@ -286,12 +287,12 @@ struct ClockFault {
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const {
     if (drift_ppm != 0) return {};
-    return {{"drift_ppm", "this clock does not drift"}};
+    return {{"drift_ppm", "expected a non-zero drift, got 0"}};
   }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const {
-    return of.clocks("is as before", "are as before");
+    return of.clocks("is restored", "are restored");
   }
   [[nodiscard]] bool sets_machine() const { return drift_ppm != 0; }
   static constexpr bool kOfProcess = true;

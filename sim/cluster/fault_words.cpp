@@ -34,7 +34,7 @@ std::string words(const Target& target, Coordination coordination) {
       return coordination == Coordination::kKraft       ? "the controllers"
              : coordination == Coordination::kZookeeper ? "the ZooKeeper servers"
                                                         : "the controllers and the ZooKeeper servers";
-    case Target::Kind::kEverything: return "all others";
+    case Target::Kind::kEverything: return "all other nodes";
     case Target::Kind::kLeader:
     case Target::Kind::kEnsembleLeader:
     case Target::Kind::kActiveController:

@@ -28,7 +28,7 @@ std::string line(const Problem& problem) { return problem.what + in_brackets(lin
 
 std::optional<Problem> several_clusters(const NodesBy& cluster_id, Advice advice) {
   if (cluster_id.size() < 2) return std::nullopt;
-  return Problem{fmt::format("the nodes belong to different clusters ({}): they refuse each other's requests "
+  return Problem{fmt::format("the nodes belong to different clusters ({}): they reject each other's requests "
                              "(INCONSISTENT_CLUSTER_ID)",
                              listed(cluster_id, ": ")),
                  std::move(advice)};
@@ -45,17 +45,18 @@ std::optional<Problem> voters_differ(const NodesBy& voters) {
 }
 
 Problem names_no_controller(const std::string& nodes, bool dynamic) {
-  return {"the settings of " + nodes + " name no controller",
+  return {"the configuration of " + nodes + " specifies no controller",
           Advice(dynamic ? Remedy::kSetBootstrapServers : Remedy::kRestoreVoters)};
 }
 
 Problem share_an_address(const std::string& voters, const std::string& address, bool dynamic) {
-  return {fmt::format("voters {} share the address {}: whoever asks one of them reaches another", voters, address),
+  return {fmt::format("voters {} share the address {}, so requests for one of them reach another", voters, address),
           dynamic ? Advice(KafkaDocs::kProvisioning) : Advice(Remedy::kCorrectVoterAddresses)};
 }
 
 Problem new_disk(const std::string& node, NodeId id, const std::string& now, const std::string& before) {
-  return {fmt::format("{} has a new disk{}; the voter in the log is the one before{}, and does not answer any more",
+  return {fmt::format("{} has a new disk{}; the voter set in the log still refers to its previous disk{}, and that "
+                      "voter no longer responds",
                       node, in_brackets(now), in_brackets(before)),
           Advice(Remedy::kReplaceVoter, {line(id), before.empty() ? "ID" : before})};
 }
@@ -68,19 +69,20 @@ Problem new_disk_without_majority(const std::string& node, const std::string& un
 }
 
 Problem log_counts(const std::string& nodes, const std::string& named, const std::string& in_log) {
-  return {fmt::format("controller.quorum.voters of {} names {}, but the log says that {} vote, and the log counts",
+  return {fmt::format("controller.quorum.voters of {} lists {}, but the voter set in the log is {}, and the log takes "
+                      "precedence",
                       nodes, named, in_log),
           Advice(Remedy::kSetBootstrapServers)};
 }
 
 Problem two_voters(bool can_add) {
-  return {"there are two voters: when either stops, no controller can act",
+  return {"the quorum has two voters: if either stops, there is no active controller",
           can_add ? Advice(Remedy::kAddVoter) : Advice(KafkaDocs::kMembership)};
 }
 
 Problem batch_too_large(std::int64_t records, std::int64_t bytes, std::int64_t most) {
-  return {fmt::format("{} records of one request take {} bytes, and a batch of the metadata log at most {}: whichever "
-                      "controller is asked gives up its leadership (RecordBatchTooLargeException)",
+  return {fmt::format("one request generates {} records of {} bytes in total, but a metadata log batch is limited to "
+                      "{} bytes: any active controller that handles it resigns (RecordBatchTooLargeException)",
                       grouped(records), grouped(bytes), grouped(most)),
           Advice(Remedy::kSplitRequest)};
 }
@@ -158,8 +160,10 @@ std::vector<Problem> mistakes_in_files(const ClusterSpec& spec) {
   }
   if (auto problem = voters_differ(named(voters))) problems.push_back(*std::move(problem));
   if (!alone.empty()) {
-    problems.push_back({fmt::format("controller.quorum.voters of {} has the other voters at localhost: {} only itself",
-                                    names(alone, spec.coordination), alone.size() == 1 ? "it asks" : "each asks"),
+    problems.push_back({fmt::format("controller.quorum.voters of {} lists the other voters at localhost, so {} only "
+                                    "itself",
+                                    names(alone, spec.coordination), alone.size() == 1 ? "it contacts"
+                                        : "each contacts"),
                         Advice(Remedy::kCorrectVoterAddresses)});
   }
   return problems;

@@ -18,8 +18,8 @@ std::vector<cluster::ConfigKey> config_keys() {
   constexpr auto kBroker = cluster::KeyRole::kBroker;
   return {
       {cluster::kMinInsync, kBroker, 1, 1, 1000,
-       "A partition with fewer in-sync replicas rejects acks=all writes. Since Kafka 3.7 its high watermark stops "
-       "too."},
+       "A partition with fewer in-sync replicas rejects acks=all writes. Since Kafka 3.7 its high watermark also stops "
+       "advancing."},
       {kReplicaLagKey, kBroker, 30'000, 1, kJavaIntMax,
        "A follower that has not caught up for this long leaves the ISR. The leader checks at half this interval."},
       {kReplicaFetchWaitKey, kBroker, 500, 0, kJavaIntMax,

@@ -20,39 +20,42 @@ constexpr std::int64_t kMost = std::int64_t{1} << 40;
 std::vector<ConfigKey> quorum_keys(KeyRole role) {
   return {
       {"controller.quorum.election.timeout.ms", role, 1000, 1, kDay,
-       "How long a voter without a leader waits before it asks for votes; drawn between once and twice this."},
+       "Time that a voter without a leader waits before it starts an election. Randomised between one and two times "
+       "this value."},
       {"controller.quorum.fetch.timeout.ms", role, 2000, 1, kDay,
-       "How long a follower accepts silence from its leader; a leader resigns after 1.5 times this without a "
-       "majority."},
+       "Time without a Fetch response after which a follower considers its leader failed. A leader resigns after 1.5 "
+       "times this value without fetches from a majority."},
       {"controller.quorum.election.backoff.max.ms", role, 1000, 0, kDay,
-       "Longest wait of a successor that a resigning leader did not prefer."},
+       "Maximum election backoff of a voter that is not a resigning leader's preferred successor."},
       {"controller.quorum.request.timeout.ms", role, 2000, 1, kDay,
-       "After so long without an answer a Raft request has failed."},
-      {"controller.quorum.retry.backoff.ms", role, 20, 0, kDay, "Pause before a failed Raft request is tried again."},
+       "Timeout of a Raft request."},
+      {"controller.quorum.retry.backoff.ms", role, 20, 0, kDay, "Delay before a failed Raft request is retried."},
       {"controller.quorum.append.linger.ms", role, 25, 0, kDay,
-       "How long the leader gathers records before it appends them as one batch."},
+       "Time for which the leader accumulates records before it appends them as one batch."},
       {"controller.quorum.fetch.max.bytes", role, std::int64_t{1} << 20, 1, kGiB,
-       "Most bytes of records in one Fetch response; one batch always fits."},
+       "Maximum bytes of records in a Fetch response. At least one batch is always returned."},
       {"controller.quorum.fetch.snapshot.max.bytes", role, std::int64_t{1} << 20, 1, kGiB,
-       "Most bytes of a snapshot in one FetchSnapshot response."},
+       "Maximum bytes in a FetchSnapshot response."},
       {"controller.quorum.fetch.max.wait.ms", role, 500, 0, kDay,
-       "How long a Fetch without news is parked (fixed in Kafka)."},
+       "Time that a Fetch waits at the leader for new records (not configurable in Kafka)."},
       {"metadata.log.max.record.bytes.between.snapshots", role, std::int64_t{20} << 20, 1, kMost,
-       "A node makes a snapshot after so many bytes of committed records."},
+       "Bytes of committed records after which a node generates a snapshot."},
       {"metadata.log.max.snapshot.interval.ms", role, 3'600'000, 0, kMost,
-       "A node makes a snapshot so long after the last, if there were records since; 0: never by time."},
+       "Time after which a node generates a snapshot if there are new records. 0 disables time-based snapshots."},
       {"metadata.max.retention.bytes", role, std::int64_t{100} << 20, -1, kMost,
-       "When log and snapshots are larger, old snapshots go, and the log before the next; -1: no limit."},
+       "Size of log and snapshots above which old snapshots are deleted, with the log up to the next snapshot. -1: no "
+       "limit."},
       {"metadata.max.retention.ms", role, 7 * kDay, -1, kMost,
-       "A snapshot whose last record is older goes, and the log before the next; -1: no limit."},
+       "A snapshot whose last record is older than this is deleted, with the log up to the next snapshot. -1: no "
+       "limit."},
       {"metadata.log.clean.interval.ms", role, 60'000, 1, kDay,
-       "How often it is looked whether old snapshots may go (fixed in Kafka)."},
+       "Interval between retention checks (not configurable in Kafka)."},
       {"socket.connection.setup.timeout.ms", role, 10'000, 1, kDay,
-       "Timeout of one attempt to connect; replaces the network's setup_timeout for this node. Kafka's jitter and its "
+       "Timeout of a connection attempt; replaces the network's setup_timeout for this node. Kafka's jitter and its "
        "growth after repeated failures are not modelled."},
       {"controller.quorum.fetch.high.watermark", role, 1, 0, 1,
-       "1: a Fetch tells which high watermark it knows, and is answered at once when there is a newer one (KIP-1166, "
-       "Kafka 4.1). No key of Kafka's: a version."},
+       "1: a Fetch includes the known high watermark and completes immediately if the leader has a newer one "
+       "(KIP-1166, Kafka 4.1). Not a Kafka key: it selects the behaviour of a release."},
   };
 }
 
@@ -60,35 +63,38 @@ std::vector<ConfigKey> quorum_keys(KeyRole role) {
 std::vector<ConfigKey> version_keys() {
   return {
       {"controller.quorum.check.quorum", KeyRole::kController, 1, 0, 1,
-       "1: a leader resigns when no majority has fetched from it for 1.5 fetch time-outs (KAFKA-15489, Kafka 3.7). No "
-       "key of Kafka's: a version."},
+       "1: a leader resigns when a majority has not fetched for 1.5 fetch timeouts (KAFKA-15489, Kafka 3.7). Not a "
+       "Kafka key: it selects the behaviour of a release."},
       {"controller.quorum.pre.vote", KeyRole::kController, 1, 0, 1,
-       "1: a voter asks whether it could win before it opens a new epoch (KIP-996, Kafka 4.0). No key of Kafka's: a "
-       "version."},
+       "1: a voter runs a pre-vote before it starts a new epoch (KIP-996, Kafka 4.0). Not a Kafka key: it selects the "
+       "behaviour of a release."},
       {"controller.quorum.candidate.backoff", KeyRole::kController, 0, 0, 1,
-       "1: a candidate that lost stands again after an exponential back-off, at most "
-       "controller.quorum.election.backoff.max.ms; 0: when its election time-out is over (KAFKA-18345, Kafka 4.1). No "
-       "key of Kafka's: a version."},
+       "1: a candidate that lost retries after an exponential backoff of at most "
+       "controller.quorum.election.backoff.max.ms; 0: it retries when its election timeout expires (KAFKA-18345, Kafka "
+       "4.1). Not a Kafka key: it selects the behaviour of a release."},
       {"controller.sessions.outlive.fencing", KeyRole::kController, 1, 0, 1,
-       "1: a broker that has stopped cleanly can register again when its session would have ended; 0: at once "
-       "(KAFKA-17793, Kafka 4.0). No key of Kafka's: a version."},
+       "1: a broker that shut down cleanly can register again only when its session expires; 0: immediately "
+       "(KAFKA-17793, Kafka 4.0). Not a Kafka key: it selects the behaviour of a release."},
       {"controller.sessions.prolonged.by.late.heartbeats", KeyRole::kController, 1, 0, 1,
-       "1: a heartbeat that waited too long at an overloaded controller keeps its broker's session all the same; 0: it "
-       "does not count (KAFKA-15019, Kafka 3.5). No key of Kafka's: a version."},
+       "1: a heartbeat that timed out in an overloaded controller's queue still extends the broker's session; 0: it is "
+       "ignored (KAFKA-15019, Kafka 3.5). Not a Kafka key: it selects the behaviour of a release."},
       {"controller.sessions.begin.for.fenced", KeyRole::kController, 0, 0, 1,
-       "1: a new active controller gives a session to fenced brokers, too, so that one that comes back must wait for "
-       "its end; 0: only to the others (KAFKA-19130, Kafka 4.1). No key of Kafka's: a version."},
+       "1: a new active controller also creates sessions for fenced brokers, so a returning broker must wait for its "
+       "session to expire; 0: only for unfenced brokers (KAFKA-19130, Kafka 4.1). Not a Kafka key: it selects the "
+       "behaviour of a release."},
       {"controller.heeds.unclean.election", KeyRole::kController, 1, 0, 1,
-       "0: unclean.leader.election.enable changes nothing (KAFKA-12670, Kafka 3.9). No key of Kafka's: a version."},
+       "0: unclean.leader.election.enable is ignored (KAFKA-12670, Kafka 3.9). Not a Kafka key: it selects the "
+       "behaviour of a release."},
       {"controller.periodic.tasks", KeyRole::kController, 1, 0, 1,
        "1: fencing and leader elections run at fixed periods; 0: each is scheduled when it is needed (KAFKA-17793, "
-       "Kafka 4.0). No key of Kafka's: a version."},
+       "Kafka 4.0). Not a Kafka key: it selects the behaviour of a release."},
       {"controller.quorum.begin.epoch.silent.only", KeyRole::kController, 1, 0, 1,
-       "1: the leader repeats BeginQuorumEpoch only to voters that do not fetch; 0: to all voters (KAFKA-16926, "
-       "Kafka 4.2). No key of Kafka's: a version."},
+       "1: the leader repeats BeginQuorumEpoch only to voters that do not fetch; 0: to all voters (KAFKA-16926, Kafka "
+       "4.2). Not a Kafka key: it selects the behaviour of a release."},
       {"broker.heartbeat.timeout.ms", KeyRole::kBroker, 0, -1, kDay,
-       "How long a heartbeat or registration waits for its answer; 0: broker.heartbeat.interval.ms (KAFKA-19294, Kafka "
-       "4.1); -1: half of broker.session.timeout.ms (KAFKA-14392, Kafka 3.4). No key of Kafka's: a version."},
+       "Timeout of a heartbeat or registration request. 0: broker.heartbeat.interval.ms (KAFKA-19294, Kafka 4.1); -1: "
+       "half of broker.session.timeout.ms (KAFKA-14392, Kafka 3.4). Not a Kafka key: it selects the behaviour of a "
+       "release."},
   };
 }
 
@@ -96,22 +102,26 @@ std::vector<ConfigKey> all_keys() {
   std::vector<ConfigKey> keys = quorum_keys(KeyRole::kController);
   keys.push_back(
       {"controller.quorum.auto.join.enable", KeyRole::kController, 0, 0, 1,
-       "true: a controller that does not vote asks to, and to replace itself with an older disk (KIP-853)."});
+       "true: an observer controller asks to join the voters, replacing any entry with its previous directory id "
+       "(KIP-853)."});
   keys.push_back(
-      {"broker.session.timeout.ms", KeyRole::kController, 9000, 1, kDay, "A broker silent for so long is fenced."});
+      {"broker.session.timeout.ms", KeyRole::kController, 9000, 1, kDay, "Time without a heartbeat after which a "
+                                                                         "broker is fenced."});
   keys.push_back({"broker.heartbeat.interval.ms", KeyRole::kController, 2000, 1, kDay,
-                  "A heartbeat that waits at the controller for more than half of this is not dealt with any more."});
+                  "A heartbeat that is queued at the controller for more than half of this interval is not "
+                  "processed."});
   keys.push_back({"metadata.max.idle.interval.ms", KeyRole::kController, 500, 0, kDay,
-                  "The active controller writes a NoOpRecord this often; 0 writes none."});
+                  "Interval at which the active controller writes a NoOpRecord. 0 disables it."});
   keys.push_back({"min.insync.replicas", KeyRole::kController, 1, 1, 1000,
                   "With eligible leader replicas (KIP-966), the first active controller's value becomes the cluster "
                   "default and overrides the brokers' values. If a scenario omits it, the first broker's is used."});
   keys.push_back({"eligible.leader.replicas.version", KeyRole::kController, 1, 0, 1,
-                  "A feature: 0 is what clusters have that were formatted before Kafka 4.1."});
+                  "Feature level of eligible leader replicas. Clusters formatted before Kafka 4.1 have 0."});
   keys.push_back({"unclean.leader.election.enable", KeyRole::kController, 0, 0, 1,
-                  "true: where no replica with all records lives, any other may lead; what it lacks is lost."});
+                  "true: if no replica with all records is alive, any other replica can be elected, and the records "
+                  "that it lacks are lost."});
   keys.push_back({"auto.leader.rebalance.enable", KeyRole::kController, 1, 0, 1,
-                  "true: partitions go back to their preferred leaders by themselves."});
+                  "true: the controller moves leadership back to the preferred replicas."});
   keys.push_back({"leader.imbalance.check.interval.seconds", KeyRole::kController, 300, 1, kDay / 1000,
                   "Period of the preferred leader election. Up to Kafka 3.9 it starts when a partition loses its "
                   "preferred leader."});
@@ -120,13 +130,13 @@ std::vector<ConfigKey> all_keys() {
                   "unclean.leader.election.enable was set."});
   for (ConfigKey& key : quorum_keys(KeyRole::kBroker)) keys.push_back(key);
   keys.push_back({"broker.heartbeat.interval.ms", KeyRole::kBroker, 2000, 1, kDay,
-                  "Pause between the answer to one heartbeat and the next; and how long one is waited for."});
+                  "Delay between a heartbeat response and the next heartbeat. Also the timeout of a heartbeat."});
   keys.push_back({"broker.session.timeout.ms", KeyRole::kBroker, 9000, 1, kDay,
-                  "Read by controllers only; people set it alike on all nodes."});
+                  "Read only by controllers, but commonly set to the same value on all nodes."});
   keys.push_back({"initial.broker.registration.timeout.ms", KeyRole::kBroker, 60'000, 1, kDay,
-                  "A broker that could not register in this time gives up."});
+                  "A broker exits if it cannot register within this time."});
   keys.push_back({"log.dir.failure.timeout.ms", KeyRole::kBroker, 30'000, 1, kDay,
-                  "A broker that cannot tell the controller of a failed log directory in this time stops."});
+                  "A broker exits if it cannot report a failed log directory to the controller within this time."});
   keys.push_back({"controller.socket.timeout.ms", KeyRole::kBroker, 30'000, 1, kDay,
                   "Timeout of each request to the controller, such as a forwarded request or AlterPartition. The "
                   "broker then looks up the active controller and retries."});
@@ -205,27 +215,27 @@ const std::vector<ConfigKey>& config_keys() {
 const std::vector<cluster::ServiceName>& service_names() {
   // tidy: allow(static) because it is a constant table.
   static const std::vector<cluster::ServiceName> kNames = {
-      {"raft.fetch", "dealing with a Fetch or FetchSnapshot request (leader)"},
-      {"raft.fetch_response", "dealing with a response to one of them (follower, observer)"},
-      {"raft.vote", "dealing with a Vote request"},
-      {"raft.vote_response", "dealing with a Vote response"},
-      {"raft.begin_epoch", "dealing with a BeginQuorumEpoch request or response"},
-      {"raft.end_epoch", "dealing with an EndQuorumEpoch request or response"},
-      {"raft.timer", "acting on a timer"},
+      {"raft.fetch", "process a Fetch or FetchSnapshot request (leader)"},
+      {"raft.fetch_response", "process a Fetch or FetchSnapshot response (follower, observer)"},
+      {"raft.vote", "process a Vote request"},
+      {"raft.vote_response", "process a Vote response"},
+      {"raft.begin_epoch", "process a BeginQuorumEpoch request or response"},
+      {"raft.end_epoch", "process an EndQuorumEpoch request or response"},
+      {"raft.timer", "process an expired timer"},
       {"raft.quorum_state",
-       "replacing the quorum-state file (create, write, rename, sync the folder), beside the fsync"},
-      {"raft.become_leader", "what a new leader does between its quorum-state write and its first BeginQuorumEpoch"},
-      {"raft.write_done", "going on after a write"},
+       "replace the quorum-state file (create, write, rename, sync the directory), excluding the fsync"},
+      {"raft.become_leader", "initialise a new leader, from its quorum-state write to its first BeginQuorumEpoch"},
+      {"raft.write_done", "process a completed write"},
       {"controller.request",
-       "dealing with a registration, a heartbeat, a client's request, or what voters ask and tell of themselves"},
-      {"controller.activate", "a new active controller's start, once its log is caught up"},
-      {"controller.shutdown", "what a process does between SIGTERM and its protocol's first step"},
-      {"process.exit", "what a process does between its protocol's last step and its end"},
-      {"broker.response", "dealing with a controller's answer (broker)"},
-      {"record.decide", "making one record and applying it ahead of its commit (controller)"},
-      {"record.apply", "applying one committed record"},
-      {"broker.lead", "a broker begins to lead one more partition: the epoch's start goes to disk"},
-      {"broker.publish", "a broker, between the commit of new leaders or ISRs and its replicas' hearing of them"},
+       "process a registration, heartbeat or client request, or a voter's request about itself"},
+      {"controller.activate", "activate a new controller after its log has caught up"},
+      {"controller.shutdown", "begin a shutdown, from SIGTERM to the first protocol step"},
+      {"process.exit", "finish a shutdown, from the last protocol step to process exit"},
+      {"broker.response", "process a controller response (broker)"},
+      {"record.decide", "generate one record and apply it before it is committed (controller)"},
+      {"record.apply", "apply one committed record"},
+      {"broker.lead", "become the leader of one partition, including the leader epoch checkpoint (broker)"},
+      {"broker.publish", "publish committed leader or ISR changes to the local replicas (broker)"},
   };
   return kNames;
 }

@@ -69,7 +69,7 @@ class Builder {
     if (std::find(named_.begin(), named_.end(), coordination) == named_.end()) {
       named_.push_back(coordination);
     } else {
-      problems_.add(item.value->place, item.pointer, fmt::format("{} is named twice", describe(*item.value)));
+      problems_.add(item.value->place, item.pointer, fmt::format("{} is listed twice", describe(*item.value)));
     }
   }
 
@@ -81,7 +81,7 @@ class Builder {
     const std::string& text = stated->text;
     const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), result.seed);
     if (error != std::errc() || stop != text.data() + text.size()) {
-      view.wrong(problems_, "seed", fmt::format("'{}' is no number from 0", shown(text)));
+      view.wrong(problems_, "seed", fmt::format("expected a non-negative integer, got '{}'", shown(text)));
     }
     return result;
   }
@@ -112,16 +112,16 @@ class Builder {
   [[nodiscard]] std::string mistake_in(const Target& target) const {
     const auto beyond = [&](std::int32_t count, std::string_view what) -> std::string {
       if (target.number >= 1 && target.number <= count) return {};
-      if (count == 0) return fmt::format("there is no '{}': there are no {}", line(target), what);
-      return fmt::format("there is no '{}': the {} are 1 to {}", line(target), what, count);
+      if (count == 0) return fmt::format("'{}' does not exist: the cluster has no {}", line(target), what);
+      return fmt::format("'{}' does not exist: the {} are numbered 1 to {}", line(target), what, count);
     };
     switch (target.kind) {
       case Target::Kind::kController:
-        if (!names(Coordination::kKraft)) return "there are no controllers without coordination \"kraft\"";
+        if (!names(Coordination::kKraft)) return "controllers exist only with coordination \"kraft\"";
         return beyond(clusters_.coordinators(Coordination::kKraft), "controllers");
       case Target::Kind::kZookeeper:
         if (!names(Coordination::kZookeeper)) {
-          return "there are no ZooKeeper servers without coordination \"zookeeper\"";
+          return "ZooKeeper servers exist only with coordination \"zookeeper\"";
         }
         return beyond(clusters_.coordinators(Coordination::kZookeeper), "ZooKeeper servers");
       case Target::Kind::kCoordinator: {
@@ -134,17 +134,17 @@ class Builder {
       case Target::Kind::kBroker: return beyond(clusters_.brokers(), "brokers");
       case Target::Kind::kEnsembleLeader:
         if (names(Coordination::kZookeeper)) return {};
-        return "there are no ZooKeeper servers without coordination \"zookeeper\"";
+        return "ZooKeeper servers exist only with coordination \"zookeeper\"";
       case Target::Kind::kAnyController:
-        return names(Coordination::kKraft) ? "" : "there are no controllers without coordination \"kraft\"";
+        return names(Coordination::kKraft) ? "" : "controllers exist only with coordination \"kraft\"";
       case Target::Kind::kRack:
         if (racks().contains(target.name)) return {};
-        if (racks().empty()) return fmt::format("'{}' matches no node: there are no racks", line(target));
+        if (racks().empty()) return fmt::format("'{}' matches no node: the cluster has no racks", line(target));
         return fmt::format("'{}' matches no node: the racks are {}", line(target), fmt::join(racks(), " "));
       case Target::Kind::kAnyBroker:
       case Target::Kind::kAllBrokers:
         if (clusters_.brokers() > 0) return {};
-        return fmt::format("'{}' matches no node: there are no brokers", line(target));
+        return fmt::format("'{}' matches no node: the cluster has no brokers", line(target));
       case Target::Kind::kLeader:
       case Target::Kind::kActiveController:
       case Target::Kind::kAnyFollower:
@@ -174,15 +174,16 @@ class Builder {
       if (release.empty() || has(release, each)) continue;
       view_.wrong(problems_, "kafka",
                   each == Coordination::kKraft
-                      ? fmt::format("KRaft is ready for production since Kafka 3.3; {} runs with coordination "
-                                    "\"zookeeper\"", release)
-                      : fmt::format("Kafka {} has no ZooKeeper any more; the last with it is 3.9", release));
+                      ? fmt::format("KRaft is production-ready only since Kafka 3.3; use coordination \"zookeeper\" "
+                                    "for {}", release)
+                      : fmt::format("Kafka {} does not support ZooKeeper; the last release that does is 3.9", release));
     }
   }
 
   void check_pauses(const ObjectView& pauses) {
     if (pauses.items("after").size() == pauses.items("for").size()) return;
-    pauses.wrong(problems_, "for", fmt::format("{} lengths for {} pauses; there must be one for each of 'after'",
+    pauses.wrong(problems_, "for", fmt::format("expected one duration for each entry of 'after', got {} durations for "
+                                               "{} pauses",
                                                pauses.items("for").size(), pauses.items("after").size()));
   }
 
@@ -215,7 +216,8 @@ class Builder {
           const auto whom = target(item);
           if (!whom || is_fixed(*whom)) continue;
           problems_.add(item.value->place, item.pointer,
-                        fmt::format("'{}' changes during a run; a link joins nodes named by number", line(*whom)));
+                        fmt::format("expected a fixed node such as \"controller:1\", got '{}', which can change during "
+                                    "a run", line(*whom)));
         }
       }
     }
@@ -227,20 +229,20 @@ class Builder {
     constexpr std::int32_t kMost = cluster::kFirstOfEnsemble - 1;
     if (!names(Coordination::kMigration)) {
       if (view_.has("migration")) {
-        view_.wrong(problems_, "migration", "does nothing without coordination \"migration\"");
+        view_.wrong(problems_, "migration", "this key requires coordination \"migration\"");
       }
       return;
     }
     if (clusters_.coordinators(Coordination::kMigration) > kMost) {
       cluster_view().object("controllers").wrong(problems_, "count",
-                                                 fmt::format("a cluster that moves has at most {}", kMost));
+                                                 fmt::format("a migration supports at most {} controllers", kMost));
     }
     const ObjectView view = view_.object("migration");
     if (view.text("last_step") == "finalize" && view.has("roll_back")) {
-      view.wrong(problems_, "roll_back", "there is no way back once the move is finalized; write another last_step");
+      view.wrong(problems_, "roll_back", "a finalised migration cannot be rolled back; set an earlier \"last_step\"");
     }
     if (view.has("again") && !view.has("roll_back")) {
-      view.wrong(problems_, "again", "the move begins anew after a roll-back only; write \"roll_back\" as well");
+      view.wrong(problems_, "again", "a migration can be repeated only after a rollback; add \"roll_back\"");
     }
   }
 
@@ -248,7 +250,7 @@ class Builder {
     for (const cluster::VoterAddress& voter : cluster::parse_voters(node.text("voters"))) {
       if (voter.address.empty()) {
         return node.wrong(problems_, "voters",
-                          "these are no voters; write them as Kafka does: \"1@host:9093,2@host:9093\"");
+                          "expected a voter list in Kafka's format, such as \"1@host:9093,2@host:9093\"");
       }
       const Target target{Target::Kind::kController, voter.id.value()};
       if (std::string wrong = mistake_in(target); !wrong.empty()) node.wrong(problems_, "voters", std::move(wrong));
@@ -274,10 +276,11 @@ class Builder {
         }
         if (!is_fixed(*whom)) {
           problems_.add(item.value->place, item.pointer,
-                        fmt::format("'{}' changes during a run; name the nodes of a machine by number", line(*whom)));
+                        fmt::format("expected a fixed node such as \"broker:1\", got '{}', which can change during a "
+                                    "run", line(*whom)));
         } else if (again) {
           problems_.add(item.value->place, item.pointer,
-                        fmt::format("'{}' is on an earlier machine too", line(*whom)));
+                        fmt::format("'{}' is already assigned to an earlier machine", line(*whom)));
         }
       }
       earlier = std::move(so_far);
@@ -288,12 +291,12 @@ class Builder {
     const ObjectView controllers = cluster_view().object("controllers");
     if (clusters_.coordinators(Coordination::kKraft) > kMostCoordinators) {
       controllers.wrong(problems_, "observers",
-                        fmt::format("there can be at most {} controllers, observers included", kMostCoordinators));
+                        fmt::format("expected at most {} controllers, including observers", kMostCoordinators));
     }
     if (names(Coordination::kZookeeper) && clusters_.brokers() == 0) {
       cluster_view().object("brokers").wrong(
           problems_, "count",
-          "without brokers nobody controls the cluster under coordination \"zookeeper\"; write 1 or more");
+          "expected at least 1 broker: with coordination \"zookeeper\", the controller is one of the brokers");
     }
     std::int64_t sessions = 0;
     for (const ObjectView& load : view_.objects("workload")) {
@@ -301,7 +304,7 @@ class Builder {
       const std::int64_t more = clients.count("zookeeper_sessions");
       if (sessions <= kMostSessions && sessions + more > kMostSessions) {
         clients.wrong(problems_, "zookeeper_sessions",
-                      fmt::format("there can be at most {} sessions in all", kMostSessions));
+                      fmt::format("expected at most {} sessions in total", kMostSessions));
       }
       sessions += more;
     }
@@ -309,24 +312,25 @@ class Builder {
 
   void check_loss(const ObjectView& link) {
     if (link.fraction("loss") != 1'000'000) return;
-    link.wrong(problems_, "loss", "a link that loses everything is cut; write a fault that cuts it");
+    link.wrong(problems_, "loss", "expected a loss below 1; use a \"cut\" fault to drop all traffic");
   }
 
   /// `number` names the field that says how many of them there are at a time.
   void check_topics(const ObjectView& view, std::string_view number) {
     const std::int64_t replicas = std::int64_t{view.count("partitions")} * view.count("replication");
     if (replicas * std::max(1, view.count(number)) > kMostReplicas) {
-      view.wrong(problems_, "partitions", fmt::format("these are more than {} replicas", kMostReplicas));
+      view.wrong(problems_, "partitions", fmt::format("expected at most {} replicas in total", kMostReplicas));
     }
     const std::int32_t replication = view.count("replication");
     if (replication <= clusters_.brokers()) return;
     view.wrong(problems_, "replication",
-               fmt::format("{} replicas need as many brokers; there are {}", replication, clusters_.brokers()));
+               fmt::format("replication factor {} exceeds the number of brokers ({})", replication,
+                           clusters_.brokers()));
   }
 
   void check_quorum_change(const ObjectView& change, bool of_voter) {
     if (!names(Coordination::kKraft)) {
-      change.wrong(problems_, {}, "there is no quorum to change without coordination \"kraft\"");
+      change.wrong(problems_, {}, "quorum changes require coordination \"kraft\"");
     }
     if (!of_voter || change.count("controller") == 0) return;  // 0: it is no number, which was said
     const Target controller{Target::Kind::kController, change.count("controller")};
@@ -339,16 +343,17 @@ class Builder {
     if (!view_.has("raft_paper")) return;
     const ObjectView paper = view_.object("raft_paper");
     if (!names(Coordination::kKraft)) {
-      paper.wrong(problems_, {}, "there is no Raft without coordination \"kraft\"");
+      paper.wrong(problems_, {}, "this key requires coordination \"kraft\"");
     }
     for (const char* name : {"timeout", "candidate_timeout"}) {
       if (const auto range = paper.range(name); range && range->low < kraft::Duration(2)) {
-        paper.wrong(problems_, name, "with so short a time-out no leader lasts");
+        paper.wrong(problems_, name, "this timeout is too short for any leader to stay elected");
       }
     }
     if (paper.count("shorter_logs") >= clusters_.voters()) {
       paper.wrong(problems_, "shorter_logs",
-                  fmt::format("of {} voters at least one must be able to win", clusters_.voters()));
+                  fmt::format("expected fewer than the number of voters ({}), so that at least one can win an "
+                              "election", clusters_.voters()));
     }
   }
 
@@ -356,18 +361,18 @@ class Builder {
 
   void needs_kraft(std::string_view name, std::string_view instead) {
     if (!view_.has(name) || names(Coordination::kKraft)) return;
-    view_.wrong(problems_, name, fmt::format("does nothing without coordination \"kraft\"; {}", instead));
+    view_.wrong(problems_, name, fmt::format("this key requires coordination \"kraft\"; {}", instead));
   }
 
   void sometimes() {
-    needs_kraft("sometimes", "only Raft's replicas meet markers: leave it out");
+    needs_kraft("sometimes", "remove it, because only Raft replicas hit coverage markers");
     for (const auto& item : view_.items("sometimes")) {
       if (const auto marker = check::parse_marker(item.value->text)) scenario_.sometimes.push_back(*marker);
     }
   }
 
   void liveness() {
-    needs_kraft("liveness", "to demand that the cluster lives, write \"expect\": [{\"verdict\": \"live\"}]");
+    needs_kraft("liveness", "to check liveness, use \"expect\": [{\"verdict\": \"live\"}]");
     if (!view_.has("liveness")) return;
     const ObjectView view = view_.object("liveness");
     const std::string core = view.text("core");
@@ -389,7 +394,7 @@ class Builder {
                                                       : Coordination::kMigration;
         if (!names(*expected.coordination)) {
           view.wrong(problems_, "coordination",
-                     fmt::format("this scenario does not run \"{}\"; see /coordination", name));
+                     fmt::format("this scenario does not run in \"{}\" mode; see /coordination", name));
         }
       }
       expected.within = view.duration("within");
@@ -431,8 +436,8 @@ class Builder {
     if (known == nullptr) return;  // that was said already
     const bool counts = known->unit == measure::Unit::kCount;
     if (counts != view.has("most")) {
-      const char* const right = counts ? "'{}' counts; write how many there may be: \"most\": 0"
-                                       : "'{}' is a time; write a bound like \"p99\": {{\"below\": \"5s\"}}";
+      const char* const right = counts ? "'{}' is a count; expected a limit such as \"most\": 0"
+                                       : "'{}' is a duration; expected a bound such as \"p99\": {{\"below\": \"5s\"}}";
       view.wrong(problems_, {}, fmt::format(fmt::runtime(right), known->name));
       return;
     }
@@ -453,14 +458,14 @@ class Builder {
       expected.below = bound.maybe_duration("below");
       expected.above = bound.maybe_duration("above");
       if (!bound.has("below") && !bound.has("above")) {
-        bound.wrong(problems_, {}, "no limit here; write \"below\", \"above\" or both");
+        bound.wrong(problems_, {}, "expected \"below\", \"above\" or both");
       } else if (expected.below && expected.above && *expected.below <= *expected.above) {
-        bound.wrong(problems_, {}, "nothing is both below and above these");
+        bound.wrong(problems_, {}, "no value satisfies both limits; expected \"above\" to be less than \"below\"");
       }
       scenario_.expect.push_back(std::move(expected));
     }
     if (any) return;
-    view.wrong(problems_, {}, "no bound here; write one like \"p99\": {\"below\": \"5s\"}");
+    view.wrong(problems_, {}, "expected a bound such as \"p99\": {\"below\": \"5s\"}");
   }
 
   ObjectView view_;

@@ -37,7 +37,7 @@ std::string scenario_text(const std::string& path) {
     if (const BuiltIn* scenario = find(built_in_scenarios(), path)) return std::string(scenario->text);
   }
   if (!file.is_there) {
-    throw ScenarioError({{path, 0, 0, {}, "there is no such file or built-in scenario", meant_by(path)}});
+    throw ScenarioError({{path, 0, 0, {}, "no such file or built-in scenario", meant_by(path)}});
   }
   if (!file.error.empty()) throw ScenarioError({{path, 0, 0, {}, std::move(file.error), {}}});
   return std::move(file.text);

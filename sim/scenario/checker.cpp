@@ -86,7 +86,7 @@ class Checker {
     }
     for (const Field& needed : type.fields) {
       if (!needed.required || value.find(needed.name) != nullptr) continue;
-      problems_.add(value.place, pointer, fmt::format("the key '{}' is missing here: {}", needed.name, needed.what));
+      problems_.add(value.place, pointer, fmt::format("missing required key '{}': {}", needed.name, needed.what));
     }
     for (const auto& names : type.one_of) one_of(value, pointer, type, names);
   }
@@ -94,7 +94,7 @@ class Checker {
  private:
   bool is(Value::Kind kind, std::string_view name, const Value& value, const std::string& pointer) {
     if (value.kind == kind) return true;
-    problems_.add(value.place, pointer, fmt::format("this must be {}, not {}", name, describe(value)));
+    problems_.add(value.place, pointer, fmt::format("expected {}, got {}", name, describe(value)));
     return false;
   }
 
@@ -102,7 +102,7 @@ class Checker {
     std::vector<std::string> names;
     for (const Field& known : type.fields) names.emplace_back(known.name);
     problems_.add_unknown(member.name_place, pointer,
-                          fmt::format("unknown key '{}'; the keys here are {}", shown(member.name),
+                          fmt::format("unknown key '{}'; expected one of {}", shown(member.name),
                                       fmt::join(names, ", ")),
                           member.name, names);
   }
@@ -117,7 +117,7 @@ class Checker {
       return type.find(m.name) == nullptr;
     });
     if (excused) return;
-    problems_.add(value.place, pointer, fmt::format("exactly one of {} must be here; there are {}",
+    problems_.add(value.place, pointer, fmt::format("expected exactly one of {}, got {}",
                                                     fmt::join(names, ", "), present == 0 ? "none" : "several"));
   }
 
@@ -126,7 +126,7 @@ class Checker {
       case Shape::kOne: return one(value, pointer, known, roles);
       case Shape::kOneOrList:
         if (value.kind != Value::Kind::kArray) return one(value, pointer, known, roles);
-        if (value.items.empty()) problems_.add(value.place, pointer, "this list is empty; name at least one");
+        if (value.items.empty()) problems_.add(value.place, pointer, "expected at least one entry, got an empty list");
         return list(value, pointer, known, roles);
       case Shape::kList: return list(value, pointer, known, roles);
       case Shape::kListOfLists: return list_of_lists(value, pointer, known, roles);
@@ -179,11 +179,12 @@ class Checker {
       if (key != nullptr) {
         read_.config(member.value, at, *key);
       } else if (other != nullptr) {
-        problems_.add(member.name_place, at, fmt::format("'{}' is a key of {}; it goes under {}", member.name,
+        problems_.add(member.name_place, at, fmt::format("'{}' is a configuration key of {}; move it to {}",
+                                                         member.name,
                                                          plural(other->role), home(other->role)));
       } else {
         problems_.add_unknown(member.name_place, at,
-                              fmt::format("unknown configuration key '{}'; `kraftsim list config` shows all of {}",
+                              fmt::format("unknown configuration key '{}'; `kraftsim list config` shows the keys of {}",
                                           shown(member.name), plural(*roles.begin())),
                               member.name, names);
       }
@@ -202,7 +203,7 @@ class Checker {
         read_.latency(member.value, at);
       } else {
         problems_.add_unknown(member.name_place, at,
-                              fmt::format("unknown kind of work '{}'; `kraftsim list services` shows all",
+                              fmt::format("unknown service time '{}'; `kraftsim list services` shows the valid names",
                                           shown(member.name)),
                               member.name, names);
       }
@@ -216,8 +217,8 @@ class Checker {
       const std::set<KeyRole> roles = roles_of(cluster::parse_target(member.name));
       if (roles.empty()) {
         problems_.add(member.name_place, at,
-                      fmt::format("'{}' is no single node; write \"controller:1\", \"zookeeper:1\", \"coordinator:1\" "
-                                  "or \"broker:1\"", shown(member.name)),
+                      fmt::format("expected a single node such as \"controller:1\", \"zookeeper:1\", \"coordinator:1\" "
+                                  "or \"broker:1\", got '{}'", shown(member.name)),
                       nearest_target(member.name));
       }
       object(member.value, at, object_type("node"), roles.empty() ? every_role() : roles);

@@ -41,7 +41,7 @@ std::string read(const std::string& text, Found& found) {
   const auto* last =
       batches.empty() ? nullptr : get_if<kraft::records::ControlRecords>(&batches.back()->records);
   if (last == nullptr || !holds_alternative<kraft::protocol::SnapshotFooterRecord>(last->back())) {
-    return "has no footer: it is cut short, or is no snapshot";
+    return "has no snapshot footer: it is truncated or is not a snapshot";
   }
   for (const kraft::records::BatchRef& batch : batches) {
     const auto* records = get_if<kraft::records::MetadataRecords>(&batch->records);
@@ -104,8 +104,8 @@ void add_checkpoint(const Value& root, const std::filesystem::path& folder, Scen
     return wrong(fmt::format("{} {}", path.string(), what));
   }
   if (found.brokers.size() > scenario.clusters.front().brokers.size()) {
-    return wrong(fmt::format("its topics lie on {} brokers; there are {}", found.brokers.size(),
-                             scenario.clusters.front().brokers.size()));
+    return wrong(fmt::format("the checkpoint has topics on {} brokers, but the cluster has only {}",
+                             found.brokers.size(), scenario.clusters.front().brokers.size()));
   }
   for (const auto& [id, partitions] : found.replicas) {
     cluster::TopicSpec added = topic(found.names[id], partitions, found.brokers);

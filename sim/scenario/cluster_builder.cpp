@@ -125,7 +125,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   const bool moves = coordination == Coordination::kMigration;
   if (moves && !release().empty() && !has(release(), coordination)) {
     problems.add(scenario_.find("kafka")->place, "/kafka",
-                 "a cluster is moved to KRaft with Kafka 3.9 here: leave this out");
+                 "a migration is always simulated with Kafka 3.9; remove this key");
   }
   const bool kraft = coordination == Coordination::kKraft || moves;
   for (std::int32_t number = 1; number <= coordinators(coordination); ++number) {
@@ -232,7 +232,7 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
     const auto from = nodes_of(view, "from", spec);
     const auto to = nodes_of(view, "to", spec);
     if (spec.links.size() + from.size() * to.size() > kMostLinks) {
-      problems.add(view.place(), view.pointer(), fmt::format("more than {} links that differ", kMostLinks));
+      problems.add(view.place(), view.pointer(), fmt::format("expected at most {} link overrides", kMostLinks));
       return;
     }
     for (const NodeId a : from) {
@@ -322,7 +322,7 @@ cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {
   for (const char* name : {"delete_controller", "forget_migration", "forget_epoch", "again"}) {
     if (!view.has(name) || view.has("roll_back")) continue;
     problems.add(view.find(name)->place, view.pointer() + "/" + name,
-                 "this is about a roll-back, and there is none: say when with \"roll_back\"");
+                 "this key applies only to a rollback; add \"roll_back\"");
   }
   // The cluster is ready so long before time 0.
   cluster::MigrationPlan plan{.controllers = scenario_.duration("warm_up") + view.duration("controllers"),

@@ -41,7 +41,8 @@ std::string broker_conflict(const Configured& broker, std::string_view key) {
   if (key == cluster::kMinInsync && broker.value(key) > 1 && !spec.combined && has_eligible_leader_replicas(spec) &&
       !spec.coordinators.front().config.contains(key)) {
     return "simulated as the cluster-wide value. With eligible leader replicas (new clusters since Kafka 4.1), Kafka "
-           "takes that from the controllers, not from the brokers' files; state it in /cluster/controllers/config too";
+           "takes that value from the controllers, not from the brokers' files; set it in /cluster/controllers/config "
+           "too";
   }
   return {};
 }
@@ -143,7 +144,7 @@ class ConfigWarner {
           each.spec->coordinators.front().config.contains(key))
         continue;
       const bool migrates = each.spec->coordination == Coordination::kMigration;
-      return fmt::format("{} {} KRaft, whose controllers read it; state it in /cluster/controllers/config too", key,
+      return fmt::format("{} {} KRaft, whose controllers read it; set it in /cluster/controllers/config too", key,
                          migrates ? "stops applying after the migration to" : "has no effect with");
     }
     return {};

@@ -35,7 +35,7 @@ class Reads final : public cluster::Keys {
         members.push_back({&group.value->items[i], pointer_to(group.pointer, i)});
       }
       if (group.value->kind == Value::Kind::kArray && members.empty()) {
-        problems_.add(group.value->place, group.pointer, "this group is empty");
+        problems_.add(group.value->place, group.pointer, "expected at least one node, got an empty group");
       }
       groups.push_back(named(members));
     }
@@ -80,7 +80,7 @@ class Reads final : public cluster::Keys {
       std::string mistake = surroundings_.mistake_in(*target);
       if (!mistake.empty()) problems_.add(item.value->place, item.pointer, std::move(mistake));
       if (std::ranges::find(result, *target) != result.end()) {
-        problems_.add(item.value->place, item.pointer, fmt::format("'{}' is named twice", line(*target)));
+        problems_.add(item.value->place, item.pointer, fmt::format("'{}' is listed twice", line(*target)));
       }
       result.push_back(*target);
     }
@@ -104,7 +104,7 @@ class FaultBuilder {
     if (!action) return std::nullopt;
     if (cluster::needs_disk_contents(*action) && !surroundings_.kraft) {
       view.wrong(problems_, {},
-                 "disks have contents under coordination \"kraft\" only; nothing here can be struck by this");
+                 "this fault requires coordination \"kraft\": disk contents are not modelled in other modes");
     }
     fault.action = std::move(*action);
     return fault;
@@ -119,19 +119,21 @@ class FaultBuilder {
     }
     if (surroundings_.duration > Duration::zero() && fault.latest >= Time(surroundings_.duration)) {
       view.wrong(problems_, view.has("between") ? "between" : "at",
-                 fmt::format("{} is past the end: the run lasts {}", kraft::line(fault.latest.time_since_epoch()),
+                 fmt::format("expected a time before the end of the run, got {}; the run lasts {}",
+                             kraft::line(fault.latest.time_since_epoch()),
                              kraft::line(surroundings_.duration)));
     }
     if (view.has("when")) fault.when = view.object("when").text("migration");
     fault.every = view.span("every");
     if (view.has("times")) fault.times = view.count("times");
     if (const auto until = view.maybe_duration("until")) fault.until = Time(*until);
-    if (view.has("until") && fault.until <= fault.latest) view.wrong(problems_, "until", "it is over before it begins");
+    if (view.has("until") && fault.until <= fault.latest) view.wrong(problems_, "until",
+                                                                     "expected a time after the start of the fault");
     if (view.has("times") && !view.has("every")) {
-      view.wrong(problems_, "times", "several times need a pace; write \"every\" as well");
+      view.wrong(problems_, "times", "\"times\" requires a repeat interval; add \"every\"");
     }
     if (view.has("every") && !view.has("times") && !view.has("until")) {
-      view.wrong(problems_, "every", "this never ends; write \"times\" or \"until\" as well");
+      view.wrong(problems_, "every", "\"every\" requires a limit; add \"times\" or \"until\"");
     }
   }
 

@@ -46,20 +46,20 @@ class Describes final : public cluster::Keys {
 }  // namespace
 
 std::vector<ObjectType> fault_objects() {
-  std::vector<ObjectType> types{{.name = "fault", .what = "One fault: what happens, and when.", .fields = {
-      {.name = "at", .kind = Kind::kDuration, .what = "When it happens; before the end of the run."},
-      {.name = "between", .kind = Kind::kDurationRange, .what = "When it happens: a random time of this range."},
+  std::vector<ObjectType> types{{.name = "fault", .what = "A fault and its schedule.", .fields = {
+      {.name = "at", .kind = Kind::kDuration, .what = "Injection time. Must be before the end of the run."},
+      {.name = "between", .kind = Kind::kDurationRange, .what = "Injects the fault at a random time in this range."},
       {.name = "when", .kind = Kind::kObject, .of = "moment",
-       .what = "The time counts from the first such moment, and not from the beginning."},
-      {.name = "every", .kind = Kind::kSpan, .what = "Repeat it, each time after this long."},
+       .what = "Measures the injection time from the first occurrence of this event instead of the start of the run."},
+      {.name = "every", .kind = Kind::kSpan, .what = "Repeats the fault at this interval."},
       {.name = "times", .kind = Kind::kInteger, .min = 1, .max = 1'000'000,
-       .what = "How many times in all; by default until `until`."},
+       .what = "Total number of occurrences. By default the fault repeats until `until`."},
       {.name = "until", .kind = Kind::kDuration, .min = 1,
-       .what = "End of the repetitions. A fault that still lasts then ends, too."},
+       .what = "Time at which repetition stops. An occurrence that is still active ends at this time too."},
   }}};
-  types.push_back({.name = "moment", .what = "Something that happens in a run.", .fields = {
+  types.push_back({.name = "moment", .what = "An event that triggers a fault.", .fields = {
       {.name = "migration", .kind = Kind::kChoice, .choices = cluster::migration_states(), .required = true,
-       .what = "The migration driver of a controller enters this state (coordination \"migration\")."},
+       .what = "A controller's migration driver enters this state (coordination \"migration\")."},
   }});
   std::vector<std::string_view> acts;
   for (cluster::FaultAction& kind : cluster::fault_kinds()) {

@@ -47,88 +47,93 @@ std::vector<std::string_view> markers() {
 }
 
 Field source() {
-  return {.name = "source", .what = "Where these numbers come from."};
+  return {.name = "source", .what = "Source of these values."};
 }
 Field racks() {
   return {.name = "racks", .shape = Shape::kList,
-          .what = "Racks, given to the nodes in turn. Without them there are no racks."};
+          .what = "Rack names, assigned to the nodes round-robin. By default nodes have no rack."};
 }
 Field disk() {
-  return {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Disks, where they differ from the scenario's."};
+  return {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Overrides the scenario's disk settings."};
 }
 Field service() {
   return {.name = "service", .kind = Kind::kService,
-          .what = "CPU time per kind of work, where it differs from the scenario's."};
+          .what = "Overrides the scenario's service times (CPU time per operation)."};
 }
 
 Field pauses() {
   return {.name = "pauses", .kind = Kind::kObject, .of = "pauses",
-          .what = "Pauses of every process; `kraftsim calibrate` makes them of the log of a garbage collector."};
+          .what = "Background GC pauses of every process. `kraftsim calibrate` derives them from a GC log."};
 }
 
 ObjectType scenario() {
   return {
       .name = "scenario",
-      .what = "One experiment.",
+      .what = "A cluster, its workload, the faults to inject and the expected results.",
       .fields = {
           {.name = "$schema", .what = "Path of the JSON Schema, for editors."},
           {.name = "version", .kind = Kind::kInteger, .required = true, .min = 1, .max = 1,
-           .what = "Version of this format."},
-          {.name = "name", .what = "Name in results; by default the file's."},
-          {.name = "description", .required = true, .what = "What the scenario shows."},
+           .what = "Version of the scenario format."},
+          {.name = "name", .what = "Name shown in results. Defaults to the file name."},
+          {.name = "description", .required = true, .what = "A description of the scenario."},
           {.name = "duration", .kind = Kind::kDuration, .required = true, .min = 1,
-           .what = "How long a run lasts, in simulated time after the warm-up."},
+           .what = "Length of a run in simulated time, excluding the warm-up."},
           {.name = "warm_up", .kind = Kind::kLatency, .fallback = "5s",
-           .what = "Time from the moment when the cluster is ready to the run's time 0. If it is drawn, faults strike "
-                   "at another moment of the nodes' timers in each run."},
+           .what = "Time between the cluster becoming ready and time 0 of the run. With a distribution, faults occur "
+                   "at a different phase of the nodes' timers in each run."},
           {.name = "jmx", .kind = Kind::kDuration, .fallback = "0s",
-           .what = "How often Kafka's own metrics of every node are noted, for the table `jmx`. 0: never, or every "
-                   "second if `no_alert` asks for them."},
+           .what = "Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless "
+                   "`no_alert` is used, which samples every second."},
           {.name = "stop_at_first_failover", .kind = Kind::kBoolean, .fallback = "false",
-           .what = "End the run once its last fault's failover is over."},
+           .what = "Ends the run when the failover caused by its last fault completes."},
           {.name = "coordination", .kind = Kind::kChoice, .shape = Shape::kOneOrList, .choices = coordinations(),
            .fallback = "kraft",
-           .what = "What coordinates the brokers; with several, each seed is run on each. migration: first ZooKeeper, "
-                   "and an operator moves the cluster to KRaft (KIP-866)."},
+           .what = "The metadata mode. With a list, each seed runs in every mode. migration: the cluster starts in "
+                   "ZooKeeper mode and is migrated to KRaft (KIP-866)."},
           {.name = "migration", .kind = Kind::kObject, .of = "migration",
-           .what = "How the operator does that (migration only)."},
+           .what = "Timing and steps of the migration (migration only)."},
           {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(),
-           .what = "The release of Kafka, by default the newest that is known: \"3.6\" sets what later ones changed "
-                   "(`kraftsim list versions`). Settings that are stated count more."},
+           .what = "The Kafka release to simulate. Defaults to the newest supported. An older release, such as "
+                   "\"3.6\", reverts later changes in behaviour (`kraftsim list versions`). Explicit settings take "
+                   "precedence."},
           {.name = "profile", .fallback = "lan",
-           .what = "File of latencies and service times: profiles/<name>.json beside the scenario, or a built-in one."},
+           .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
+                   "profile."},
           {.name = "cluster", .kind = Kind::kObject, .of = "cluster", .what = "Nodes and topics."},
           {.name = "network", .kind = Kind::kObject, .of = "network",
-           .what = "Links between nodes; the profile has the rest."},
-          {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Disks; the profile has the rest."},
-          {.name = "service", .kind = Kind::kService, .what = "CPU time per kind of work; the profile has the rest."},
+           .what = "Overrides the profile's network settings."},
+          {.name = "disk", .kind = Kind::kObject, .of = "disk", .what = "Overrides the profile's disk settings."},
+          {.name = "service", .kind = Kind::kService, .what = "Overrides the profile's service times (CPU time per "
+                                                              "operation)."},
           pauses(),
           {.name = "raft_paper", .kind = Kind::kObject, .of = "raft_paper",
-           .what = "Elect as in the Raft papers instead of Kafka's way (kraft only)."},
+           .what = "Uses the election algorithm of the Raft papers instead of Kafka's (kraft only)."},
           {.name = "workload", .kind = Kind::kObject, .shape = Shape::kList, .of = "workload",
-           .what = "What clients do."},
-          {.name = "faults", .kind = Kind::kObject, .shape = Shape::kList, .of = "fault", .what = "What goes wrong."},
+           .what = "Client and administrative load."},
+          {.name = "faults", .kind = Kind::kObject, .shape = Shape::kList, .of = "fault", .what = "Faults to inject."},
           {.name = "expect", .kind = Kind::kObject, .shape = Shape::kList, .of = "expectation",
-           .what = "Expectations beyond the invariants, which are always checked."},
+           .what = "Expectations to check in addition to the invariants, which are always checked."},
           {.name = "liveness", .kind = Kind::kObject, .of = "liveness",
-           .what = "Go on after the faults: heal some nodes, freeze the rest, and demand that the cluster comes back "
-                   "(kraft only)."},
+           .what = "Adds a liveness check after the faults: heals some nodes, makes the remaining faults permanent and "
+                   "requires the cluster to recover (kraft only)."},
           {.name = "sometimes", .kind = Kind::kChoice, .shape = Shape::kList, .choices = markers(),
-           .what = "Markers that a sweep must meet at least once; without them it is inconclusive (kraft only)."},
+           .what = "Coverage markers that a sweep must hit at least once. Otherwise the sweep is inconclusive (kraft "
+                   "only)."},
           {.name = "replay", .kind = Kind::kObject, .of = "replay",
-           .what = "The run that this file was saved for; `kraftsim replay` repeats it."},
+           .what = "The run that this file reproduces with `kraftsim replay`."},
       }};
 }
 
 ObjectType replay() {
   return {
       .name = "replay",
-      .what = "One run, and how it ended.",
+      .what = "A saved run and its outcome.",
       .fields = {
           {.name = "seed", .required = true,
-           .what = "The seed, as text, because many programs round large JSON numbers."},
-          {.name = "shuffle_ties", .kind = Kind::kBoolean, .fallback = "false", .what = "As --shuffle-ties."},
-          {.name = "invariant", .what = "The invariant that it broke."},
+           .what = "The seed, as a string, because many programs round large JSON numbers."},
+          {.name = "shuffle_ties", .kind = Kind::kBoolean, .fallback = "false",
+           .what = "Equivalent to --shuffle-ties."},
+          {.name = "invariant", .what = "The invariant that the run violated."},
           {.name = "digest", .what = "The digest of the run."},
       }};
 }
@@ -136,13 +141,14 @@ ObjectType replay() {
 ObjectType profile() {
   return {
       .name = "profile",
-      .what = "Latencies and service times under a name, with their source.",
+      .what = "A named set of latencies and service times, with their sources.",
       .fields = {
           {.name = "$schema", .what = "Path of the JSON Schema, for editors."},
-          {.name = "description", .required = true, .what = "Which machines these are."},
+          {.name = "description", .required = true, .what = "The hardware that the profile describes."},
           {.name = "network", .kind = Kind::kObject, .of = "network", .required = true, .what = "Links."},
           {.name = "disk", .kind = Kind::kObject, .of = "disk", .required = true, .what = "Disks."},
-          {.name = "service", .kind = Kind::kService, .required = true, .what = "CPU time per kind of work."},
+          {.name = "service", .kind = Kind::kService, .required = true,
+           .what = "Service times (CPU time per operation)."},
           pauses(),
       }};
 }
@@ -150,14 +156,14 @@ ObjectType profile() {
 ObjectType pauses_object() {
   return {
       .name = "pauses",
-      .what = "Pauses of a process in the order in which they came, as the log of a garbage collector has them. Every "
-              "process of the cluster plays them, each from a random moment on, again and again: so they keep their "
-              "spacing. They are no faults: whoever waits for the end of those does not wait for these.",
+      .what = "A sequence of process pauses, as recorded in a GC log. Every process replays the sequence in a loop "
+              "from a random position, which preserves the spacing of the pauses. They do not count as faults: checks "
+              "that wait for the last fault to end ignore them.",
       .fields = {
           {.name = "after", .kind = Kind::kDuration, .shape = Shape::kList, .required = true, .min = 1,
-           .what = "How long the process ran before each."},
+           .what = "Running time before each pause."},
           {.name = "for", .kind = Kind::kDuration, .shape = Shape::kList, .required = true, .min = 1,
-           .what = "How long each lasted."},
+           .what = "Duration of each pause."},
           source(),
       }};
 }
@@ -171,36 +177,36 @@ ObjectType cluster_object() {
           {.name = "zookeeper", .kind = Kind::kObject, .of = "zookeeper", .what = "The ZooKeeper ensemble."},
           {.name = "brokers", .kind = Kind::kObject, .of = "brokers", .what = "The brokers."},
           {.name = "topics", .kind = Kind::kObject, .shape = Shape::kList, .of = "topics",
-           .what = "Topics that exist from the start."},
+           .what = "Topics that exist at the start of the run."},
           {.name = "checkpoint",
-           .what = "A snapshot of a metadata log, its path seen from this file: its topics exist from the start, too, "
-                   "under KRaft each replica on the broker that has it. `kraftsim import` writes one."},
+           .what = "Path of a metadata snapshot, relative to this file. Its topics also exist at the start of the run, "
+                   "and in KRaft mode keep their replica assignments. `kraftsim import` writes such a snapshot."},
           {.name = "combined", .kind = Kind::kBoolean, .fallback = "false",
-           .what = "KRaft: controller N and broker N are one process (process.roles=broker,controller): one pause "
-                   "stops both, one crash takes both. ZooKeeper has no such thing: its brokers stay by themselves."},
+           .what = "Runs controller N and broker N in one process (process.roles=broker,controller), so a pause or "
+                   "crash affects both. Has no effect in ZooKeeper mode."},
           {.name = "machines", .kind = Kind::kObject, .shape = Shape::kList, .of = "machine",
-           .what = "Machines that several nodes share; the others have one each, with as many cores as they need."},
+           .what = "Machines shared by several nodes. Every other node has its own machine with unlimited cores."},
           {.name = "nodes", .kind = Kind::kNodes,
-           .what = "Exceptions by node: \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (whichever coordinates), "
-                   "\"broker:3\"."},
+           .what = "Per-node overrides, keyed by \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (a controller or "
+                   "ZooKeeper server, depending on the mode) or \"broker:3\"."},
       }};
 }
 
 ObjectType controllers() {
   return {
       .name = "controllers",
-      .what = "The KRaft controllers, ids from 1: voters of the quorum, then observers.",
+      .what = "The KRaft controllers, with ids from 1: first the voters, then the observers.",
       .fields = {
           {.name = "count", .kind = Kind::kInteger, .fallback = "3", .min = 1, .max = kMostCoordinators,
-           .what = "How many."},
+           .what = "Number of voters."},
           racks(),
           {.name = "observers", .kind = Kind::kInteger, .fallback = "0", .max = kMostCoordinators,
-           .what = "Further controllers, which do not vote until they are added."},
+           .what = "Number of additional controllers, which do not vote until they are added to the quorum."},
           {.name = "kraft_version", .kind = Kind::kInteger, .fallback = "0", .max = 1,
-           .what = "kraft.version (KIP-853) at the start. 0: the voters are configured and stay; 1: they are in the "
-                   "log and may change."},
+           .what = "Initial kraft.version (KIP-853). 0: a static quorum, defined in the configuration; 1: a dynamic "
+                   "quorum, stored in the log."},
           {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kController,
-           .what = "Kafka's configuration keys, in their own units."},
+           .what = "Kafka configuration keys, in Kafka's units."},
           disk(),
           service(),
       }};
@@ -209,13 +215,13 @@ ObjectType controllers() {
 ObjectType zookeeper() {
   return {
       .name = "zookeeper",
-      .what = "The ZooKeeper ensemble: voting servers, ids from 1.",
+      .what = "The voting servers of the ZooKeeper ensemble, with ids from 1.",
       .fields = {
           {.name = "count", .kind = Kind::kInteger, .fallback = "3", .min = 1, .max = kMostCoordinators,
-           .what = "How many."},
+           .what = "Number of servers."},
           racks(),
           {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kZookeeperServer,
-           .what = "ZooKeeper's configuration keys, in their own units."},
+           .what = "ZooKeeper configuration keys, in ZooKeeper's units."},
           disk(),
           service(),
       }};
@@ -224,14 +230,15 @@ ObjectType zookeeper() {
 ObjectType brokers() {
   return {
       .name = "brokers",
-      .what = "The brokers, ids from 101.",
+      .what = "The brokers, with ids from 101.",
       .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "3", .max = kMostBrokers, .what = "How many."},
+          {.name = "count", .kind = Kind::kInteger, .fallback = "3", .max = kMostBrokers, .what = "Number of brokers."},
           racks(),
           {.name = "log_dirs", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = 100,
-           .what = "Log directories of each, over which its partitions are spread (JBOD, kraft only)."},
+           .what = "Log directories per broker. Partitions are spread across them (JBOD, kraft only)."},
           {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kBroker,
-           .what = "Kafka's configuration keys, in their own units. KRaft and ZooKeeper each use their own."},
+           .what = "Kafka configuration keys, in Kafka's units. Each metadata mode uses only the keys that apply to "
+                   "it."},
           disk(),
           service(),
       }};
@@ -240,79 +247,81 @@ ObjectType brokers() {
 ObjectType node() {
   return {
       .name = "node",
-      .what = "What is different about one node.",
+      .what = "Overrides for one node.",
       .fields = {
-          {.name = "rack", .what = "The rack that it is in."},
-          {.name = "config", .kind = Kind::kConfig, .what = "Configuration keys of the node's role."},
+          {.name = "rack", .what = "The node's rack."},
+          {.name = "config", .kind = Kind::kConfig, .what = "Configuration keys for the node's role."},
           disk(),
           service(),
           {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
-           .what = "How wrong its clock is from the start."},
+           .what = "Initial clock offset and drift."},
           {.name = "voters",
-           .what = "Its controller.quorum.voters, if somebody got it wrong: \"1@host:9093,2@localhost:9093\". At "
-                   "localhost a node finds only itself; any other address will do. Empty: it does not start (kraft "
-                   "only)."},
+           .what = "Overrides controller.quorum.voters to simulate a misconfiguration: "
+                   "\"1@host:9093,2@localhost:9093\". A localhost address reaches only the node itself; any other "
+                   "address is treated as correct. With an empty value the node does not start (kraft only)."},
           {.name = "cluster_id",
-           .what = "The cluster that its disk was formatted for, if that is another one (kraft only)."},
+           .what = "The cluster id that the node's disk was formatted with, to simulate a mismatch (kraft only)."},
       }};
 }
 
 ObjectType machine() {
   return {
       .name = "machine",
-      .what = "Nodes that share one machine and its cores.",
+      .what = "A machine whose cores are shared by several nodes.",
       .fields = {
           {.name = "nodes", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
            .what = "Nodes by number, or \"brokers\", \"coordinators\", \"*\"."},
-          {.name = "cores", .kind = Kind::kInteger, .required = true, .min = 1, .max = 1024, .what = "How many."},
+          {.name = "cores", .kind = Kind::kInteger, .required = true, .min = 1, .max = 1024,
+           .what = "Number of cores."},
           {.name = "percent", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = 100'000,
-           .what = "How long work takes there, in percent of its usual time: more than 100 if others use the cores, "
-                   "too."},
+           .what = "Processing time as a percentage of normal. Use more than 100 if other processes compete for the "
+                   "cores."},
       }};
 }
 
 ObjectType node_clock() {
   return {
       .name = "node_clock",
-      .what = "How wrong a clock is from the start.",
+      .what = "Initial offset and drift of a node's clock.",
       .fields = {
           {.name = "ahead", .kind = Kind::kDuration, .fallback = "0s",
-           .what = "How far it is ahead of the true time."},
+           .what = "Offset ahead of true time."},
           {.name = "drift_ppm", .kind = Kind::kInteger, .fallback = "0", .min = -500'000, .max = 500'000,
-           .what = "Microseconds that it gains in a second; a negative number: that it loses."},
+           .what = "Drift in microseconds per second. A negative value makes the clock slow."},
       }};
 }
 
 ObjectType topics() {
   return {
       .name = "topics",
-      .what = "Some topics of one shape.",
+      .what = "A group of identically configured topics.",
       .fields = {
-          {.name = "count", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMost, .what = "How many."},
+          {.name = "count", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMost,
+           .what = "Number of topics."},
           {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-           .what = "Partitions of each."},
+           .what = "Partitions per topic."},
           {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
-           .what = "Replicas of each partition; no more than there are brokers."},
+           .what = "Replication factor. Must not exceed the number of brokers."},
           {.name = "min_insync_replicas", .kind = Kind::kInteger, .fallback = "0", .min = 0, .max = kMostBrokers,
-           .what = "Their own min.insync.replicas; 0: they have none, and that of the brokers counts."},
+           .what = "Topic-level min.insync.replicas. 0 uses the brokers' value."},
       }};
 }
 
 std::vector<Field> link_fields() {
   return {
-      {.name = "latency", .kind = Kind::kLatency, .what = "One way, per message."},
-      {.name = "bandwidth", .kind = Kind::kRate, .what = "Per direction of a link. Without it there is no limit."},
+      {.name = "latency", .kind = Kind::kLatency, .what = "One-way latency per message."},
+      {.name = "bandwidth", .kind = Kind::kRate, .what = "Bandwidth per direction of a link. Unlimited by default."},
       {.name = "loss", .kind = Kind::kFraction,
-       .what = "Share of segments lost; TCP turns a loss into a retransmission delay."},
+       .what = "Fraction of segments lost. TCP turns each loss into a retransmission delay."},
   };
 }
 
 ObjectType network() {
   ObjectType type{.name = "network", .what = "Links between nodes.", .fields = link_fields()};
   type.fields.push_back({.name = "connection", .kind = Kind::kObject, .of = "connection",
-                         .what = "TCP, and what Kafka does on a fresh connection."});
+                         .what = "TCP behaviour and Kafka's connection setup."});
   type.fields.push_back({.name = "links", .kind = Kind::kObject, .shape = Shape::kList, .of = "link",
-                         .what = "Links that differ."});
+                         .what = "Overrides for individual links."});
   type.fields.push_back(source());
   return type;
 }
@@ -320,13 +329,14 @@ ObjectType network() {
 ObjectType link() {
   ObjectType type{
       .name = "link",
-      .what = "Links from some nodes to others.",
+      .what = "Overrides for the links from one set of nodes to another.",
       .fields = {
           {.name = "from", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
            .what = "Nodes by number, or \"brokers\", \"coordinators\", \"*\"."},
           {.name = "to", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
-           .what = "The nodes at the other end."},
-          {.name = "both", .kind = Kind::kBoolean, .fallback = "false", .what = "The opposite direction as well."},
+           .what = "The destination nodes."},
+          {.name = "both", .kind = Kind::kBoolean, .fallback = "false",
+           .what = "Also applies to the opposite direction."},
       }};
   for (Field& field : link_fields()) type.fields.push_back(std::move(field));
   return type;
@@ -335,171 +345,182 @@ ObjectType link() {
 ObjectType connection() {
   return {
       .name = "connection",
-      .what = "TCP, and what Kafka does on a fresh connection.",
+      .what = "TCP behaviour and Kafka's connection setup.",
       .fields = {
           {.name = "handshake", .kind = Kind::kBoolean,
-           .what = "Whether connections must be made before use; false: they are always ready."},
+           .what = "Whether a connection needs a handshake before use. If false, connections are always established."},
           {.name = "negotiation", .kind = Kind::kLatency,
-           .what = "Wait of a client after the handshake: ApiVersions, SASL."},
+           .what = "Time that a client spends on ApiVersions and SASL after the handshake."},
           {.name = "setup_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "An attempt to connect fails after this (socket.connection.setup.timeout.ms); 10s."},
+           .what = "Timeout of a connection attempt (socket.connection.setup.timeout.ms). Defaults to 10s."},
           {.name = "retransmission_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "First retransmission; each next wait is twice as long; 240ms."},
+           .what = "Initial retransmission timeout, which doubles with each retry. Defaults to 240ms."},
           {.name = "retransmission_timeout_max", .kind = Kind::kDuration, .min = 1,
-           .what = "Longest wait for a retransmission; 120s."},
+           .what = "Maximum retransmission timeout. Defaults to 120s."},
       }};
 }
 
 ObjectType disk_object() {
   return {
       .name = "disk",
-      .what = "A disk.",
+      .what = "Disk latency and throughput.",
       .fields = {
-          {.name = "write", .kind = Kind::kLatency, .what = "Time to hand one write to the kernel."},
-          {.name = "fsync", .kind = Kind::kLatency, .what = "Time of one fsync."},
-          {.name = "bandwidth", .kind = Kind::kRate, .what = "Without it there is no limit."},
+          {.name = "write", .kind = Kind::kLatency, .what = "Latency of a write to the page cache."},
+          {.name = "fsync", .kind = Kind::kLatency, .what = "Latency of an fsync."},
+          {.name = "bandwidth", .kind = Kind::kRate, .what = "Throughput limit. Unlimited by default."},
           source(),
       }};
 }
 
 ObjectType migration() {
   return {.name = "migration",
-          .what = "The steps of Kafka 3.9's \"ZooKeeper to KRaft Migration\", each so long after the one before is "
-                  "complete. A broker is restarted once the one before serves and all replicas are in sync.",
+          .what = "The steps of Kafka 3.9's \"ZooKeeper to KRaft Migration\". Each delay starts when the previous step "
+                  "completes. In a rolling restart, a broker is restarted once the previous one is serving and all "
+                  "replicas are in sync.",
           .fields = {
               {.name = "controllers", .kind = Kind::kDuration, .fallback = "5s",
-               .what = "From time 0 until the KRaft controllers start."},
+               .what = "Delay from time 0 until the KRaft controllers start."},
               {.name = "brokers", .kind = Kind::kDuration, .fallback = "5s",
-               .what = "Then until the brokers are restarted, ready for the move, which begins by itself after the "
-                       "last."},
+               .what = "Delay until the brokers are restarted with migration enabled. The migration starts "
+                       "automatically after the last restart."},
               {.name = "kraft_brokers", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "From the first dual write until the brokers are restarted with KRaft."},
+               .what = "Delay from the first dual-write until the brokers are restarted in KRaft mode."},
               {.name = "finalize", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "Then until the controllers are restarted without zookeeper.metadata.migration.enable, from "
-                       "which there is no way back."},
+               .what = "Delay until the controllers are restarted without zookeeper.metadata.migration.enable. "
+                       "Rollback is impossible after this step."},
               {.name = "restart", .kind = Kind::kLatency, .fallback = "2s",
-               .what = "From the end of a process that is restarted to its next start, drawn for each."},
+               .what = "Downtime of a restarted process, sampled for each restart."},
               {.name = "last_step", .kind = Kind::kChoice,
                .choices = {"controllers", "migrating_brokers", "kraft_brokers", "finalize"}, .fallback = "finalize",
-               .what = "After this step the operator stops, or goes back."},
+               .what = "The last step to perform before stopping or rolling back."},
               {.name = "roll_back", .kind = Kind::kDuration,
-               .what = "The operator goes back to ZooKeeper, so long after the last step."},
+               .what = "Rolls back to ZooKeeper this long after the last step."},
               {.name = "delete_controller", .kind = Kind::kDuration, .fallback = "10s",
-               .what = "Of a roll-back: from the end of the controllers until /controller is deleted by hand. Until "
-                       "then nobody is the controller."},
+               .what = "In a rollback, the delay between stopping the controllers and deleting /controller manually. "
+                       "There is no active controller during this time."},
               {.name = "forget_migration", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Of a roll-back: /migration is not deleted, by mistake."},
+               .what = "Simulates a rollback in which the operator does not delete /migration."},
               {.name = "forget_epoch", .kind = Kind::kBoolean, .fallback = "false",
-               .what = "Of a roll-back: /controller_epoch is not raised where it is below that of KRaft's controllers. "
-                       "ZooKeeper's controller then cannot change the partitions that they have changed "
-                       "(KAFKA-20488)."},
+               .what = "Simulates a rollback in which the operator does not raise /controller_epoch when it is below "
+                       "the KRaft controller epoch. The ZooKeeper-mode controller then cannot update partitions that "
+                       "the KRaft controllers changed (KAFKA-20488)."},
               {.name = "again", .kind = Kind::kDuration,
-               .what = "So long after a roll-back the move begins anew, with controllers on empty disks."},
+               .what = "Repeats the migration this long after a rollback, with controllers on empty disks."},
           }};
 }
 
 ObjectType raft_paper() {
   return {.name = "raft_paper",
-          .what = "Elections as the Raft papers have them: one randomised time-out for followers and candidates.",
+          .what = "Elections as described in the Raft papers, with one randomised timeout for followers and "
+                  "candidates.",
           .fields = {
-              {.name = "timeout", .kind = Kind::kDurationRange, .required = true, .what = "Drawn anew at every reset."},
+              {.name = "timeout", .kind = Kind::kDurationRange, .required = true,
+               .what = "Election timeout range, sampled at every reset."},
               {.name = "candidate_timeout", .kind = Kind::kDurationRange,
-               .what = "How long a candidate waits for votes, if not as long as `timeout` (Raft Refloated)."},
-              {.name = "pre_vote", .kind = Kind::kBoolean, .fallback = "false", .what = "Thesis §9.6."},
-              {.name = "check_quorum", .kind = Kind::kBoolean, .fallback = "false", .what = "Thesis §6.2."},
+               .what = "Time that a candidate waits for votes, if different from `timeout` (Raft Refloated)."},
+              {.name = "pre_vote", .kind = Kind::kBoolean, .fallback = "false",
+               .what = "Enables pre-vote (Ongaro's thesis, §9.6)."},
+              {.name = "check_quorum", .kind = Kind::kBoolean, .fallback = "false",
+               .what = "Enables check-quorum (Ongaro's thesis, §6.2)."},
               {.name = "shorter_logs",
                .kind = Kind::kInteger,
                .fallback = "0",
                .max = kMostCoordinators - 1,
-               .what = "How many voters start with a shorter log than the rest, each of another length (\"different "
-                       "logs\", thesis §9.3)."},
+               .what = "Number of voters that start with a shorter log than the others, each of a different length "
+                       "(\"different logs\", Ongaro's thesis, §9.3)."},
           }};
 }
 
 Field quorum_change_at() {
-  return {.name = "at", .kind = Kind::kDuration, .required = true, .what = "When; counted as for faults."};
+  return {.name = "at", .kind = Kind::kDuration, .required = true, .what = "Time of the change, on the same scale as "
+                                                                           "fault times."};
 }
 Field controller_number() {
   return {.name = "controller", .kind = Kind::kInteger, .required = true, .min = 1, .max = kMostCoordinators,
-          .what = "Its number."};
+          .what = "The controller's number."};
 }
 
 std::vector<ObjectType> workload_objects() {
   return {
       {.name = "workload",
-       .what = "One part of the load.",
+       .what = "One component of the workload.",
        .fields = {
-           {.name = "clients", .kind = Kind::kObject, .of = "clients", .what = "Clients that are connected."},
+           {.name = "clients", .kind = Kind::kObject, .of = "clients",
+            .what = "Producers, consumers and ZooKeeper clients."},
            {.name = "create_topics", .kind = Kind::kObject, .of = "create_topics",
-            .what = "Topics created at a steady pace."},
+            .what = "Creates topics at a constant rate."},
            {.name = "administration", .kind = Kind::kObject, .of = "administration",
-            .what = "Administrators at work (KRaft only)."},
+            .what = "Random administrative operations (KRaft only)."},
            {.name = "add_voter", .kind = Kind::kObject, .of = "add_voter",
-            .what = "A controller becomes a voter (KIP-853)."},
+            .what = "Adds a controller to the voters (KIP-853)."},
            {.name = "remove_voter", .kind = Kind::kObject, .of = "remove_voter",
-            .what = "A controller ceases to be a voter (KIP-853)."},
-           {.name = "finalize", .kind = Kind::kObject, .of = "finalize", .what = "kraft.version is raised."},
+            .what = "Removes a controller from the voters (KIP-853)."},
+           {.name = "finalize", .kind = Kind::kObject, .of = "finalize", .what = "Upgrades kraft.version."},
        },
        .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize"}}},
       {.name = "administration",
-       .what = "Administrators who change all that a KRaft controller decides on, one thing at a time: configurations, "
-               "quotas, access rules, credentials, tokens, features, and where the partitions of created topics lie.",
+       .what = "Random administrative operations, one at a time, on all metadata that a KRaft controller manages: "
+               "configurations, quotas, ACLs, credentials, delegation tokens, features and the replica assignments of "
+               "created topics.",
        .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
-                   .what = "Time from one change to the next. What is changed is drawn from the seed."},
+                   .what = "Interval between operations. The seed determines each operation."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
-                   .what = "If it is not 0, each change throttles a reassignment of all topics instead, in one request "
-                           "as kafka-reassign-partitions does: leader.replication.throttled.replicas of each topic "
-                           "gets so many bytes, some eight for a replica."}}},
+                   .what = "If not 0, each operation instead throttles a reassignment of all topics in one request, as "
+                           "kafka-reassign-partitions does. The value is the size in bytes of each topic's "
+                           "leader.replication.throttled.replicas (about eight per replica)."}}},
       {.name = "add_voter",
-       .what = "An administrator adds a controller, with the disk that it has then, to the voters, and tries again "
-               "until it is done or half a minute has passed.",
+       .what = "Adds a controller to the voters, with its current directory id. The request is retried for up to 30 s.",
        .fields = {quorum_change_at(), controller_number()}},
       {.name = "remove_voter",
-       .what = "An administrator removes a controller, with the disk that the voters know it by, from the voters.",
+       .what = "Removes a controller from the voters, using the directory id in the voter set.",
        .fields = {quorum_change_at(), controller_number()}},
       {.name = "finalize",
-       .what = "An administrator finalizes a feature level.",
+       .what = "Finalises a feature level.",
        .fields = {quorum_change_at(),
                   {.name = "kraft_version", .kind = Kind::kInteger, .required = true, .min = 1, .max = 1,
-                   .what = "1: from now on the voters are in the log and may change."}}},
+                   .what = "1 upgrades to a dynamic quorum, whose voters are stored in the log."}}},
       {.name = "clients",
-       .what = "Clients by kind.",
+       .what = "A group of clients.",
        .fields = {
            {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "Producers. Each writes a record to each of the partitions in use, again and again."},
+            .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
            {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .fallback = "all",
-            .what = "Whom producers wait for: nobody, the leader, or all in-sync replicas."},
+            .what = "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync "
+                    "replicas."},
            {.name = "every", .kind = Kind::kDuration, .fallback = "250ms", .min = 1,
-            .what = "Time from one record of a producer to its next; outages are seen as exactly as that."},
+            .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
            {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "Consumers. Each reads the partitions in use."},
+            .what = "Number of consumers. Each reads every partition in use."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
-            .what = "How many partitions these producers and consumers use: the first of the initial topics."},
+            .what = "Number of partitions that these producers and consumers use, starting with the first partition of "
+                    "the initial topics."},
            {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kClient,
-            .what = "Kafka's producer and consumer keys, such as request.timeout.ms (`kraftsim list config`)."},
+            .what = "Kafka producer and consumer configuration keys, such as request.timeout.ms (`kraftsim list "
+                    "config`)."},
            {.name = "zookeeper_sessions", .kind = Kind::kInteger, .fallback = "0", .max = kMostSessions,
-            .what = "ZooKeeper sessions of clients other than brokers; there are none under KRaft."},
+            .what = "Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode."},
            {.name = "zookeeper_writes_every", .kind = Kind::kDuration,
-            .what = "Each of these clients writes to ZooKeeper, and so long after the answer again, as old consumers "
-                    "do with their offsets (auto.commit.interval.ms). Without it they only keep their sessions."},
+            .what = "Makes each ZooKeeper client write repeatedly, with this delay after each response, as old "
+                    "consumers did to commit offsets (auto.commit.interval.ms). By default the clients only keep their "
+                    "sessions alive."},
        }},
       {.name = "create_topics",
-       .what = "Topics created at a steady pace.",
+       .what = "Creates topics at a constant rate.",
        .fields = {
            {.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
-            .what = "Time from one topic to the next."},
+            .what = "Interval between topic creations."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-            .what = "Partitions of each."},
+            .what = "Partitions per topic."},
            {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
-            .what = "Replicas of each partition."},
+            .what = "Replication factor."},
            {.name = "keep", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = kMost,
-            .what = "When more exist, the oldest is deleted instead."},
+            .what = "Number of topics to keep. When more exist, the oldest is deleted instead of creating another."},
            {.name = "clients", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "How many clients share the work. Each waits for its answer before it asks again. 0: as many as "
-                    "are needed to keep the pace whatever happens."},
+            .what = "Number of clients that share the load, each with one request in flight. 0 uses as many as are "
+                    "needed to sustain the rate."},
            {.name = "rivals", .kind = Kind::kInteger, .fallback = "0", .max = kMostRivals,
-            .what = "Other clients that ask for the same creation or deletion at the same time, each through a random "
-                    "broker."},
+            .what = "Number of additional clients that send the same create or delete request concurrently, each "
+                    "through a random broker."},
        }},
   };
 }
@@ -507,15 +528,15 @@ std::vector<ObjectType> workload_objects() {
 std::vector<ObjectType> expectation_objects() {
   ObjectType expectation{
       .name = "expectation",
-      .what = "Bounds on a metric, an alert that must not fire, or a demand on how the run ends.",
+      .what = "A bound on a metric, an alert that must not fire, or a required verdict.",
       .fields = {
           {.name = "metric",
            .kind = Kind::kChoice,
            .choices = metric_names(),
            .deprecated_choices = {"unavailable_commits"},
-           .what = "The metric to bound: one of `kraftsim list metrics`."},
+           .what = "The metric to bound; see `kraftsim list metrics`."},
           {.name = "coordination", .kind = Kind::kChoice, .choices = coordinations(),
-           .what = "By default each that the scenario runs on."},
+           .what = "The metadata mode that the expectation applies to. Defaults to all modes of the scenario."},
           {.name = "over", .kind = Kind::kChoice, .choices = {"run", "sweep"}, .fallback = "run",
            .what = "The samples that a metric's bounds apply to: those of each run, or those of all seeds of a sweep "
                    "together."},
@@ -523,42 +544,44 @@ std::vector<ObjectType> expectation_objects() {
       .one_of = {{"metric", "no_alert", "verdict"}}};
   for (const std::string_view quantile : {"min", "p50", "p90", "p95", "p99", "p99.9", "max"}) {
     expectation.fields.push_back({.name = quantile, .kind = Kind::kObject, .of = "bound",
-                                  .what = "Bounds of this quantile."});
+                                  .what = "Bounds on this quantile."});
   }
   expectation.fields.push_back({.name = "most", .kind = Kind::kInteger, .max = kMost,
-                                .what = "Of a metric that counts: so many there may be in the whole run, {\"metric\": "
+                                .what = "For a count metric, the maximum for the whole run: {\"metric\": "
                                         "\"records_lost\", \"most\": 0}."});
   expectation.fields.push_back({.name = "no_alert", .kind = Kind::kObject, .of = "alert",
                                 .what = "An alert rule that must not fire."});
   expectation.fields.push_back({.name = "verdict", .kind = Kind::kChoice, .choices = {"live"},
-                                .what = "\"live\": something is committed, and every voter that runs and reaches the "
+                                .what = "\"live\": a record is committed, and every running voter that can reach the "
                                         "leader has caught up."});
   expectation.fields.push_back({.name = "within", .kind = Kind::kDuration, .fallback = "30s", .min = 1,
-                                .what = "How soon the verdict must hold."});
+                                .what = "Deadline for the verdict."});
   expectation.fields.push_back({.name = "after", .kind = Kind::kChoice, .choices = {"last_fault"},
-                                .fallback = "last_fault", .what = "From when `within` counts."});
+                                .fallback = "last_fault", .what = "The event from which `within` is measured."});
   return {
       expectation,
       {.name = "bound",
-       .what = "One limit or both.",
+       .what = "An upper limit, a lower limit or both.",
        .fields = {
-           {.name = "below", .kind = Kind::kDuration, .what = "Less than this."},
-           {.name = "above", .kind = Kind::kDuration, .what = "More than this."},
+           {.name = "below", .kind = Kind::kDuration, .what = "The value must be less than this."},
+           {.name = "above", .kind = Kind::kDuration, .what = "The value must be greater than this."},
        }},
       {.name = "alert",
-       .what = "An alert rule on one of Kafka's own metrics.",
+       .what = "An alert rule on a Kafka JMX metric.",
        .fields = {
            {.name = "metric",
             .kind = Kind::kChoice,
             .choices = jmx_names(),
             .required = true,
-            .what = "The metric, by its short name. ActiveControllerCount is summed over all nodes; of any other, "
-                    "each node's value counts by itself."},
-           {.name = "above", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "It is more than this."},
-           {.name = "below", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "It is less than this."},
-           {.name = "not", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "It is anything but this."},
+            .what = "Short name of the metric. ActiveControllerCount is summed over all nodes; other metrics are "
+                    "evaluated per node."},
+           {.name = "above", .kind = Kind::kInteger, .min = -1, .max = kMost,
+            .what = "Matches values greater than this."},
+           {.name = "below", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "Matches values less than this."},
+           {.name = "not", .kind = Kind::kInteger, .min = -1, .max = kMost,
+            .what = "Matches any value other than this."},
            {.name = "for", .kind = Kind::kDuration, .fallback = "0s",
-            .what = "The alert fires once that has held for so long."},
+            .what = "The alert fires when the condition has held for this long."},
        },
        .one_of = {{"above", "below", "not"}}},
   };
@@ -567,17 +590,17 @@ std::vector<ObjectType> expectation_objects() {
 ObjectType liveness() {
   return {
       .name = "liveness",
-      .what = "What must happen once the faults are over. Some nodes that are enough to serve, the core, are healed; "
-              "every other fault stays for good. The core must then elect a leader, commit, agree and serve its "
-              "brokers in bounded time.",
+      .what = "A liveness check after the faults. A set of nodes that is sufficient to serve, the core, is healed, and "
+              "all other faults become permanent. The core must then elect a leader, commit, converge and serve its "
+              "brokers within a time bound.",
       .fields = {
           {.name = "after", .kind = Kind::kChoice, .choices = {"duration", "last_fault"}, .fallback = "duration",
-           .what = "When the core is healed: at the end of the duration, or once the last fault is over."},
+           .what = "When to heal the core: at the end of the duration, or when the last fault ends."},
           {.name = "core", .kind = Kind::kChoice, .choices = {"auto", "majority", "all"}, .fallback = "auto",
-           .what = "Who is healed. auto: a random set that is enough to serve; majority: one no larger than needed; "
-                   "all: everybody."},
+           .what = "The nodes to heal. auto: a random set that is sufficient to serve; majority: a set that is no "
+                   "larger than necessary; all: every node."},
           {.name = "bound", .kind = Kind::kDuration, .min = 1,
-           .what = "How long that may take; by default, a bound computed from the time-outs "
+           .what = "Time allowed for recovery. By default it is computed from the timeouts "
                    "(sim/check/liveness/liveness.hpp)."},
       }};
 }

@@ -35,7 +35,7 @@ std::string why_disabled(const Configured& node, std::string_view key) {
     return "auto.leader.rebalance.enable is false";
   }
   if (key.starts_with("unclean.leader.election.") && is("controller.heeds.unclean.election", false)) {
-    return "KRaft controllers hold no automatic unclean elections before Kafka 3.9";
+    return "KRaft controllers do not run automatic unclean elections before Kafka 3.9";
   }
   if (key.starts_with("controlled.shutdown.") && key != "controlled.shutdown.enable" &&
       is("controlled.shutdown.enable", false)) {

@@ -38,11 +38,12 @@ Value* destination(const std::vector<std::string>& tokens, Value& root, Place pl
       Value* const list = at;
       at = element(*list, token, place);
       if (at == nullptr) {
-        problems.add(place, pointer, fmt::format("'{}' is no index of this list of {}", token, list->items.size()));
+        problems.add(place, pointer, fmt::format("'{}' is not a valid index for a list of length {}", token,
+                                                 list->items.size()));
         return nullptr;
       }
     } else {
-      problems.add(place, pointer, fmt::format("{} holds nothing that could be set", describe(*at)));
+      problems.add(place, pointer, fmt::format("expected an object or a list at this path, got {}", describe(*at)));
       return nullptr;
     }
     pointer = pointer_to(pointer, token);
@@ -69,7 +70,7 @@ void apply(const std::vector<Override>& overrides, Value& root, Problems& proble
     const Place place{source, 0, 0};
     const auto tokens = pointer_tokens(override.pointer);
     if (!tokens || tokens->empty()) {
-      problems.add(place, {}, fmt::format("'{}' is no JSON pointer to a value; write one like /cluster/brokers/count",
+      problems.add(place, {}, fmt::format("expected a JSON pointer such as /cluster/brokers/count, got '{}'",
                                           override.pointer));
       continue;
     }

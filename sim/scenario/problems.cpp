@@ -69,7 +69,7 @@ std::vector<Diagnostic> Problems::diagnostics() const {
     result.push_back({source.path, at.line, at.column, problem.pointer, problem.message, problem.suggestion});
   }
   if (unsaid_ > 0) {
-    result.push_back({result.back().path, 0, 0, {}, fmt::format("and {} more mistakes", unsaid_), {}});
+    result.push_back({result.back().path, 0, 0, {}, fmt::format("further errors not shown: {}", unsaid_), {}});
   }
   return result;
 }

@@ -40,7 +40,8 @@ std::optional<Value> profile(const Value& root, const std::optional<std::filesys
   if (!source) {
     const std::vector<std::string> names = profile_names(folder);
     problems.add_unknown(stated != nullptr ? stated->place : root.place, "/profile",
-                         fmt::format("there is no profile '{}'; there are {}", shown(name), fmt::join(names, " ")),
+                         fmt::format("unknown profile '{}'; the available profiles are {}", shown(name),
+                                     fmt::join(names, " ")),
                          name, names);
     return {};
   }

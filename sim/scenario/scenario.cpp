@@ -24,7 +24,8 @@ Coordination choose(const Scenario& scenario, const std::optional<std::string>& 
     if (line(coordination) == *name) return coordination;
     names += (names.empty() ? "" : ", ") + line(coordination);
   }
-  throw std::invalid_argument(fmt::format("coordination '{}': this scenario is for {}", *name, names));
+  throw std::invalid_argument(fmt::format("this scenario does not run with coordination '{}'; it supports {}", *name,
+                                          names));
 }
 
 }  // namespace kraftsim::scenario

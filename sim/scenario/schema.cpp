@@ -67,7 +67,7 @@ Json configs() {
 }
 
 Json service_object() {
-  Json properties{{"source", {{"type", "string"}, {"description", "Where these numbers come from."}}}};
+  Json properties{{"source", {{"type", "string"}, {"description", "Source of these values."}}}};
   for (const KnownService& known : known_services()) {
     Json latency = ref("latency");
     latency["description"] = known.service.what;
@@ -84,13 +84,14 @@ Json service_object() {
 Json duration_schema() {
   return {{"type", "string"},
           {"pattern", R"(^[0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d)$)"},
-          {"description", "A number with a unit: \"150ms\", \"1.5s\"; exact to the nanosecond."}};
+          {"description", "A number with a unit, such as \"150ms\" or \"1.5s\". The resolution is one nanosecond."}};
 }
 
 Json positive_schema() {
   return {{"type", "string"},
           {"pattern", R"(^(?=.*[1-9])[0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d)$)"},
-          {"description", "A number above 0 with a unit: \"150ms\", \"1.5s\"; exact to the nanosecond."}};
+          {"description", "A positive number with a unit, such as \"150ms\" or \"1.5s\". The resolution is one "
+                          "nanosecond."}};
 }
 
 Json one_or_list(const Json& one) {
@@ -113,20 +114,21 @@ Json kinds() {
          {"properties", {{"uniform", ref("duration_range")}}},
          {"required", {"uniform"}},
          {"additionalProperties", false}}}}};
-  result["latency"] = {{"description", "A duration, quantiles of a distribution, or the ends of a uniform one."},
+  result["latency"] = {{"description", "A constant duration, the quantiles of a distribution, or the bounds of a "
+                                       "uniform distribution."},
                        {"oneOf", {ref("duration"), ref("distribution")}}};
-  result["span"] = {{"description", "A duration above 0, or a distribution of such from which it is drawn."},
+  result["span"] = {{"description", "A positive duration, or a distribution of positive durations to sample from."},
                     {"oneOf", {ref("positive_duration"), ref("distribution")}}};
   result["fraction"] = {{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   result["rate"] = {{"type", "string"},
                     {"pattern", R"(^(?=.*[1-9])[0-9]+(\.[0-9]+)?(B|kB|MB|GB|kbit|Mbit|Gbit)/s$)"},
-                    {"description", "Bytes or bits per second with a unit: \"100Mbit/s\"."}};
+                    {"description", "Bytes or bits per second with a unit, such as \"100Mbit/s\"."}};
   result["target"] = {
       {"type", "string"},
       {"pattern", R"(^((controller|zookeeper|coordinator|broker):[1-9][0-9]{0,8}|(coordinator|zookeeper):leader|)"
                   R"(active_controller|follower:any|controller:any|coordinator:any|broker:any|majority|minority|)"
                   R"(brokers|coordinators|rack:.+|\*)$)"},
-      {"description", "Whom: one node by number, or whoever has a role when it happens."}};
+      {"description", "A node by number, or a role that is resolved when the fault is injected."}};
   result["targets"] = one_or_list(ref("target"));
   return result;
 }
@@ -243,9 +245,9 @@ std::string type_text(const Field& field) {
       case Kind::kText: return "text";
       case Kind::kBoolean: return "true or false";
       case Kind::kInteger:
-        return field.max == std::numeric_limits<std::int64_t>::max() ? fmt::format("number from {}", field.min)
+        return field.max == std::numeric_limits<std::int64_t>::max() ? fmt::format("integer, at least {}", field.min)
                : field.min == field.max                              ? fmt::format("{}", field.min)
-                                        : fmt::format("number from {} to {}", field.min, field.max);
+                                        : fmt::format("integer from {} to {}", field.min, field.max);
       case Kind::kDuration: return "duration";
       case Kind::kDurationRange: return "[duration, duration]";
       case Kind::kSpan: return "duration or latency";
@@ -256,10 +258,10 @@ std::string type_text(const Field& field) {
       case Kind::kChoice: return field.of.empty() && field.choices.size() > 5
                                      ? (field.name == "metric"  ? "a metric"
                                         : field.name == "kafka" ? "a release"
-                                                                : "a marker")
+                                                                : "a coverage marker")
                                      : fmt::format("`\"{}\"`", fmt::join(field.choices, "\"` or `\""));
       case Kind::kConfig: return "configuration keys";
-      case Kind::kService: return "latencies by kind of work";
+      case Kind::kService: return "latencies by operation";
       case Kind::kNodes: return "[node](#node) by name";
       case Kind::kObject: return fmt::format("[{0}](#{0})", field.of);
     }
@@ -278,7 +280,7 @@ std::string type_text(const Field& field) {
 
 std::string json_schema(std::string_view root) {
   Json schema{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-              {"title", fmt::format("A {} of kraftsim", root)},
+              {"title", fmt::format("kraftsim {}", root)},
               {"$comment", "Generated by `kraftsim schema`; do not edit."}};
   schema.update(object_schema(object_type(root)));
   Json definitions = kinds();
@@ -302,7 +304,7 @@ std::string reference() {
   for (const ObjectType& type : object_types()) {
     text += fmt::format("### {}\n\n{}", type.name, type.what);
     for (const auto& names : type.one_of) text += fmt::format(" Exactly one of `{}`.", fmt::join(names, "`, `"));
-    text += "\n\n| key | type | default | |\n|---|---|---|---|\n";
+    text += "\n\n| Key | Type | Default | Description |\n|---|---|---|---|\n";
     for (const Field& field : type.fields) {
       const std::string fallback = field.required           ? "*required*"
                                    : field.fallback.empty() ? ""

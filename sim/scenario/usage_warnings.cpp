@@ -19,8 +19,8 @@ void warn_of_unreplicated_topics(const ObjectView& root, const Scenario& scenari
     if (replication == 1 || !load.has("create_topics") || load.object("create_topics").has("replication")) continue;
     load.wrong(
         problems, "create_topics",
-        fmt::format("the created topics have 1 replica by default and the initial topics have {0}, so a broker "
-                    "failure takes their partitions offline; state \"replication\": {0}, or 1 if that is intended",
+        fmt::format("the created topics have 1 replica by default and the initial topics have {0}, so a broker failure "
+                    "takes their partitions offline; set \"replication\": {0}, or 1 if that is intended",
                     replication));
   }
 }

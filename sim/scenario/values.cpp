@@ -30,9 +30,9 @@ std::optional<std::int64_t> whole_number(const Value& value) {
 }
 
 std::string limits(std::int64_t min, std::int64_t max) {
-  if (min == max) return fmt::format("the only value is {}", min);
-  if (max == std::numeric_limits<std::int64_t>::max()) return fmt::format("the least is {}", min);
-  return fmt::format("the range is {} to {}", min, max);
+  if (min == max) return fmt::format("equal to {}", min);
+  if (max == std::numeric_limits<std::int64_t>::max()) return fmt::format("of at least {}", min);
+  return fmt::format("from {} to {}", min, max);
 }
 
 bool is_number(const Value& value) {
@@ -51,55 +51,56 @@ std::optional<std::string> ValueReader::text(const Value& value, Pointer pointer
   if (value.kind == Value::Kind::kString) {
     const auto is_control = [](char c) { return (c >= 0 && c < ' ' && c != '\n' && c != '\t') || c == '\x7f'; };
     if (std::ranges::none_of(value.text, is_control)) return value.text;
-    return bad(value, pointer, fmt::format("\"{}\" has a control character in it", shown(value.text)));
+    return bad(value, pointer, fmt::format("expected text without control characters, got \"{}\"", shown(value.text)));
   }
-  return bad(value, pointer, fmt::format("{} is no text; write a string", describe(value)));
+  return bad(value, pointer, fmt::format("expected a string, got {}", describe(value)));
 }
 
 std::optional<bool> ValueReader::boolean(const Value& value, Pointer pointer) const {
   if (value.kind == Value::Kind::kBoolean) return value.text == "true";
-  return bad(value, pointer, fmt::format("{} is neither true nor false", describe(value)));
+  return bad(value, pointer, fmt::format("expected true or false, got {}", describe(value)));
 }
 
 std::optional<std::int64_t> ValueReader::integer(const Value& value, Pointer pointer, std::int64_t min,
                                                  std::int64_t max) const {
   if (value.kind != Value::Kind::kInteger) {
-    return bad(value, pointer, fmt::format("{} is no whole number; {}", describe(value), limits(min, max)));
+    return bad(value, pointer, fmt::format("expected an integer {1}, got {0}", describe(value), limits(min, max)));
   }
   const auto number = whole_number(value);
   if (number && *number >= min && *number <= max) return number;
-  return bad(value, pointer, fmt::format("{} is out of range; {}", shown(value.text), limits(min, max)));
+  return bad(value, pointer, fmt::format("expected an integer {1}, got {0}", shown(value.text), limits(min, max)));
 }
 
 std::optional<Duration> ValueReader::duration(const Value& value, Pointer pointer, Duration least) const {
   if (is_number(value)) {
-    return bad(value, pointer, fmt::format("{} has no unit; write a duration with a unit, e.g. \"150ms\"",
+    return bad(value, pointer, fmt::format("expected a duration with a unit, such as \"150ms\", got {}",
                                            describe(value)));
   }
   if (value.kind != Value::Kind::kString) {
-    return bad(value, pointer, fmt::format("{} is no duration; write one like \"150ms\"", describe(value)));
+    return bad(value, pointer, fmt::format("expected a duration such as \"150ms\", got {}", describe(value)));
   }
   auto parsed = parse_duration(shown(value.text));
   if (!parsed.value) return bad(value, pointer, std::move(parsed.error), std::move(parsed.suggestion));
   if (*parsed.value < least) {
-    return bad(value, pointer, fmt::format("'{}' is too short; it must be more than 0", value.text));
+    return bad(value, pointer, fmt::format("expected a duration greater than 0, got '{}'", value.text));
   }
   if (*parsed.value > kLongest) {
-    return bad(value, pointer, fmt::format("'{}' is too long; the most is {}", value.text, kraft::line(kLongest)));
+    return bad(value, pointer, fmt::format("expected a duration of at most {1}, got '{0}'", value.text,
+                                           kraft::line(kLongest)));
   }
   return parsed.value;
 }
 
 std::optional<ValueReader::Range> ValueReader::range(const Value& value, Pointer pointer) const {
   if (value.kind != Value::Kind::kArray || value.items.size() != 2) {
-    return bad(value, pointer, fmt::format("{} is no range; write [low, high], e.g. [\"150ms\", \"300ms\"]",
+    return bad(value, pointer, fmt::format("expected a range such as [\"150ms\", \"300ms\"], got {}",
                                            describe(value)));
   }
   const auto low = duration(value.items[0], pointer_to(pointer, 0U));
   const auto high = duration(value.items[1], pointer_to(pointer, 1U));
   if (!low || !high) return {};
   if (*low > *high) {
-    return bad(value, pointer, fmt::format("{} is more than {}; the low end comes first", kraft::line(*low),
+    return bad(value, pointer, fmt::format("expected the lower bound first, got {} before {}", kraft::line(*low),
                                            kraft::line(*high)));
   }
   return Range{*low, *high};
@@ -118,7 +119,7 @@ std::optional<Quantiles> ValueReader::latency(const Value& value, Pointer pointe
   }
   if (const Value* uniform = value.find("uniform"); uniform != nullptr) {
     if (value.members.size() != 1) {
-      return bad(value, pointer, "\"uniform\" stands alone; drop the quantiles beside it");
+      return bad(value, pointer, "\"uniform\" cannot be combined with quantiles; remove one or the other");
     }
     const auto ends = range(*uniform, pointer_to(pointer, "uniform"));
     if (!ends) return {};
@@ -141,7 +142,8 @@ std::optional<Quantiles> ValueReader::quantiles(const Value& value, Pointer poin
       good = false;
       if (problems_ != nullptr) {
         problems_->add_unknown(member.name_place, at,
-                               fmt::format("'{}' is no quantile; write \"p50\", \"p99\", \"p99.9\" or \"uniform\"",
+                               fmt::format("expected a quantile such as \"p50\", \"p99\" or \"p99.9\", or \"uniform\", "
+                                           "got '{}'",
                                            shown(member.name)),
                                member.name, {"uniform"});
       }
@@ -152,16 +154,17 @@ std::optional<Quantiles> ValueReader::quantiles(const Value& value, Pointer poin
     good = good && length.has_value();
   }
   if (value.members.empty()) {
-    return bad(value, pointer, "no quantiles; write at least one, e.g. {\"p50\": \"0.25ms\", \"p99\": \"1.5ms\"}");
+    return bad(value, pointer, "expected at least one quantile, as in {\"p50\": \"0.25ms\", \"p99\": \"1.5ms\"}");
   }
   std::vector<Quantiles::Point> points;
   for (const auto& [millionths, next] : stated) {
     const std::string at = pointer_to(pointer, next.member->name);
     if (!points.empty() && millionths == points.back().millionths) {
-      bad(next.member->value, at, fmt::format("{} is stated twice", next.member->name));
+      bad(next.member->value, at, fmt::format("{} is specified twice", next.member->name));
       good = false;
     } else if (!points.empty() && next.length < points.back().value) {
-      bad(next.member->value, at, fmt::format("{} is less than a lower quantile's {}", kraft::line(next.length),
+      bad(next.member->value, at, fmt::format("expected at least {1}, the value of a lower quantile, got {0}",
+                                              kraft::line(next.length),
                                               kraft::line(points.back().value)));
       good = false;
     } else {
@@ -174,7 +177,7 @@ std::optional<Quantiles> ValueReader::quantiles(const Value& value, Pointer poin
 
 std::optional<std::uint32_t> ValueReader::fraction(const Value& value, Pointer pointer) const {
   if (!is_number(value)) {
-    return bad(value, pointer, fmt::format("{} is no fraction; write a decimal between 0 and 1, e.g. 0.001",
+    return bad(value, pointer, fmt::format("expected a fraction between 0 and 1, such as 0.001, got {}",
                                            describe(value)));
   }
   auto parsed = parse_fraction(shown(value.text));
@@ -184,21 +187,21 @@ std::optional<std::uint32_t> ValueReader::fraction(const Value& value, Pointer p
 
 std::optional<std::int64_t> ValueReader::rate(const Value& value, Pointer pointer) const {
   if (value.kind != Value::Kind::kString) {
-    return bad(value, pointer, fmt::format("{} is no rate; write one with a unit, e.g. \"100Mbit/s\"",
+    return bad(value, pointer, fmt::format("expected a rate such as \"100Mbit/s\", got {}",
                                            describe(value)));
   }
   auto parsed = parse_rate(shown(value.text));
   if (!parsed.value) return bad(value, pointer, std::move(parsed.error), std::move(parsed.suggestion));
-  if (*parsed.value == 0) return bad(value, pointer, "a rate of 0 carries nothing; leave it out for no limit");
+  if (*parsed.value == 0) return bad(value, pointer, "expected a rate greater than 0; omit the key for no limit");
   return parsed.value;
 }
 
 std::optional<cluster::Target> ValueReader::target(const Value& value, Pointer pointer) const {
   if (value.kind != Value::Kind::kString) {
-    return bad(value, pointer, fmt::format("{} names no node; write one like \"controller:1\"", describe(value)));
+    return bad(value, pointer, fmt::format("expected a node such as \"controller:1\", got {}", describe(value)));
   }
   if (const auto target = cluster::parse_target(value.text)) return target;
-  return bad(value, pointer, fmt::format("'{}' names no node; it can be {}", shown(value.text),
+  return bad(value, pointer, fmt::format("unknown node '{}'; the valid forms are {}", shown(value.text),
                                          fmt::join(cluster::target_names(), " ")),
              nearest_target(value.text));
 }
@@ -210,7 +213,8 @@ std::optional<std::string> ValueReader::choice(const Value& value, Pointer point
   if ((value.kind == Value::Kind::kString || is_number(value)) && known) return value.text;
   if (problems_ != nullptr) {
     const std::vector<std::string> names(field.choices.begin(), field.choices.end());
-    std::string message = fmt::format("{} is not one of {}", describe(value), fmt::join(names, " "));
+    std::string message =
+        fmt::format("expected one of {}, got {}", fmt::join(names, ", "), describe(value));
     problems_->add_unknown(value.place, pointer, std::move(message), value.text, names);
   }
   return {};
@@ -228,7 +232,7 @@ std::optional<std::int64_t> ValueReader::config(const Value& value, Pointer poin
     if (const auto length = parse_duration(shown(value.text)); length.value && key.name.ends_with(".ms")) {
       meant = std::to_string(length.value->count() / 1'000'000);
     }
-    return bad(value, pointer, fmt::format("{} is no number; write one in the key's own unit", describe(value)), meant);
+    return bad(value, pointer, fmt::format("expected a number in the key's own unit, got {}", describe(value)), meant);
   }
   return integer(value, pointer, key.min, key.max);
 }

@@ -59,22 +59,23 @@ const std::vector<VersionChange>& version_changes() {
   // tidy: allow(static) because it is a constant table.
   static const std::vector<VersionChange> kChanges{
       {"KAFKA-5642", "1.1", kZookeeper, kBroker, "controller.sequential", 1,
-       "A new controller reads ZooKeeper with many requests at a time, and moves a stopping broker's partitions "
-       "together; before, one by one."},
+       "A new controller pipelines its ZooKeeper reads, and moves the partitions of a stopping broker in a batch. "
+       "Before, it did both one at a time."},
       {"KIP-537", "2.5", kZookeeper, kBroker, "zookeeper.session.timeout.ms", 6000,
-       "Sessions last 18 s, not 6 s: a pause of 10 s costs a broker nothing any more, and a dead controller is "
+       "The session timeout is 18 s instead of 6 s. A broker survives a 10 s pause, and a failed controller is "
        "replaced 12 s later."},
       {"KIP-537", "2.5", kZookeeper, kBroker, "replica.lag.time.max.ms", 10'000,
-       "A follower may lag for 30 s, not 10 s, before it leaves the in-sync replicas: producers with acks=all wait "
-       "longer for one that is gone."},
+       "A follower can lag for 30 s instead of 10 s before it leaves the ISR, so producers with acks=all wait longer "
+       "for a failed follower."},
       {"KAFKA-14392", "3.4", kKraft, kBroker, "broker.heartbeat.timeout.ms", 30'000,
-       "A heartbeat that a silent controller does not answer is sent again after half a session; before, after 30 s, "
-       "when the new controller had fenced the broker. Also in 3.3.2."},
+       "A heartbeat to an unresponsive controller is retried after half the session timeout. Before, it was retried "
+       "after 30 s, by which time the new controller had fenced the broker. Also in 3.3.2."},
       {"KAFKA-15019", "3.5", kKraft, kController, "controller.sessions.prolonged.by.late.heartbeats", 0,
-       "An overloaded controller knows from their late heartbeats that brokers live; before, it fenced them all."},
+       "An overloaded controller treats late heartbeats as evidence that brokers are alive. Before, it fenced all of "
+       "them."},
       {"KAFKA-15489", "3.7", kKraft, kController, "controller.quorum.check.quorum", 0,
-       "A leader that no majority fetches from resigns; before, one that was cut off stayed the active controller of "
-       "its side for as long as that lasted."},
+       "A leader resigns if a majority stops fetching from it. Before, an isolated leader remained the active "
+       "controller on its side until the network partition healed."},
       {"KAFKA-15583", "3.7", kKraft, kBroker, "replica.strict.min.isr", 0, kStrictMinIsr},
       {"KAFKA-15583", "3.7", kZookeeper, kBroker, "replica.strict.min.isr", 0, kStrictMinIsr},
       {"KIP-580", "3.7", kKraft, kClient, "retry.backoff.max.ms", 100, kBackoff},
@@ -82,34 +83,37 @@ const std::vector<VersionChange>& version_changes() {
       {"KIP-951", "3.7", kKraft, kClient, "client.leader.discovery", 0, kDiscovery},
       {"KIP-951", "3.7", kZookeeper, kClient, "client.leader.discovery", 0, kDiscovery},
       {"KAFKA-12670", "3.9", kKraft, kController, "controller.heeds.unclean.election", 0,
-       "unclean.leader.election.enable counts: where no replica with all records lives, another leads; before, nobody "
-       "did until an administrator ran kafka-leader-election."},
+       "unclean.leader.election.enable is honoured: if no replica with all records is alive, another is elected. "
+       "Before, the partition stayed offline until an administrator ran kafka-leader-election."},
       {"KIP-996", "4.0", kKraft, kController, "controller.quorum.pre.vote", 0,
-       "A voter asks whether it could win before it opens a new epoch; before, one that could not hear a healthy "
-       "leader deposed it. And of three controllers, the two that a dead one left stood at once and split their votes: "
-       "a failover took a second more, 14 times of 14 in Kafka 3.9.1."},
+       "A voter runs a pre-vote before it starts a new epoch. Before, a voter that could not reach a healthy leader "
+       "deposed it. Also, when one of three controllers failed, the other two became candidates together and split the "
+       "vote, which added a second to the failover (14 of 14 trials on Kafka 3.9.1)."},
       {"KAFKA-17793", "4.0", kKraft, kController, "controller.sessions.outlive.fencing", 0,
-       "The session of a broker that stopped cleanly goes on: back within 9 s, it waits for its end before it can "
-       "register; before, it registered at once."},
+       "A broker's session outlives its clean shutdown: if it restarts within 9 s, it cannot register until the "
+       "session expires. Before, it registered immediately."},
       {"KAFKA-17793", "4.0", kKraft, kController, "controller.periodic.tasks", 0,
        "Sessions are checked eight times per session timeout, and preferred leaders are elected every 300 s. Before, a "
        "broker was fenced as its session expired, and the 300 s started when a partition lost its preferred leader."},
       {"KAFKA-19130", "4.1", kKraft, kController, "controller.sessions.begin.for.fenced", 1,
-       "After a change of the controller a broker that had stopped cleanly can come back at once; before, when a "
-       "session of 9 s had ended that the new controller gave it. It matters most where there is one node."},
+       "After a controller failover, a broker that shut down cleanly can register immediately. Before, it waited for a "
+       "9 s session that the new controller had created for it. This matters most in single-node clusters."},
       {"KIP-966", "4.1", kKraft, kController, "eligible.leader.replicas.version", 0,
-       "Replicas that left an in-sync set below min.insync.replicas can still lead; before, the partition waited for "
-       "the last one that was in it. Of new clusters; in 4.0 one had to ask for it."},
+       "Replicas that left the ISR while it was below min.insync.replicas remain eligible for leadership. Before, the "
+       "partition waited for the last ISR member. Applies to new clusters; opt-in in 4.0."},
       {"KAFKA-18345", "4.1", kKraft, kController, "controller.quorum.candidate.backoff", 1,
-       "A candidate that a majority refused waits for the rest of its election time-out; before, it stood again after "
-       "0 to 100 ms at first, which settled split votes of five sooner and now and then not at all."},
+       "A candidate rejected by a majority waits for the rest of its election timeout. Before, it retried after a "
+       "backoff of initially 0 to 100 ms, which resolved split votes among five voters sooner but occasionally not at "
+       "all."},
       {"KAFKA-19294", "4.1", kKraft, kBroker, "broker.heartbeat.timeout.ms", -1,
-       "A heartbeat without an answer is sent again after a heartbeat interval, 2 s; before, after half a session, so "
-       "that two lost ones cost the session. Also in 4.0.1."},
+       "A heartbeat without a response is retried after one heartbeat interval (2 s). Before, it was retried after "
+       "half the session timeout, so two lost heartbeats expired the session. Also in 4.0.1."},
       {"KIP-1166", "4.1", kKraft, kController, "controller.quorum.fetch.high.watermark", 0,
-       "Followers hear of a commit at once; before, with the next record, up to half a second later."},
+       "Followers learn of a commit immediately. Before, they learned of it with the next record, up to half a second "
+       "later."},
       {"KIP-1166", "4.1", kKraft, kBroker, "controller.quorum.fetch.high.watermark", 0,
-       "The same for brokers: they begin to lead partitions that much sooner."},
+       "Brokers also learn of a commit immediately, so they take over partition leadership up to half a second "
+       "sooner."},
       {"KAFKA-16926", "4.2", kKraft, kController, "controller.quorum.begin.epoch.silent.only", 0,
        "The leader repeats BeginQuorumEpoch only to voters that do not fetch. Before, it sent it to all voters."},
   };

@@ -114,9 +114,8 @@ Wrong fetch_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration timeout = cluster.ms(node, "controller.quorum.fetch.timeout.ms");
   const Duration needed = silence + cluster.round_trip(node);
   if (timeout > needed) return {};
-  return {fmt::format("{} gives up on its leader after {}, but a leader without news answers a Fetch only after {}: it "
-                      "waits {} for news, and the round trip takes {}; controller.quorum.fetch.timeout.ms needs more "
-                      "than {}",
+  return {fmt::format("{} has a fetch timeout of {}, but an idle leader's Fetch response takes {} (a wait of {} for "
+                      "new records plus a round trip of {}); set controller.quorum.fetch.timeout.ms above {}",
                       cluster.name(node), line(timeout), line(needed), line(silence), line(needed - silence),
                       in_ms(needed)),
           in_ms(needed) + 1};
@@ -133,8 +132,8 @@ Wrong election_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration round_trip = all[needed - 1];
   const Duration timeout = cluster.ms(node, "controller.quorum.election.timeout.ms");
   if (timeout >= 3 * round_trip) return {};
-  return {fmt::format("{} waits {} for votes whose round trip takes {}: elections take several tries, or always fail; "
-                      "controller.quorum.election.timeout.ms needs {} or more",
+  return {fmt::format("{} has an election timeout of {}, but a Vote round trip takes {}, so elections need several "
+                      "attempts or always fail; set controller.quorum.election.timeout.ms to at least {}",
                       cluster.name(node), line(timeout), line(round_trip), in_ms(3 * round_trip)),
           in_ms(3 * round_trip)};
 }
@@ -145,8 +144,8 @@ Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
   const Duration connecting = connection.handshake ? answer + connection.negotiation.quantile(kMedian) : Duration{};
   const Duration timeout = cluster.ms(node, "controller.quorum.request.timeout.ms");
   if (timeout > connecting + answer) return {};
-  return {fmt::format("{} gives up on a request after {}, but connecting takes {} and an answer {} more; "
-                      "controller.quorum.request.timeout.ms needs more than {}",
+  return {fmt::format("{} has a request timeout of {}, but connecting takes {} and the response another {}; set "
+                      "controller.quorum.request.timeout.ms above {}",
                       cluster.name(node), line(timeout), line(connecting), line(answer), in_ms(connecting + answer)),
           in_ms(connecting + answer) + 1};
 }
@@ -159,8 +158,8 @@ Wrong heartbeats(const Cluster& cluster, const NodeSpec& node) {
   const Duration interval = cluster.ms(node, "broker.heartbeat.interval.ms");
   const Duration session = cluster.ms(cluster.spec().coordinators.front(), kSession);
   if (2 * interval <= session) return {};
-  return {fmt::format("one lost heartbeat is enough to fence {}: two intervals are {}, the session is {}; "
-                      "broker.heartbeat.interval.ms needs {} or less",
+  return {fmt::format("one lost heartbeat is enough to fence {}: two heartbeat intervals take {} and the session "
+                      "timeout is {}; set broker.heartbeat.interval.ms to at most {}",
                       cluster.name(node), line(2 * interval), line(session), session.count() / 2'000'000),
           session.count() / 2'000'000};
 }
@@ -170,8 +169,8 @@ Wrong heartbeat_answer(const Cluster& cluster, const NodeSpec& node) {
   const Duration answer = cluster.round_trip(node);
   const Duration interval = cluster.ms(node, "broker.heartbeat.interval.ms");
   if (!cluster::is_broker(node.id) || interval > answer) return {};
-  return {fmt::format("{} gives up on a heartbeat after {}, but an answer takes {}; broker.heartbeat.interval.ms "
-                      "needs more than {}",
+  return {fmt::format("{} has a heartbeat timeout of {}, but a response takes {}; set broker.heartbeat.interval.ms "
+                      "above {}",
                       cluster.name(node), line(interval), line(answer), in_ms(answer)),
           in_ms(answer) + 1};
 }
@@ -182,7 +181,8 @@ Wrong session(const Cluster& cluster, const NodeSpec& node) {
   for (const NodeSpec& controller : cluster.spec().coordinators) {
     const Duration decides = cluster.ms(controller, kSession);
     if (own == decides) continue;
-    return {fmt::format("{} has {}, {} has {}: the controllers' value decides when a broker is fenced",
+    return {fmt::format("{} has a session timeout of {}, but {} has {}; the controllers' value determines when a "
+                        "broker is fenced",
                         cluster.name(node), line(own), cluster.name(controller), line(decides)),
             in_ms(decides)};
   }
@@ -195,8 +195,8 @@ Wrong zookeeper_session(const Cluster& cluster, const NodeSpec& broker) {
   const Duration asked = cluster.ms(broker, "zookeeper.session.timeout.ms");
   const Duration granted = std::max(server.min_session, std::min(asked, server.max_session));
   if (asked == granted) return {};
-  return {fmt::format("{} asks for a session of {} and is granted {}: ZooKeeper's are {} to {} long, by default 2 to "
-                      "20 times tickTime",
+  return {fmt::format("{} requests a session timeout of {} but is granted {}; ZooKeeper allows {} to {} (by default 2 "
+                      "to 20 times tickTime)",
                       cluster.name(broker), line(asked), line(granted), line(server.min_session),
                       line(server.max_session)),
           in_ms(granted)};
@@ -211,8 +211,8 @@ Wrong init_limit(const Cluster& cluster, const NodeSpec& node) {
   const Duration needed = znodes * cost->second.quantile(kMedian);
   const zookeeper::ServerConfig config = zookeeper::server_config(node.config);
   if (needed < config.init_limit * config.tick) return {};
-  return {fmt::format("the ensemble will not get a leader: {} needs {} to write {} znodes to disk, and the other "
-                      "servers give it up after {} (initLimit times tickTime); initLimit needs {} or more",
+  return {fmt::format("the ensemble cannot elect a leader: {} needs {} to write {} znodes to disk, and the other "
+                      "servers time out after {} (initLimit times tickTime); set initLimit to at least {}",
                       cluster.name(node), line(std::chrono::ceil<std::chrono::seconds>(needed)), znodes,
                       line(config.init_limit * config.tick), 2 * (needed / config.tick + 1)),
           2 * (needed / config.tick + 1)};
@@ -246,20 +246,20 @@ constexpr std::array kZookeeperSettings{
 
 std::string other_coordination(const Scenario&, const ClusterSpec& spec, const measure::Metric& metric) {
   if (!metric.only || *metric.only == spec.coordination) return {};
-  return fmt::format("there is no '{}' under coordination \"{}\"; write \"coordination\": \"{}\" beside it",
+  return fmt::format("'{}' is not measured with coordination \"{}\"; add \"coordination\": \"{}\" to this expectation",
                      metric.name, line(spec.coordination), line(*metric.only));
 }
 
 std::string no_failover(const Scenario& scenario, const ClusterSpec& spec, const measure::Metric& metric) {
   const bool calm = scenario.faults.empty() && spec.workload.quorum_changes.empty() && !spec.raft_paper;
   if (metric.per != "failover" || !calm) return {};
-  return fmt::format("'{}' is measured when a controller fails, and no fault here makes one fail",
+  return fmt::format("'{}' is measured during a controller failover, but no fault in this scenario causes one",
                      metric.name);
 }
 
 std::string no_operation(const Scenario&, const ClusterSpec& spec, const measure::Metric& metric) {
   if (metric.per != "operation" || !spec.workload.create_topics.empty()) return {};
-  return fmt::format("'{}' is measured on what clients ask for, and they ask for nothing; add a workload with "
+  return fmt::format("'{}' is measured on metadata operations, but the workload has none; add a workload with "
                      "\"create_topics\"",
                      metric.name);
 }
@@ -271,7 +271,8 @@ std::string never_over(const Scenario& scenario) {
   for (const cluster::Fault& fault : scenario.faults) {
     const Time over = std::min(fault.at + cluster::span_of(fault.action).length.quantile(0), fault.until);
     if (over <= Time(scenario.duration)) continue;
-    return fmt::format("this is checked after the last fault, but '{}' ends at {}, after the end of the run",
+    return fmt::format("this expectation is checked after the last fault, but '{}' ends at {}, after the end of the "
+                       "run",
                        line(fault.action), line(over.time_since_epoch()));
   }
   return {};

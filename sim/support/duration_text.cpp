@@ -111,16 +111,17 @@ struct Quantity {
 };
 
 Parsed<std::int64_t> parse_quantity(std::string_view text, std::span<const Unit> units, const Quantity& quantity) {
-  if (text.starts_with('-')) return {{}, fmt::format("'{}' is negative", text), std::string(text.substr(1))};
+  if (text.starts_with('-')) return {{}, fmt::format("expected a non-negative value, got '{}'", text),
+                                     std::string(text.substr(1))};
   const std::size_t length = number_length(text);
   if (length == 0) {
-    return {{}, fmt::format("'{}' is no {}; write one like \"{}\"", text, quantity.what, quantity.example), {}};
+    return {{}, fmt::format("expected a {1} such as \"{2}\", got '{0}'", text, quantity.what, quantity.example), {}};
   }
   const std::string_view number = text.substr(0, length);
   std::string_view name = text.substr(length);
   while (name.starts_with(' ')) name.remove_prefix(1);
   if (name.empty()) {
-    return {{}, fmt::format("'{}' has no unit; write a {} with a unit, e.g. \"{}\"", text, quantity.what,
+    return {{}, fmt::format("expected a {1} with a unit, such as \"{2}\", got '{0}'", text, quantity.what,
                             quantity.example), {}};
   }
   std::vector<std::string> names;
@@ -130,17 +131,19 @@ Parsed<std::int64_t> parse_quantity(std::string_view text, std::span<const Unit>
       continue;
     }
     if (name.size() + length != text.size()) {
-      return {{}, fmt::format("'{}' has a space before its unit", text), fmt::format("{}{}", number, name)};
+      return {{}, fmt::format("expected no space before the unit, got '{}'", text), fmt::format("{}{}", number, name)};
     }
     const Scaled result = scaled(number, unit.scale);
     switch (result.outcome) {
       case Outcome::kExact: return {result.value, {}, {}};
-      case Outcome::kTooFine: return {{}, fmt::format("'{}' is finer than {}", text, quantity.finest), {}};
-      case Outcome::kTooLarge: return {{}, fmt::format("'{}' is more than {}", text, quantity.largest), {}};
+      case Outcome::kTooFine: return {{}, fmt::format("'{}' is too precise; the resolution is {}", text,
+                                                      quantity.finest), {}};
+      case Outcome::kTooLarge: return {{}, fmt::format("'{}' is too large; the maximum is {}", text, quantity.largest),
+                                       {}};
     }
   }
   const std::string meant = nearest(name, names);
-  return {{}, fmt::format("'{}' has an unknown unit '{}'; the units are {}", text, name, fmt::join(names, " ")),
+  return {{}, fmt::format("'{}' has an unknown unit '{}'; the valid units are {}", text, name, fmt::join(names, " ")),
           meant.empty() ? "" : fmt::format("{}{}", number, meant)};
 }
 
@@ -160,12 +163,13 @@ Parsed<std::uint32_t> parse_fraction(std::string_view text) {
   constexpr std::int64_t kOne = 1'000'000;
   const std::string number = without_exponent(text);
   if (number.empty() || number_length(number) != number.size()) {
-    return {{}, fmt::format("{} is no fraction; write a decimal between 0 and 1, e.g. 0.001", text), {}};
+    return {{}, fmt::format("expected a fraction between 0 and 1, such as 0.001, got {}", text), {}};
   }
   const Scaled result = scaled(number, kOne);
-  if (result.outcome == Outcome::kTooFine) return {{}, fmt::format("{} is finer than one in a million", text), {}};
+  if (result.outcome == Outcome::kTooFine) return {{}, fmt::format("{} is too precise; the resolution is 0.000001",
+                                                                   text), {}};
   if (result.outcome == Outcome::kTooLarge || result.value > kOne) {
-    return {{}, fmt::format("{} is more than 1; it is a fraction, not a percentage", text), {}};
+    return {{}, fmt::format("expected a fraction between 0 and 1 (not a percentage), got {}", text), {}};
   }
   return {static_cast<std::uint32_t>(result.value), {}, {}};
 }

@@ -42,7 +42,7 @@ struct NotText {
 
 /// What keeps these bytes from being JSON text at all.
 std::optional<NotText> not_text(std::string_view text) {
-  if (std::all_of(text.begin(), text.end(), is_space)) return NotText{0, "the file is empty; a scenario is one object"};
+  if (std::all_of(text.begin(), text.end(), is_space)) return NotText{0, "expected a JSON object, got an empty file"};
   if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
     return NotText{0, "the file is UTF-16; save it as UTF-8"};
   }
@@ -52,11 +52,11 @@ std::optional<NotText> not_text(std::string_view text) {
   for (std::size_t at = 0; at < text.size();) {
     const auto byte = static_cast<unsigned char>(text[at]);
     if (byte < 0x20 && !is_space(text[at])) {
-      return NotText{at, fmt::format("this is not a text file: it holds the control byte 0x{:02x}", byte)};
+      return NotText{at, fmt::format("expected a text file, got the control byte 0x{:02x}", byte)};
     }
     const std::size_t length = utf8_length(text.substr(at));
     if (length == 0) {
-      return NotText{at, fmt::format("this is not UTF-8 text: the byte 0x{:02x} cannot stand here", byte)};
+      return NotText{at, fmt::format("expected UTF-8 text, got the invalid byte 0x{:02x}", byte)};
     }
     at += length;
   }
@@ -66,14 +66,15 @@ std::optional<NotText> not_text(std::string_view text) {
 /// From nlohmann's "[json.exception…] parse error at line 4, column 0: syntax error while parsing value - unexpected
 /// ']'; expected …; last read: …" what is of use beside a position of our own. `rest` begins with the offending token.
 std::string syntax_message(std::string_view rest, std::string_view what) {
-  if (rest.starts_with("//") || rest.starts_with("/*")) return "JSON has no comments; a \"description\" takes words";
-  if (rest.starts_with('\'')) return "JSON strings stand in double quotes";
+  if (rest.starts_with("//") || rest.starts_with("/*")) return "JSON does not allow comments; use \"description\" "
+                                                               "instead";
+  if (rest.starts_with('\'')) return "JSON strings require double quotes";
   if (const std::size_t at = what.find(" - "); at != std::string_view::npos) {
     what.remove_prefix(at + 3);
   } else if (const std::size_t end = what.find("] "); end != std::string_view::npos) {
     what.remove_prefix(end + 2);
   }
-  return fmt::format("not JSON: {}", what.substr(0, what.find("; last read: ")));
+  return fmt::format("invalid JSON: {}", what.substr(0, what.find("; last read: ")));
 }
 
 /// Builds the tree from nlohmann's SAX events.
@@ -118,7 +119,7 @@ class TreeBuilder final : public nlohmann::json_sax<nlohmann::json> {
     if (!is_new && problems_.size() < kMostDuplicates) {
       const LineColumn first = line_column(text_, seen->second.begin);
       problems_.push_back({place, pointer_to(pointer(), name),
-                           fmt::format("the key '{}' is here twice; the first is at {}:{}", name, first.line,
+                           fmt::format("duplicate key '{}'; the first occurrence is at {}:{}", name, first.line,
                                        first.column)});
     }
     level.repeated = !is_new;
@@ -136,7 +137,7 @@ class TreeBuilder final : public nlohmann::json_sax<nlohmann::json> {
         (text_[where.begin] == '}' || text_[where.begin] == ']')) {
       const auto at = static_cast<std::uint32_t>(last);
       const Place comma{where.source, at, at + 1};
-      return fail(comma, fmt::format("nothing follows this comma but '{}': take it away", text_[where.begin]));
+      return fail(comma, fmt::format("trailing comma before '{}'; remove it", text_[where.begin]));
     }
     return fail(where, syntax_message(text_.substr(where.begin), error.what()));
   }
@@ -211,7 +212,7 @@ class TreeBuilder final : public nlohmann::json_sax<nlohmann::json> {
     Value& value = add(kind);
     value.place = next_token();
     if (levels_.size() == kMaxNesting) {
-      return fail(value.place, fmt::format("nested more than {} deep; no scenario is", kMaxNesting));
+      return fail(value.place, fmt::format("expected at most {} levels of nesting", kMaxNesting));
     }
     levels_.push_back(Level{&value, {}, {}, {}, false, {}});
     after_ = After::kOpening;

@@ -18,7 +18,7 @@ TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, st
   std::error_code none;
   const std::filesystem::file_type type = std::filesystem::status(path, none).type();
   if (type == std::filesystem::file_type::directory) {
-    return {.text = {}, .error = "this is a folder, not a file", .is_folder = true};
+    return {.text = {}, .error = "expected a file, got a directory", .is_folder = true};
   }
   std::ifstream in(path, std::ios::binary);
   if (!in) {
@@ -37,7 +37,7 @@ TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, st
   }
   if (in.bad()) return failed("cannot be read");
   if (file.text.size() > static_cast<std::size_t>(most)) {
-    return failed(fmt::format("larger than {} MiB; no {} is", most >> 20, kind));
+    return failed(fmt::format("exceeds the limit of {} MiB for a {}", most >> 20, kind));
   }
   return file;
 }
