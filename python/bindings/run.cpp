@@ -42,8 +42,8 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
 
 void bind_run(py::module_& module) {
   module.def("run", &run, py::arg("scenario"), py::arg("seed"), py::arg("coordination"), py::arg("trace"),
-             "The result object as JSON, the command that makes the run again, its tables, its story as text, and its "
-             "events for a page, if it was traced.");
+             "Returns the result as JSON, the command that reproduces the run, its tables, its timeline as text and, "
+             "if it was traced, its events for the HTML report.");
   module.def(
       "page",
       [](const ScenarioPtr& scenario, const std::string& result, const std::string& command,
@@ -52,7 +52,7 @@ void bind_run(py::module_& module) {
         if (!events.empty()) traced.push_back(events);
         return report::page(*scenario, result, command, traced);
       },
-      py::arg("scenario"), py::arg("result"), py::arg("command"), py::arg("events"), "The run as one HTML file.");
+      py::arg("scenario"), py::arg("result"), py::arg("command"), py::arg("events"), "The HTML report of a run.");
 }
 
 }  // namespace kraftsim::python

@@ -155,10 +155,10 @@ std::string Command::why_nobody(const Presence& presence) const {
   if (!majority_) return no_majority(presence);
   if (coordination_ == cluster::Coordination::kKraft) return {};
   if (!ensemble_leader_ || !has_majority(*ensemble_leader_, presence)) {
-    return "the ZooKeeper ensemble has no working leader";
+    return "the ZooKeeper ensemble has no available leader";
   }
   if (!active_ || !presence.runs(*active_)) return {};
-  return cluster::name(*active_, naming_) + ", the Kafka controller, cannot reach the ensemble";
+  return cluster::name(*active_, naming_) + ", the controller, cannot reach ZooKeeper";
 }
 
 /// Who or what keeps any majority from coming about.
@@ -182,7 +182,7 @@ std::string Command::no_majority(const Presence& presence) const {
   if (!paused.empty()) add(cluster::names(paused, naming_) + are(paused) + "paused");
   if (!stalled.empty()) {
     add((stalled.size() == 1 ? "the disk of " : "the disks of ") + cluster::names(stalled, naming_) +
-        (stalled.size() == 1 ? " writes nothing" : " write nothing"));
+        (stalled.size() == 1 ? " is not completing writes" : " are not completing writes"));
   }
 
   // Those that reach nobody else are said at once, the others one by one.

@@ -91,8 +91,7 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
            fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
   };
   note("data_disk", brokers_hit(seen, delays_appends), "appends to the stalled or slow disk of ",
-       "The page cache hides only short stalls; then appends block, and producers wait on a broker that still leads.",
-       true);
+       "The page cache absorbs only short stalls. Longer ones block producers while the broker remains leader.", true);
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
     const auto exited = [&](const auto& exit) {
       return exit.second >= fault.at && std::ranges::count(fault.nodes, exit.first) > 0;
@@ -106,16 +105,16 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
        "A real broker with a slow CPU also serves clients slowly.", true);
   note("data_corruption",
        brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
-       "damage to topic logs on ", "Only the metadata log is damaged.", false);
+       "corruption of topic logs on ", "Only the metadata log is corrupted.", false);
   std::vector<NodeId> erased;
   if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) erased = brokers_hit(seen, wipes);
   for (const IsrChange& change : last_copies_destroyed(seen)) erased.push_back(change.broker);
   note("untracked_records", erased, "the records on the erased or failed disk of ",
        "Lost records are counted only in partitions that producers use, and only once these have a new leader.", false);
-  note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean stop of ",
+  note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean shutdown of ",
        "It can keep a real broker offline for minutes.", false);
-  note("replica_catch_up", restarted_brokers(seen, false), "the time to copy missed records after the restart of ",
-       "Real replicas stay out of the ISR until they have copied them.", false);
+  note("replica_catch_up", restarted_brokers(seen, false), "replica catch-up after the restart of ",
+       "Real replicas stay out of the ISR until they have fetched the records they missed.", false);
   return gaps;
 }
 

@@ -251,8 +251,8 @@ void Recorder::voters_change_asked(std::uint64_t operation, const cluster::Quoru
   if (change.controller == command_.active()) who += ", the active controller,";
   std::string what;
   switch (change.kind) {
-    case Change::kAddVoter: what = "added to the voters"; break;
-    case Change::kRemoveVoter: what = "removed from the voters"; break;
+    case Change::kAddVoter: what = "added to the voter set"; break;
+    case Change::kRemoveVoter: what = "removed from the voter set"; break;
     case Change::kFinalizeVersion:
       who = "kraft.version";
       what = "set to " + std::to_string(change.kraft_version);

@@ -64,6 +64,10 @@ class Recorder {
   /// that is to be expected of it.
   [[nodiscard]] bool settled() const { return command_.active() && failovers_.settled(chronicle_.faults); }
 
+  /// The outages of individual partitions, of which Measures keeps only a summary.
+  [[nodiscard]] const Unserved& unserved() const { return unserved_; }
+  [[nodiscard]] const DataFlow& data_flow() const { return data_flow_; }
+
   /// Closes what is open and hands everything over, with times that count from `begin`. `behind`: the voters that run
   /// and have not caught up. `cut_short`: see Measures.
   [[nodiscard]] Measures finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false) const;

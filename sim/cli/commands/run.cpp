@@ -31,12 +31,14 @@ using scenario::Scenario;
 
 void run_options(Options& options) {
   options.add_options()
-      ("seed", po::value<Seed>()->default_value(Seed{}, "1")->value_name("N"), "a number, 0x..., or a commit hash")
-      ("trace", po::value<std::string>()->value_name("FILE"), "write every event, with its cause; - is stdout")
-      ("events", po::bool_switch(), "with --html: every event, what caused it and what it caused (12 bytes each)")
+      ("seed", po::value<Seed>()->default_value(Seed{}, "1")->value_name("N"),
+       "random seed: a decimal or 0x number, or a commit hash")
+      ("trace", po::value<std::string>()->value_name("FILE"), "write every event and its cause to FILE (- for stdout)")
+      ("events", po::bool_switch(), "include every event and its causal links in the HTML report (12 bytes each)")
       ("log-dirs", po::value<std::string>()->value_name("DIR"),
-       "write what the KRaft nodes' disks hold at the end, as Kafka's log directories")
-      ("check-determinism", po::bool_switch(), "run twice; exit 5 unless both end in the same digest");
+       "export the final contents of the KRaft nodes' disks as Kafka log directories")
+      ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ")
+      ("verbose", po::bool_switch(), "also print coverage markers, event counts and every timeline entry");
   add_html_option(options);
   add_table_option(options);
   add_run_options(options, 6);
@@ -95,13 +97,13 @@ void expect_log_dirs(const Scenario& scenario, const std::filesystem::path& dir)
   const auto has = [&](cluster::Coordination one) { return std::ranges::count(scenario.coordination, one) > 0; };
   if (!has(cluster::Coordination::kKraft)) {
     throw UsageError(has(cluster::Coordination::kMigration)
-                         ? "--log-dirs: disks can only be written of a cluster that has KRaft from the start, and this "
-                           "one moves there from ZooKeeper"
-                         : "--log-dirs: only KRaft's nodes have a metadata log, and this scenario runs on ZooKeeper");
+                         ? "--log-dirs: expected a cluster that starts in KRaft mode, but this scenario migrates "
+                           "from ZooKeeper"
+                         : "--log-dirs: only KRaft nodes have a metadata log, but this scenario uses ZooKeeper");
   }
   std::error_code error;
   if (std::filesystem::exists(dir, error) && !std::filesystem::is_empty(dir, error)) {
-    throw UsageError(fmt::format("--log-dirs: '{}' is there already and not empty", dir.string()));
+    throw UsageError(fmt::format("--log-dirs: '{}' already exists and is not empty", dir.string()));
   }
 }
 
@@ -109,8 +111,8 @@ std::string mermaid(const std::vector<RunResult>& runs) {
   const report::Diagram diagram = report::mermaid(runs.front());
   if (diagram.text.empty()) {
     throw UsageError(fmt::format(
-        "--format mermaid: {} arrows are too many for a sequence diagram, which has {} at most\n"
-        "run less of it: with an earlier end (--set /duration=...), with fewer nodes, or without \"workload\"",
+        "--format mermaid: the sequence diagram would have {} arrows, but the limit is {}\n"
+        "shorten the run (--set /duration=...), use fewer nodes, or remove \"workload\"",
         report::count_text(diagram.arrows), report::kMostArrows));
   }
   return diagram.text;
@@ -119,7 +121,11 @@ std::string mermaid(const std::vector<RunResult>& runs) {
 std::string result_text(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
   if (auto table = table_text(arguments, runs)) return *std::move(table);
   switch (format(arguments)) {
-    case Format::kText: return report::run_text(report::this_build(), scenario, runs, text_options(arguments));
+    case Format::kText: {
+      report::TextOptions options = text_options(arguments);
+      options.verbose = flag(arguments, "verbose");
+      return report::run_text(report::this_build(), scenario, runs, options);
+    }
     case Format::kJson: return report::run_json(report::this_build(), scenario, runs);
     case Format::kCsv: {
       const auto sides = [&] {
@@ -146,7 +152,7 @@ bool same_again(const Scenario& scenario, const std::vector<RunResult>& runs, co
     if (again[i].digest == runs[i].digest || interrupted()) continue;
     same = false;
     std::fprintf(stderr,
-                 "kraftsim: not deterministic: %s ended in digest %s, then in %s\nreproduce  kraftsim diff %s "
+                 "kraftsim: not deterministic: %s produced digest %s, then %s\nreproduce  kraftsim diff %s "
                  "--coordination %s --seed %llu%s\n",
                  line(runs[i].coordination).c_str(), kraft::hex(runs[i].digest).c_str(),
                  kraft::hex(again[i].digest).c_str(), scenario::shell_word(scenario.path).c_str(),
@@ -162,7 +168,7 @@ int run_main(const Arguments& arguments) {
   const bool prints_trace = arguments.count("trace") > 0 && arguments["trace"].as<std::string>() == "-";
   const std::optional<OutputFile> trace = prints_trace ? std::nullopt : output(arguments, "trace");
   const std::optional<OutputFile> page = html(arguments);
-  if (flag(arguments, "events") && !page) throw UsageError("--events is for --html FILE; without a page use --trace");
+  if (flag(arguments, "events") && !page) throw UsageError("--events requires --html FILE; for text, use --trace");
   const std::optional<OutputFile> dirs = output(arguments, "log-dirs", OutputFile::Mode::kDirectory);
   if (dirs) expect_log_dirs(scenario, dirs->path());
   const std::string command = fmt::format("kraftsim run {} --seed {}{}{}", scenario::shell_word(scenario.path), seed,
@@ -172,11 +178,11 @@ int run_main(const Arguments& arguments) {
   const scenario::Replay& saved = scenario.replay;
   const bool is_another = saved.seed != seed || saved.shuffle_ties != flag(arguments, "shuffle-ties");
   if (!saved.invariant.empty() && is_another) {
-    announce(arguments, fmt::format("the file was saved for another run, which broke {}: kraftsim replay {}",
+    announce(arguments, fmt::format("this file records a different run, which violated {}; use kraftsim replay {}",
                                     saved.invariant, scenario::shell_word(scenario.path)));
   }
   if (format(arguments) == Format::kMermaid && scenario.coordination.size() > 1) {
-    throw UsageError("--format mermaid draws one run: choose it with --coordination kraft, or zookeeper");
+    throw UsageError("--format mermaid shows one run; select it with --coordination kraft or zookeeper");
   }
   watch_for_interrupt();
   const std::vector<RunResult> runs = run_all(scenario, seed, arguments);
@@ -192,7 +198,7 @@ int run_main(const Arguments& arguments) {
     page->write(report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
   }
   if (interrupted()) {
-    std::fputs("kraftsim: interrupted; the last run above is not complete\n", stderr);
+    std::fputs("kraftsim: interrupted; the last run above is incomplete\n", stderr);
     return kInterrupted;
   }
   if (flag(arguments, "check-determinism") && !same_again(scenario, runs, arguments)) return kNotDeterministic;
@@ -204,28 +210,29 @@ int run_main(const Arguments& arguments) {
 Command run_command() {
   return {
       .name = "run",
-      .summary = "run one scenario with one seed and tell what happened",
+      .summary = "simulate a scenario with one seed and report the impact",
       .operands = "FILE",
       .least = 1,
       .most = 1,
-      .help = "Runs a scenario once, on KRaft, on ZooKeeper or on both, as the scenario says. Prints what happened\n"
-              "to the cluster and what its clients noticed, then the numbers. The same scenario and seed give the\n"
-              "same run, to the byte, on every machine. (Only kraftsim replay, diff, shrink and explain use the\n"
-              "\"replay\" of a file.)\n\n"
-              "A line of --trace: time since the scenario's time 0, #event<-#its cause, node (- for none), kind\n"
-              "(message, timer, disk, process, connection, fault, workload, note), and what happened.\n\n"
-              "  kraftsim run scenarios/election_leader_killed.json\n"
-              "  kraftsim run scenarios/demo.json --seed 7 --coordination zookeeper\n"
-              "  kraftsim run scenarios/demo.json --set /cluster/brokers/count=15 --format json\n"
-              "  kraftsim run scenarios/demo.json --table roles\n"
-              "  kraftsim run scenarios/demo.json --html demo.html   (a picture of it, to look around in)\n"
-              "  kraftsim run scenarios/demo.json --html demo.html --events   (each event, with what caused it)\n"
-              "  kraftsim run scenarios/election_leader_killed.json --log-dirs disks\n"
-              "  kraftsim run scenarios/demo.json --format openmetrics   (Kafka's own metrics, for Prometheus)\n"
-              "  kraftsim run scenarios/demo.json --format perfetto > run.json   (to open in ui.perfetto.dev)\n"
-              "  kraftsim run scenarios/election_leader_killed.json --coordination kraft --format mermaid\n"
-              "                                          (a sequence diagram, which Markdown shows)\n"
-              "  kraftsim run scenarios/demo.json --coordination kraft --trace trace.txt",
+      .help = "Simulates a scenario once in each of its metadata modes (KRaft, ZooKeeper or both) and prints the\n"
+              "verdict, an impact table, a timeline and detailed metrics. FILE is a scenario file or the name of a\n"
+              "built-in scenario (see kraftsim list scenarios).\n\n"
+              "Runs are deterministic: the same scenario and seed give the same result on every machine. The\n"
+              "\"replay\" section of a file is ignored; only replay, diff, shrink and explain use it.\n\n"
+              "Each line of --trace has the time since the scenario's time 0, #event<-#cause, the node (- for none),\n"
+              "the kind (message, timer, disk, process, connection, fault, workload or note) and a description.\n\n"
+              "Examples:\n"
+              "  kraftsim run election_leader_killed\n"
+              "  kraftsim run demo --seed 7 --coordination zookeeper\n"
+              "  kraftsim run demo --set /cluster/brokers/count=15 --format json\n"
+              "  kraftsim run demo --table roles\n"
+              "  kraftsim run demo --html demo.html              (interactive HTML report)\n"
+              "  kraftsim run demo --html demo.html --events     (with every event and its cause)\n"
+              "  kraftsim run demo --format openmetrics          (Kafka's JMX metrics, for Prometheus)\n"
+              "  kraftsim run demo --format perfetto > run.json  (for ui.perfetto.dev)\n"
+              "  kraftsim run demo --coordination kraft --trace trace.txt\n"
+              "  kraftsim run election_leader_killed --log-dirs disks\n"
+              "  kraftsim run election_leader_killed --coordination kraft --format mermaid",
       .options = run_options,
       .run = run_main,
   };

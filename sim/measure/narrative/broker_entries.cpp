@@ -15,8 +15,8 @@ using cluster::Coordination;
 
 /// Under ZooKeeper a broker leads again only when there is a controller that tells it to.
 std::string_view NarrativeBuilder::again(bool one) const {
-  if (seen_.coordination == Coordination::kKraft) return "may lead again";
-  return one ? "is registered again" : "are registered again";
+  if (seen_.coordination == Coordination::kKraft) return one ? "is unfenced" : "are unfenced";
+  return one ? "re-registers" : "re-register";
 }
 
 /// `lost`: they run, and have yet to find the new controller.
@@ -31,8 +31,8 @@ void NarrativeBuilder::tell_thrown_out(const std::vector<NodeId>& brokers, Time 
   }
   std::string text = names(brokers) + (one ? " is " : " are ") + std::string(out());
   if (lost) {
-    text += one ? " although it is up: it has not found the new controller yet"
-                : " although they are up: they have not found the new controller yet";
+    text += one ? " although it is running: it has not yet discovered the new controller"
+                : " although they are running: they have not yet discovered the new controller";
   } else if (why && entries_[*why].kind == Kind::kFault && share_a_node(entries_[*why].nodes, brokers)) {
     text += fmt::format(", {} after the fault", about(at - entries_[*why].at));
   }
@@ -91,9 +91,9 @@ void NarrativeBuilder::tell_lost_records() {
     add({.at = gone.at,
          .kind = Kind::kRecordsLost,
          .nodes = {},
-         .text = fmt::format("{} {} lost although acknowledged, with acks={}",
-                             plural(gone.records, "record", "records"), gone.records == 1 ? "is" : "are",
-                             line(gone.acks)),
+         .text = fmt::format("{} {} lost (acks={})",
+                             plural(gone.records, "acknowledged record", "acknowledged records"),
+                             gone.records == 1 ? "is" : "are", line(gone.acks)),
          .cause = cause(gone.at, partitions_at(gone.at),
                         {Kind::kFault, Kind::kBrokersFenced, Kind::kUncleanElection}),
          .duration = {},
@@ -105,8 +105,8 @@ void NarrativeBuilder::tell_standstills() {
   for (const Standstill& standstill : facts_.standstills) {
     const Time at = after_its_cause(standstill.from);
     std::string text = standstill.over
-                           ? "no metadata change succeeds for " + about(standstill.length())
-                           : "no metadata change succeeds any more, " + until_the_end(seen_, standstill.length());
+                           ? "no metadata operation succeeds for " + about(standstill.length())
+                           : "no metadata operation succeeds " + until_the_end(seen_, standstill.length());
     if (standstill.failed > 0) {
       text += fmt::format("; {} {}", grouped(standstill.failed), standstill.failed == 1 ? "fails" : "fail");
     }
@@ -125,9 +125,9 @@ void NarrativeBuilder::tell_standstills() {
     add({.at = hang.from,
          .kind = Kind::kChangesHung,
          .nodes = {},
-         .text = fmt::format("{} {} for {}{}, while others succeed{}",
-                             plural(hang.changes, "metadata change", "metadata changes"),
-                             hang.changes == 1 ? "hangs" : "hang", hang.changes == 1 ? "" : "up to ",
+         .text = fmt::format("{} {} for {}{} while others succeed{}",
+                             plural(hang.changes, "metadata operation", "metadata operations"),
+                             hang.changes == 1 ? "stalls" : "stall", hang.changes == 1 ? "" : "up to ",
                              about(hang.longest), because(reasons, seen_.coordination)),
          .cause = cause(hang.from, {}, {Kind::kControllerLost, Kind::kFault}),
          .duration = hang.longest,

@@ -81,7 +81,7 @@ void NarrativeBuilder::tell_healing() {
   add({.at = at,
        .kind = Kind::kFaultOver,
        .nodes = nodes,
-       .text = fmt::format("the end of the faults: {} {} healed; whatever else is broken or cut off stays so",
+       .text = fmt::format("fault injection ends: {} {} healed; any other failed or isolated node stays so",
                            cluster::names(nodes, seen_.coordination), nodes.size() == 1 ? "is" : "are"),
        .cause = {},
        .duration = {}});
@@ -93,9 +93,9 @@ void NarrativeBuilder::tell_never_struck() {
     add({.at = facts_.end,
          .kind = Kind::kNeverStruck,
          .nodes = {},
-         .text = fmt::format("{} never strikes: {}", fault.fault,
-                             fault.since ? "the run ends before its time"
-                                         : "the controllers do not come to " + fault.state),
+         .text = fmt::format("{} is never injected: {}", fault.fault,
+                             fault.since ? "the run ends before it is due"
+                                         : "the migration does not reach " + fault.state),
          .cause = {},
          .duration = {}});
   }
@@ -127,7 +127,7 @@ std::vector<Reason> NarrativeBuilder::request_reasons(Time from, Time to) const 
 void tell(const Chronicle& chronicle, const Facts& facts, Time began, Measures& measures) {
   NarrativeBuilder builder(chronicle, facts, began, measures);
   measures.story = builder.story();
-  measures.summary = summary_sentence(chronicle, facts, measures, builder.headline());
+  measures.summary = summary_sentence(chronicle, measures, builder.headline());
 }
 
 }  // namespace kraftsim::measure

@@ -54,24 +54,24 @@ void NarrativeBuilder::tell_outages() {
     const Duration length = outage.to.value_or(facts_.end) - outage.from;
     if (length < kNoticed) continue;
     const bool never = !outage.to && !outage.before && outage.from == began_;
-    std::string text = "no controller can act";
+    std::string text = "no active controller";
     if (outage.to) {
       text += " for " + about(length);
     } else if (never && !seen_.cut_short) {
-      text += fmt::format(", from the start to the end (at least {})", about(length));
+      text += fmt::format(" for the whole run (at least {})", about(length));
     } else {
-      text += fmt::format("{}, {}", never ? "" : " any more", until_the_end(seen_, length));
+      text += " " + until_the_end(seen_, length);
     }
     const std::vector<Reason> reasons = quorum_timeouts(outage.from, outage.from + length, outage.before);
-    std::pair<std::string, Duration> why{"/controller is not deleted yet", named_in_vain(outage)};
+    std::pair<std::string, Duration> why{"the /controller znode has not been deleted", named_in_vain(outage)};
     if (why.second < kNoticed && !outage.why.empty()) {
       why = *std::ranges::max_element(outage.why, {}, [](const auto& reason) { return reason.second; });
     }
     if (why.second >= kNoticed) {
       const bool nearly_all = 4 * why.second >= 3 * length;
-      text += nearly_all ? ": " + why.first : fmt::format("; for {} of it {}", about(why.second), why.first);
+      text += nearly_all ? ": " + why.first : fmt::format("; for {} of that time, {}", about(why.second), why.first);
     } else if (outage.attempts > kUsualAttempts) {
-      text += fmt::format(", although a majority is up and connected: {} attempts to win an election fail",
+      text += fmt::format(", although a majority is running and connected: {} election attempts fail",
                           grouped(outage.attempts));
     } else {
       text += setting_of(reasons);
@@ -100,8 +100,8 @@ std::string NarrativeBuilder::steps_before(const Failover& failover) {
     if (length < kNoticed) return;
     text += fmt::format("{} {} for {}", text.empty() ? ", after" : " and", what, about(length));
   };
-  add(*loaded - failover.at(Phase::kElected).value_or(*loaded), "reading the metadata");
-  add(failover.at(Phase::kActive).value_or(*loaded) - *loaded, "writing the partitions' new leaders");
+  add(*loaded - failover.at(Phase::kElected).value_or(*loaded), "loading metadata");
+  add(failover.at(Phase::kActive).value_or(*loaded) - *loaded, "writing new partition leaders");
   return text;
 }
 
@@ -111,7 +111,7 @@ std::string NarrativeBuilder::found_late(const Term& term, const Failover& failo
   const Duration active = failover.at(Phase::kActive).value_or(Duration::max());
   std::string text;
   if (const auto& served = failover.at(Phase::kBrokersServed); served && *served - active >= kLate) {
-    text += fmt::format("; the last broker finds it {} later", about(*served - active));
+    text += fmt::format("; the last broker discovers it {} later", about(*served - active));
   }
   // A broker with nothing to forward finds it late, too, and nobody minds.
   const auto stood = std::ranges::find_if(facts_.standstills, [&](const Standstill& standstill) {
@@ -121,7 +121,7 @@ std::string NarrativeBuilder::found_late(const Term& term, const Failover& failo
   if (stood == facts_.standstills.end() || last == failover.brokers.end() || !last->forwarding) return text;
   const Duration late = std::min(stood->to - term.from, *last->forwarding - active);
   if (late < kLate) return text;
-  return text + fmt::format("; some brokers send their clients' requests to the old one for up to {} more",
+  return text + fmt::format("; some brokers forward requests to the previous controller for up to {} longer",
                             about(late));
 }
 
@@ -132,7 +132,7 @@ void NarrativeBuilder::tell_controllers() {
     if (term.from <= began_) continue;
     std::string text = name(term.controller) + " becomes the active controller";
     if (const Failover* failover = failover_to(term)) {
-      if (failover->elections > 1) text += fmt::format("; this took {} elections", failover->elections);
+      if (failover->elections > 1) text += fmt::format(" after {} elections", failover->elections);
       text += steps_before(*failover) + found_late(term, *failover);
     }
     add({.at = term.from,
@@ -149,13 +149,13 @@ void NarrativeBuilder::tell_voters() {
     std::optional<Duration> took;
     if (change.ended) took = *change.ended - change.at;
     const bool succeeded = took && change.error.empty();
-    std::string text = change.who + (succeeded ? " is " : " is to be ") + change.what;
+    std::string text = (succeeded ? "" : "requested: ") + change.who + " is " + change.what;
     if (!took) {
-      text += ": not done by the end";
+      text += "; the request is still pending at the end of the run";
     } else if (succeeded) {
-      text += ": done after " + about(*took);
+      text += " (completed in " + about(*took) + ")";
     } else {
-      text += fmt::format(": not done; given up after {} ({})", about(*took), change.error);
+      text += fmt::format("; the request fails after {} ({})", about(*took), change.error);
     }
     add({.at = change.at,
          .kind = Kind::kVotersChange,
@@ -170,7 +170,7 @@ void NarrativeBuilder::tell_voters() {
     add({.at = facts_.end,
          .kind = Kind::kVoterBehind,
          .nodes = {voter},
-         .text = name(voter) + " is up but has not caught up by the end",
+         .text = name(voter) + " is running but has not caught up by the end of the run",
          .cause = cause(facts_.end, {.nodes = {voter}}, {Kind::kFault}),
          .duration = {}});
   }

@@ -13,9 +13,8 @@ using cluster::Coordination;
 std::string words(const FaultSeen& fault, Coordination coordination) {
   if (!fault.action || fault.nodes.empty()) return fault.text;
   const std::array offices{
-      std::pair(fault.controller, coordination == Coordination::kKraft ? "the active controller"
-                                                                       : "the Kafka controller"),
-      std::pair(fault.ensemble_leader, "the leader of the ensemble")};
+      std::pair(fault.controller, "the active controller"),
+      std::pair(fault.ensemble_leader, "the ZooKeeper leader")};
   std::string role;
   for (const auto& [holder, office] : offices) {
     if (fault.nodes.front() == holder) role = std::string(", ") + office + ",";
@@ -39,7 +38,7 @@ std::string words_of_end(const FaultSeen& fault, Coordination coordination) {
   std::string text = cluster::tell_end(*fault.action, cluster::Telling(fault.nodes, coordination));
   // Who lacked its disk starts with it.
   if (!fault.started.empty()) {
-    text += "; " + cluster::Telling(fault.started, coordination).they("starts again", "start again");
+    text += "; " + cluster::Telling(fault.started, coordination).they("restarts", "restart");
   }
   return text;
 }

@@ -23,7 +23,7 @@ bool lasts(const DriverWait& wait) { return !wait.to; }
 
 /// "a change of 42 partitions", or several, of which this is the largest.
 std::string left_out_text(std::int64_t partitions) {
-  return partitions > 1 ? "a change of " + grouped(partitions) + " partitions" : "a change";
+  return partitions > 1 ? "an update of " + grouped(partitions) + " partitions" : "an update";
 }
 
 }  // namespace
@@ -41,15 +41,15 @@ std::string NarrativeBuilder::headline() const {
     if (length < kNoticed) continue;
     const std::string how_long = stuck.to ? "for " + about(length) : until_the_end(seen_, length);
     if (const auto& partitions = stuck.what.left_out) {
-      add(fmt::format("{} gave up {}, which ZooKeeper and its brokers lacked {}", name(stuck.controller),
-                      left_out_text(*partitions), how_long));
+      add(fmt::format("{} dropped {}, which ZooKeeper and the ZooKeeper-mode brokers lacked {}",
+                      name(stuck.controller), left_out_text(*partitions), how_long));
     } else {
-      add(fmt::format("{} could do nothing more in ZooKeeper {}{}", name(stuck.controller), how_long,
-                      stuck.to ? "" : ": what came after would be lost on a way back"));
+      add(fmt::format("{} could not write to ZooKeeper {}{}", name(stuck.controller), how_long,
+                      stuck.to ? "" : ", so a rollback would lose later changes"));
     }
   }
   for (const FaultWaiting& fault : seen_.waiting) {
-    if (fault.is_pending(facts_.end)) add(fault.fault + " never struck");
+    if (fault.is_pending(facts_.end)) add(fault.fault + " was never injected");
   }
   return text;
 }
@@ -61,25 +61,26 @@ std::string NarrativeBuilder::progress() const {
   const std::string done = seen_.moved ? last.substr(0, last.find(':')) : "";
   if (seen_.moved) return done;
   if (!seen_.ended_early.empty()) return ended_early(seen_.ended_early.back());
-  const std::string text = "the move was not complete when the run ended: ";
-  const std::string last_act = fmt::format("the last act was \"{}\"", last);
+  const std::string text = "the migration was incomplete when the run ended: ";
+  const std::string last_act = fmt::format("the last step was \"{}\"", last);
   if (!stands_.empty()) return text + stands_ + "; " + last_act;
   const auto wait = std::ranges::find_if(seen_.waits, lasts);
   if (wait != seen_.waits.end()) return text + last_act + ", and " + waits(*wait);
   const std::vector<Moving>& drivers = measures_.migration;
-  return text + last_act + (drivers.empty() ? "" : ", and the controllers came to " + drivers.back().state);
+  return text + last_act + (drivers.empty() ? "" : ", and the migration driver reached " + drivers.back().state);
 }
 
 void NarrativeBuilder::tell_acts() {
   for (const OperatorAct& act : seen_.acts) {
     add({.at = act.at, .kind = Kind::kMove, .nodes = act.nodes, .text = act.what, .cause = {}, .duration = {}});
   }
+  if (!seen_.acts.empty() && !seen_.moved) entries_.back().open = true;  // further steps were still to come
 }
 
 /// How far the drivers were, and which of them could not go on.
 void NarrativeBuilder::tell_drivers() {
   for (const Moving& moving : measures_.migration) {
-    std::string text = name(moving.controller) + ": " + moving.state;
+    std::string text = name(moving.controller) + " is in migration state " + moving.state;
     if (moving.to && *moving.to > moving.from) text += " for " + about(*moving.to - moving.from);
     if (moving.records > 0) text += fmt::format(", {} records", grouped(moving.records));
     if (moving.znodes > 0) text += fmt::format(", {} znodes", grouped(moving.znodes));
@@ -97,11 +98,11 @@ void NarrativeBuilder::tell_drivers() {
     std::string text;
     if (const auto& partitions = stuck.what.left_out) {
       text = fmt::format(
-          "{} gives up {}: {}; brokers that run with ZooKeeper hear nothing of it {}, new leaders included",
+          "{} drops {}: {}; ZooKeeper-mode brokers do not receive it, including any new leaders, {}",
           name(stuck.controller), left_out_text(*partitions), stuck.what.why, how_long);
     } else {
       text =
-          fmt::format("{} can do nothing more in ZooKeeper {}: {}", name(stuck.controller), how_long, stuck.what.why);
+          fmt::format("{} cannot write to ZooKeeper {}: {}", name(stuck.controller), how_long, stuck.what.why);
     }
     const std::vector<std::string>& topics = stuck.what.topics;
     if (!stuck.to && topics.empty()) text += "; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController));
@@ -137,8 +138,8 @@ NarrativeBuilder::Cause NarrativeBuilder::without_flag(NodeId node, Time at) con
 }
 
 std::string NarrativeBuilder::ended_early(const EndedEarly& ended) const {
-  const std::string text = fmt::format("{} becomes active without {} and ends the move", name(ended.controller),
-                                       cluster::kMigrationEnable);
+  const std::string text = fmt::format("{} becomes active without {} and finalises the migration",
+                                       name(ended.controller), cluster::kMigrationEnable);
   if (ended.over) return text + ", while " + names(ended.left) + " still needed ZooKeeper";
   const bool one = ended.waiting.size() == 1;
   return text + fmt::format("; {} still {} ZooKeeper; {}", names(ended.waiting), one ? "needs" : "need",
@@ -170,15 +171,10 @@ std::vector<NodeId> NarrativeBuilder::down_at(Time at, std::vector<NodeId> nodes
   return nodes;
 }
 
-/// "controller 3 waits for controller 2, which has not said that it can migrate"
+/// "controller 3 is waiting for controller 2 to register as migration-ready"
 std::string NarrativeBuilder::waits(const DriverWait& wait) const {
-  const bool one = wait.nodes.size() == 1;
-  const bool brokers = cluster::is_broker(wait.nodes.front());
-  std::string text = fmt::format("{} waits for {}, which {} not {}", name(wait.controller), names(wait.nodes),
-                                 one ? "has" : "have",
-                                 brokers ? "registered as ready for the move"
-                                 : one   ? "said that it can migrate"
-                                         : "said that they can migrate");
+  std::string text = fmt::format(
+      "{} is waiting for {} to register as migration-ready", name(wait.controller), names(wait.nodes));
   const std::vector<NodeId> down = down_at(wait.to.value_or(facts_.end), wait.nodes);
   if (!down.empty()) text += fmt::format("; {} {} down", names(down), down.size() == 1 ? "is" : "are");
   return text + because(wait_reasons(wait), seen_.coordination);
@@ -201,7 +197,7 @@ void NarrativeBuilder::add_stand(Time from, std::optional<Time> to, std::vector<
   add({.at = from,
        .kind = Kind::kMoveStood,
        .nodes = std::move(nodes),
-       .text = fmt::format("the move stands still {}: {}{}",
+       .text = fmt::format("migration stalls {}: {}{}",
                            to ? "for " + about(length) : until_the_end(seen_, length), why, to ? "" : help),
        .cause = caused_by,
        .duration = length,
@@ -229,12 +225,13 @@ void NarrativeBuilder::tell_never_begun() {
   if (facts_.end - from < kStands) return;
   const std::vector<NodeId> down = down_at(facts_.end, seen_.controllers);
   if (seen_.without_flag.empty() && 2 * down.size() >= seen_.controllers.size()) {
-    const std::string why = fmt::format("{} of {} controllers {} down, and the others elect nobody", down.size(),
+    const std::string why = fmt::format("{} of {} controllers {} down, so no leader can be elected", down.size(),
                                         seen_.controllers.size(), down.size() == 1 ? "is" : "are");
     add_stand(from, {}, down, why, cause_of_wait(from, facts_.end, down), "");
   } else if (!seen_.without_flag.empty()) {
-    const std::string why = fmt::format("{} {} without {}, and their log keeps that", names(seen_.without_flag),
-                                        seen_.without_flag.size() == 1 ? "runs" : "run", cluster::kMigrationEnable);
+    const std::string why = fmt::format("{} {} without {}, which the metadata log records permanently",
+                                        names(seen_.without_flag), seen_.without_flag.size() == 1 ? "runs" : "run",
+                                        cluster::kMigrationEnable);
     add_stand(from, {}, seen_.without_flag, why, {},
               "; " + line(cluster::Advice(cluster::Remedy::kReformatMigrationControllers)));
   }
@@ -283,7 +280,7 @@ void NarrativeBuilder::tell_operators_wait() {
   const bool forgotten =
       std::ranges::any_of(nodes, [&](NodeId node) { return without_flag(node, facts_.end).has_value(); });
   add_stand(from, {}, nodes,
-            fmt::format("{} {} {}, and the operator restarts no other before all replicas are in sync", names(nodes),
+            fmt::format("{} {} {}, and the rolling restart waits until all replicas are in sync", names(nodes),
                         nodes.size() == 1 ? "is" : "are", down ? "down" : "out of service"),
             cause_of_wait(from, facts_.end, nodes), forgotten ? with_flag(nodes) : "");
 }
@@ -306,7 +303,7 @@ void NarrativeBuilder::tell_vanished_topics() {
     add({.at = gone.at,
          .kind = Kind::kTopicsDeleted,
          .nodes = {gone.controller},
-         .text = fmt::format("{} deletes {} from ZooKeeper, which nobody has asked for: its own metadata lack {}",
+         .text = fmt::format("{} deletes {} from ZooKeeper without a request, because its own metadata lack {}",
                              name(gone.controller), topics_text(gone.topics, gone.partitions),
                              gone.topics == 1 ? "it" : "them"),
          .cause = {},

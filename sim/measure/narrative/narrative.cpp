@@ -28,7 +28,7 @@ std::string topics_text(std::int64_t topics, std::int64_t partitions) {
 }
 
 std::string_view out_of_service(cluster::Coordination coordination) {
-  return coordination == cluster::Coordination::kKraft ? "fenced" : "taken for dead";
+  return coordination == cluster::Coordination::kKraft ? "fenced" : "deregistered";
 }
 
 std::vector<NodeId> ascending(std::vector<NodeId> nodes) {
@@ -41,8 +41,10 @@ bool share_a_node(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
   return std::ranges::any_of(a, [&](NodeId node) { return std::ranges::count(b, node) > 0; });
 }
 
-std::string until_the_end(const Chronicle& seen, Duration so_far) {
-  return fmt::format("until {} (at least {})", seen.cut_short ? "the early end of the run" : "the end", about(so_far));
+std::string until_the_end(const Chronicle& seen, Duration so_far) { return until_the_end(seen.cut_short, so_far); }
+
+std::string until_the_end(bool cut_short, Duration so_far) {
+  return fmt::format("until {} (at least {})", cut_short ? "the early end of the run" : "the end", about(so_far));
 }
 
 std::size_t Narrative::add(Entry entry) {

@@ -21,6 +21,7 @@ using support::plural;
 [[nodiscard]] bool share_a_node(const std::vector<NodeId>& a, const std::vector<NodeId>& b);
 /// The duration of an interval that was open at the end: "until the end (at least 49.9 s)".
 [[nodiscard]] std::string until_the_end(const Chronicle& seen, Duration so_far);
+[[nodiscard]] std::string until_the_end(bool cut_short, Duration so_far);
 /// "5 topics with 10 partitions"
 [[nodiscard]] std::string topics_text(std::int64_t topics, std::int64_t partitions);
 /// What a controller does with a broker that it no longer hears from. Under ZooKeeper there is no fencing.

@@ -44,13 +44,13 @@ void NarrativeBuilder::tell_clean_stop(const CleanStop& stop) {
   }
   std::string text = name(stop.node);
   if (!stop.ended) {
-    text += " has not stopped " + until_the_end(seen_, took);
+    text += " is still shutting down " + until_the_end(seen_, took);
   } else if (stop.killed) {
-    text += " has not stopped after " + about(took) + " and is killed";
+    text += " is killed after failing to shut down within " + about(took);
   } else {
-    text += took > Duration{} ? " has stopped after " + about(took) : " has stopped";
+    text += took > Duration{} ? " completes its shutdown after " + about(took) : " shuts down";
   }
-  if (cluster::is_broker(stop.node) && !reasons.empty()) text += ", waiting for a controller to approve its shutdown";
+  if (cluster::is_broker(stop.node) && !reasons.empty()) text += ", waiting for controller approval";
   add({.at = end,
        .kind = Kind::kStopped,
        .nodes = {stop.node},
@@ -74,7 +74,7 @@ void NarrativeBuilder::tell_ended_processes() {
     add({.at = resigned.at,
          .kind = Kind::kGaveUp,
          .nodes = {resigned.node},
-         .text = name(resigned.node) + " gives up its leadership: " + resigned.why,
+         .text = name(resigned.node) + " resigns as leader: " + resigned.why,
          .cause = {},
          .duration = {}});
   }
@@ -83,7 +83,7 @@ void NarrativeBuilder::tell_ended_processes() {
     add({.at = at,
          .kind = Kind::kProcessEnded,
          .nodes = {node},
-         .text = "the process of " + name(node) + " ends by itself" + because(reasons, seen_.coordination),
+         .text = name(node) + " exits" + because(reasons, seen_.coordination),
          .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound}),
          .duration = {},
          .reasons = reasons});
@@ -102,10 +102,9 @@ void NarrativeBuilder::tell_sessions() {
       text += (brokers.size() == 1 ? "the session of " : "the sessions of ") + names(brokers);
     } else {
       text += fmt::format("{} of {} sessions", grouped(what.expired), grouped(what.open));
-      if (!brokers.empty()) text += fmt::format(", those of {} among them", names(brokers));
+      if (!brokers.empty()) text += fmt::format(", including those of {}", names(brokers));
     }
-    text += fmt::format(", having heard nothing from {} for {}", what.expired == 1 ? "it" : "them",
-                        about(what.timeout));
+    text += fmt::format(" after {} without a heartbeat", about(what.timeout));
     const std::vector<Reason> reasons = expired_sessions(brokers, expiry.at);
     if (!reasons.empty()) text += " (" + reasons.front().key + ")";
     std::vector<NodeId> nodes = brokers;
@@ -124,8 +123,8 @@ void NarrativeBuilder::tell_sessions() {
     add({.at = *expiry.back,
          .kind = Kind::kSessionsBack,
          .nodes = {},
-         .text = fmt::format("as many sessions are open again; up to {} came within a second",
-                             plural(expiry.connects_most, "connect", "connects")),
+         .text = fmt::format("the ZooKeeper session count recovers, at up to {} per second",
+                             plural(expiry.connects_most, "connection", "connections")),
          .cause = told,
          .duration = {}});
   }
@@ -139,7 +138,7 @@ void NarrativeBuilder::tell_ensemble() {
     add({.at = at,
          .kind = Kind::kEnsembleLeader,
          .nodes = {*failover.leader},
-         .text = fmt::format("{} becomes the leader of the ZooKeeper ensemble, after {} without one",
+         .text = fmt::format("{} becomes the ensemble leader after {} without a leader",
                              name(*failover.leader), about(*established)),
          .cause = cause(failover.fault_at, {.nodes = {}, .others = seen_.servers}, {Kind::kFault}),
          .duration = *established,

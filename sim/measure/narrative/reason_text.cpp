@@ -18,7 +18,7 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
       if (reason.request.empty() && peer.empty()) return "a timeout expires" + after;
       return request + (peer.empty() ? "" : " to " + peer) + " times out" + after;
     case Kind::kRejection:
-      if (reason.error.empty()) return (peer.empty() ? "the leader" : peer) + " holds back " + request;
+      if (reason.error.empty()) return (peer.empty() ? "the leader" : peer) + " delays its response to " + request;
       return request + (peer.empty() ? "" : " to " + peer) + " fails with " + reason.error + after;
     case Kind::kUnreachable:
       if (peer.empty()) return request + " finds no " + (reason.key.empty() ? "active controller" : "server");

@@ -59,7 +59,7 @@ enum class Kind : std::uint8_t {
 };
 inline constexpr int kKinds = 34;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
-/// For a table of how often each happened: "no controller that can act".
+/// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);
 
 struct Entry {

@@ -1,4 +1,4 @@
-// The summary of a run in one sentence: first what was lost, then what was unavailable.
+// The summary of a run in one short sentence: its most severe effects, losses before outages.
 // It repeats figures of the measures and the narrative, and computes none.
 #pragma once
 
@@ -9,7 +9,7 @@
 namespace kraftsim::measure {
 
 /// Without its full stop. `measures.story` must be complete. `migration` says how far a migration got, if there is one.
-[[nodiscard]] std::string summary_sentence(const Chronicle& seen, const Facts& facts, const Measures& measures,
+[[nodiscard]] std::string summary_sentence(const Chronicle& seen, const Measures& measures,
                                            const std::string& migration);
 
 }  // namespace kraftsim::measure

@@ -8,6 +8,7 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
@@ -141,7 +142,16 @@ Json not_modelled_json(const measure::Measures& measures) {
   return notes;
 }
 
-Json one_run_json(const RunResult& run) {
+Json impact_json(const scenario::Scenario& scenario, const RunResult& run) {
+  Json rows = Json::array();
+  for (const measure::ImpactRow& row : measure::impact_table(run.measures, scenario.spec(run.coordination))) {
+    rows.push_back(
+        Json{{"area", line(row.area)}, {"label", title(row.area)}, {"status", line(row.status)}, {"text", row.text}});
+  }
+  return rows;
+}
+
+Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
   const bool violated = run.verdict == scenario::Verdict::kViolated;
   Json failovers = Json::array();
   for (const auto& failover : run.measures.failovers) {
@@ -183,6 +193,7 @@ Json one_run_json(const RunResult& run) {
           {"ended_ns", (run.simulated - run.began.value_or(kraft::Time{}).time_since_epoch()).count()},
           {"wall_ns", run.wall.count()},
           {"summary", measures.summary},
+          {"impact", impact_json(scenario, run)},
           {"story", story_json(run)},
           {"failovers", std::move(failovers)},
           {"ensemble_failovers", std::move(ensemble)},
@@ -392,7 +403,7 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
   Json list = Json::array();
   for (const RunResult& run : runs) {
     ENSURE_EQ(run.seed, runs.front().seed);
-    list.push_back(one_run_json(run));
+    list.push_back(one_run_json(scenario, run));
   }
   return dump({{"kraftsim", build_json(build)},
                {"scenario", scenario_json(scenario)},

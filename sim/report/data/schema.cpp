@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/data/json.hpp"
 
@@ -89,6 +90,19 @@ Json timeline() {
   return object(std::move(lists));
 }
 
+Json impact() {
+  Json areas = Json::array();
+  for (const measure::ImpactArea area : measure::kImpactAreas) areas.push_back(line(area));
+  Json statuses = Json::array();
+  for (const measure::ImpactStatus status : measure::kImpactStatuses) statuses.push_back(line(status));
+  Json rows = list_of(object({{"area", {{"enum", std::move(areas)}}},
+                              {"label", text()},
+                              {"status", {{"enum", std::move(statuses)}}},
+                              {"text", text()}}));
+  rows["description"] = "the impact table; not_simulated also covers an impact that the run could not rule out";
+  return rows;
+}
+
 Json run() {
   return object({
       {"coordination", coordinations()},
@@ -102,6 +116,7 @@ Json run() {
       {"ended_ns", count()},
       {"wall_ns", count()},
       {"summary", text()},
+      {"impact", impact()},
       {"story", list_of(ref("entry"))},
       {"failovers", list_of(ref("failover"))},
       {"ensemble_failovers", list_of(ref("failover"))},
@@ -139,7 +154,7 @@ Json run() {
                                  {"core", list_of(integer())},
                                  {"took_ns", value()}}))},
       {"markers", ref("markers")},
-  });
+  }, {"impact"});
 }
 
 Json failover() {
@@ -200,7 +215,7 @@ Json metric() {
   Json at_least = Json::object();
   for (const AtLeast& one : lower_bounds_of({})) at_least[one.statistic] = mean();
   at_least = object(std::move(at_least));
-  at_least["description"] = "lower bounds, given the `open` intervals that had not ended; null: the statistic is exact";
+  at_least["description"] = "lower bounds that include the `open` intervals; null if the statistic is exact";
   return object({{"unit", {{"enum", Json::array({line(measure::Unit::kNanoseconds),
                                                 line(measure::Unit::kPartitionNanoseconds),
                                                 line(measure::Unit::kCount)})}}},
@@ -237,7 +252,8 @@ Json side() {
                              {"lower_bound", flag()}});
   return object({{"label", text()},
                  {"point", {{"type", "object"},
-                            {"description", "the values of a grid at this point, by JSON pointer; else empty"}}},
+                            {"description",
+                             "the parameter values of this grid point, by JSON pointer; empty without a grid"}}},
                  {"scenario", ref("scenario")},
                  {"coordination", coordinations()},
                  {"runs", count()},
@@ -336,8 +352,8 @@ std::string result_schema() {
       {"$schema", "https://json-schema.org/draft/2020-12/schema"},
       {"title", "kraftsim result"},
       {"description",
-       "What run, sweep and compare print with --format json. Durations are integer nanoseconds of simulated time, and "
-       "phases count from the fault; what did not happen is null."},
+       "The output of run, sweep and compare with --format json. Durations are integer nanoseconds of simulated time. "
+       "Phases are measured from the fault, and are null if they were not reached."},
       {"oneOf", Json::array({run_object, sweep()})},
       {"$defs",
        {{"build", object({{"version", text()}, {"commit", text()}, {"compiler", text()}})},

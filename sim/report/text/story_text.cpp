@@ -94,7 +94,7 @@ std::vector<bool> choose(const std::vector<Entry>& story) {
   return shown;
 }
 
-/// "and between 40.0 s and 55.0 s: new active controller (12), clean stop"
+/// "not shown, between 40.0 s and 55.0 s: new active controller (12), controlled shutdown"
 std::string rest(const std::vector<Entry>& story, const std::vector<bool>& shown) {
   std::array<std::uint64_t, kKinds> more{};
   std::optional<kraft::Time> from;
@@ -112,8 +112,8 @@ std::string rest(const std::vector<Entry>& story, const std::vector<bool>& shown
     text += (text.empty() ? "" : ", ") + title(static_cast<measure::Kind>(kind));
     if (more[kind] > 1) text += " (" + count_text(more[kind]) + ")";
   }
-  if (moment(*from) == moment(to)) return fmt::format("and at {}: {}", moment(to), text);
-  return fmt::format("and between {} and {}: {}", moment(*from), moment(to), text);
+  if (moment(*from) == moment(to)) return fmt::format("not shown, at {}: {}", moment(to), text);
+  return fmt::format("not shown, between {} and {}: {}", moment(*from), moment(to), text);
 }
 
 }  // namespace
@@ -124,8 +124,8 @@ std::string moment(kraft::Time at) {
   return fmt::format("{}{}.{} s", ns < 0 && tenths > 0 ? "-" : "", tenths / 10, tenths % 10);
 }
 
-std::string story_text(const std::vector<Entry>& story) {
-  const std::vector<bool> shown = choose(story);
+std::string story_text(const std::vector<Entry>& story, bool complete) {
+  const std::vector<bool> shown = complete ? std::vector<bool>(story.size(), true) : choose(story);
   std::size_t width = 0;
   for (const Entry& entry : story) width = std::max(width, moment(entry.at).size());
   std::string text;

@@ -1,6 +1,5 @@
-// The report of one run, and of a failure. Reports of many runs are in text_sweep.cpp. What happened comes first, for
-// whoever has never seen this project; numbers follow below. Phases are listed in the order of their coordination and
-// all of them, so that what was not reached is seen missing.
+// The report of one run (verdict, impact, timeline, details), and of a failure. Reports of many runs are in
+// text_sweep.cpp. All phases of a metadata mode are listed in order, so that a phase that was not reached is visible.
 #include "sim/report/text/text.hpp"
 
 #include <fmt/format.h>
@@ -8,6 +7,7 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
+#include "sim/measure/impact.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
 
@@ -21,7 +21,7 @@ using enum Table::Align;
 
 std::string verdict_text(Verdict verdict, const Paint& paint) {
   switch (verdict) {
-    case Verdict::kHeld: return paint.good(line(verdict));
+    case Verdict::kHeld: return paint.good("passed");
     case Verdict::kViolated: return paint.bad(line(verdict));
     case Verdict::kInconclusive: return paint.doubtful(line(verdict));
   }
@@ -32,7 +32,7 @@ std::string verdict_text(Verdict verdict, const Paint& paint) {
 std::string phase_table(const measure::Measures& measures, std::size_t index) {
   const Failover& failover = measures.failovers[index];
   Table table({kLeft, kRight, kRight, kLeft});
-  table.row({"phase", "after fault", "step", "until"});
+  table.row({"phase", "since fault", "step", "reached when"});
   std::optional<std::int64_t> before = 0;
   for (const cluster::Phase phase : phases_of(measures.coordination)) {
     const measure::Metric& metric = measure::phase_metric(phase);
@@ -53,7 +53,7 @@ std::string phase_table(const measure::Measures& measures, std::size_t index) {
 std::string failover_text(const measure::Measures& measures, std::size_t index) {
   const Failover& failover = measures.failovers[index];
   std::string head = fmt::format("failover {}: {} at {}", index + 1,
-                                 failover.fault.empty() ? "without a fault, detected" : failover.fault,
+                                 failover.fault.empty() ? "no injected fault; detected" : failover.fault,
                                  duration_text(kraft::nanos(failover.fault_at)));
   if (!failover.cause.empty()) head += "; cause: " + failover.cause;
   if (failover.elections > 1) head += fmt::format("; {} elections", failover.elections);
@@ -100,26 +100,26 @@ std::string operations_text(const measure::Operations& operations) {
   }
   const auto waiting = static_cast<std::uint64_t>(operations.unanswered);
   const std::string unanswered =
-      waiting == 0 ? "" : fmt::format(", {} without an answer by the end", count_text(waiting));
-  return paragraph(fmt::format("operations: {} succeeded, {} failed{}{}{}",
+      waiting == 0 ? "" : fmt::format(", {} without a response by the end", count_text(waiting));
+  return paragraph(fmt::format("metadata operations: {} succeeded, {} failed{}{}{}",
                                count_text(static_cast<std::uint64_t>(operations.ok)),
                                count_text(static_cast<std::uint64_t>(operations.failed)), errors,
                                errors.empty() ? "" : ")", unanswered),
                    2);
 }
 
-/// "errors after which clients tried again: NETWORK_EXCEPTION 33, NOT_LEADER_OR_FOLLOWER 12".
+/// "errors retried by clients: NETWORK_EXCEPTION 33, NOT_LEADER_OR_FOLLOWER 12".
 std::string data_errors_text(const measure::Data& data) {
   std::string errors;
   for (const auto& [error, count] : data.errors) {
     errors += fmt::format("{}{} {}", errors.empty() ? "" : ", ", error, count_text(static_cast<std::uint64_t>(count)));
   }
-  return errors.empty() ? errors : paragraph("errors after which clients tried again: " + errors, 2);
+  return errors.empty() ? errors : paragraph("errors retried by clients: " + errors, 2);
 }
 
 std::string unavailable_text(const measure::Measures& measures) {
   Table table({kLeft, kRight, kRight});
-  table.row({"unavailable", "longest", "total"});
+  table.row({"outage", "longest", "total"});
   bool any = false;
   const auto cell = [&](std::string_view metric) {
     const auto sample = metric.empty() ? std::nullopt : measure::find_metric(metric)->sample(measures, 0);
@@ -130,11 +130,11 @@ std::string unavailable_text(const measure::Measures& measures) {
     table.row({std::move(what), cell(longest), cell(sum)});
     any = true;
   };
-  row("active controller", "unavailable_controller_longest", "unavailable_controller");
-  row("metadata changes", "unavailable_changes_longest", "unavailable_changes");
-  row("partition leaders (total: over all partitions)", "unavailable_partitions_longest", "unavailable_partitions");
-  row("a partition, for producers", "unavailable_writing_longest", "");
-  row("a partition, for consumers", "unavailable_reading_longest", "");
+  row("controller", "unavailable_controller_longest", "unavailable_controller");
+  row("metadata writes", "unavailable_changes_longest", "unavailable_changes");
+  row("partition leaders (total is summed)", "unavailable_partitions_longest", "unavailable_partitions");
+  row("producers, per partition", "unavailable_writing_longest", "");
+  row("consumers, per partition", "unavailable_reading_longest", "");
   return any ? table.text(2) : "";
 }
 
@@ -156,8 +156,8 @@ std::string terms_text(const RunResult& run) {
 }
 
 std::string ensemble_text(const Failover& failover, std::size_t number) {
-  std::string text = fmt::format("failover {} of the ensemble itself: {} at {}", number,
-                                 failover.fault.empty() ? "without a fault, detected" : failover.fault,
+  std::string text = fmt::format("ZooKeeper leader failover {}: {} at {}", number,
+                                 failover.fault.empty() ? "no injected fault; detected" : failover.fault,
                                  duration_text(kraft::nanos(failover.fault_at)));
   for (const cluster::Phase phase : ensemble_phases()) {
     const auto& reached = failover.at(phase);
@@ -186,27 +186,41 @@ std::string expectations_text(const RunResult& run, const Paint& paint) {
 
 std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Coordination coordination) {
   if (liveness.core.empty()) return {};
-  const std::string how = liveness.took ? "they worked again after " + duration_text(liveness.took->count())
-                                        : "they did not recover";
+  const std::string how = liveness.took ? "recovered after " + duration_text(liveness.took->count())
+                                        : "did not recover";
   return paragraph(fmt::format("liveness: {} healed at {}; {} (bound {})", cluster::names(liveness.core, coordination),
                                duration_text(kraft::nanos(liveness.began)), how, duration_text(liveness.bound.count())),
                    2);
 }
 
-/// What clients went through comes first: that every promise was kept is no success if nobody could work.
-std::string head_text(const RunResult& run, const Paint& paint) {
-  std::string text = paragraph(title(run.coordination) + ": " + run.measures.summary + ".");
-  text += "Invariants and expectations: " + verdict_text(run.verdict, paint) +
-          (run.invariant ? " (" + *run.invariant + ")" : "") + ".\n";
-  if (!run.detail.empty()) text += paragraph(run.detail, 2);
-  text += not_modelled_text(run.measures);
-  if (run.measures.story.empty()) return text;
-  return text + '\n' + story_text(run.measures.story);
+std::string verdict_section(const RunResult& run, const Paint& paint) {
+  const std::string text = paint.bold(title(run.coordination)) + ": " + verdict_text(run.verdict, paint) +
+                           (run.invariant ? " (" + *run.invariant + ")" : "") + '\n';
+  return text + paragraph(run.detail, 2);
 }
 
-std::string one_run_text(const RunResult& run, const Paint& paint) {
+std::string impact_section(const scenario::Scenario& scenario, const RunResult& run, const Paint& paint) {
+  const auto rows = measure::impact_table(run.measures, scenario.spec(run.coordination));
+  std::size_t width = 0;
+  for (const measure::ImpactRow& row : rows) width = std::max(width, title(row.area).size());
+  std::string text = '\n' + paint.bold("Impact") + '\n';
+  for (const measure::ImpactRow& row : rows) {
+    const std::string label = title(row.area);
+    const bool affected = row.status == measure::ImpactStatus::kAffected;
+    text += "  " + (affected ? paint.doubtful(label) : label) + paragraph(row.text, width + 4).substr(2 + label.size());
+  }
+  const std::string caveats = not_modelled_text(run.measures);
+  return caveats.empty() ? text : text + '\n' + caveats;
+}
+
+std::string one_run_text(const scenario::Scenario& scenario, const RunResult& run, const TextOptions& options) {
+  const Paint paint(options.colour);
   const measure::Measures& measures = run.measures;
-  std::string text = head_text(run, paint) + "\nIn detail\n";
+  std::string text = verdict_section(run, paint) + impact_section(scenario, run, paint);
+  if (!measures.story.empty()) {
+    text += '\n' + paint.bold("Timeline") + '\n' + story_text(measures.story, options.verbose);
+  }
+  text += '\n' + paint.bold("Details") + '\n';
   if (measures.failovers.empty()) text += "  no failover\n";
   for (std::size_t i = 0; i < measures.failovers.size(); ++i) text += failover_text(measures, i);
   for (std::size_t i = 0; i < measures.ensemble.size(); ++i) text += ensemble_text(measures.ensemble[i], i + 1);
@@ -216,16 +230,17 @@ std::string one_run_text(const RunResult& run, const Paint& paint) {
   text += operations_text(measures.operations);
   if (measures.zookeeper_behind > 0) {
     const auto behind = static_cast<std::uint64_t>(measures.zookeeper_behind);
-    text += paragraph(fmt::format("ZooKeeper was up to {} behind KRaft while both were written to",
+    text += paragraph(fmt::format("ZooKeeper lagged KRaft by up to {} in dual-write mode",
                                   count_text(behind, "record", "records")),
                       2);
   }
   text += data_errors_text(measures.data);
   if (run.liveness) text += liveness_text(*run.liveness, run.coordination);
-  text += markers_text(run.markers, 2);
+  if (options.verbose) text += markers_text(run.markers, 2);
   text += expectations_text(run, paint);
-  return text + fmt::format("  {} simulated, {}, digest {}\n", duration_text(run.simulated.count()),
-                            count_text(run.events, "event", "events"), kraft::hex(run.digest));
+  const std::string events = options.verbose ? count_text(run.events, "event", "events") + ", " : "";
+  return text + fmt::format("  {} simulated, {}digest {}\n", duration_text(run.simulated.count()), events,
+                            kraft::hex(run.digest));
 }
 
 }  // namespace
@@ -254,7 +269,7 @@ std::string run_text(const Build& build, const scenario::Scenario& scenario, con
   const Paint paint(options.colour);
   std::string text = fmt::format("seed {}\n{}\n", runs.front().seed, paint.bold(scenario.name));
   text += paragraph(scenario.description);
-  for (const RunResult& run : runs) text += '\n' + one_run_text(run, paint);
+  for (const RunResult& run : runs) text += '\n' + one_run_text(scenario, run, options);
   for (const RunResult& run : runs) {
     if (run.verdict != Verdict::kHeld) text += '\n' + failure_text(build, scenario, run, options);
   }

@@ -19,7 +19,7 @@ namespace kraftsim::report {
 
 struct TextOptions {
   bool colour = false;
-  bool verbose = false;  // also print coverage markers and event counts
+  bool verbose = false;  // also print coverage markers, event counts and every timeline entry
 };
 
 [[nodiscard]] std::string run_text(const Build& build, const scenario::Scenario& scenario,

@@ -29,7 +29,7 @@ std::string markers_text(const check::MarkerCounts& counts, std::size_t indent, 
   std::string text;
   for (std::size_t i = 0; i < check::kMarkers; ++i) {
     if (counts[i] == 0) continue;
-    text += fmt::format("{}{} {}", text.empty() ? "markers met: " : ", ", check::marker_names()[i].name,
+    text += fmt::format("{}{} {}", text.empty() ? "coverage markers hit: " : ", ", check::marker_names()[i].name,
                         count_text(counts[i]));
   }
   return text.empty() ? text : paragraph(label.empty() ? text : label + ", " + text, indent);

@@ -16,7 +16,7 @@ namespace kraftsim::report {
 /// The same, or "> 49.930 s" for a lower bound.
 [[nodiscard]] std::string sample_text(const std::optional<measure::Sample>& sample, measure::Unit unit);
 
-/// "markers met: split_vote 2, truncation 1", as a paragraph; empty if none was met. `label`: of the side.
+/// "coverage markers hit: split_vote 2, truncation 1", as a paragraph; empty if none was hit. `label`: of the side.
 [[nodiscard]] std::string markers_text(const check::MarkerCounts& counts, std::size_t indent,
                                        const std::string& label = {});
 
