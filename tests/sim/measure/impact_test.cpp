@@ -15,12 +15,12 @@ using namespace kraft::literals;
 
 /// A minute without faults, with one group of producers and one of consumers.
 struct ImpactRun {
-  cluster::ClusterSpec cluster = spec(cluster::Coordination::kKraft);
+  cluster::ClusterSpec cluster_spec = spec(cluster::Coordination::kKraft);
   Measures measures;
 
   ImpactRun() {
-    cluster.topics.emplace_back();
-    measures.coordination = cluster.coordination;
+    cluster_spec.topics.emplace_back();
+    measures.coordination = cluster_spec.coordination;
     measures.end = Time(60s);
     measures.data.clients = {{.reads = false, .count = 1, .partitions = 4},
                              {.reads = true, .count = 1, .partitions = 4}};
@@ -32,7 +32,7 @@ struct ImpactRun {
     return entry;
   }
   [[nodiscard]] std::optional<ImpactRow> row(ImpactArea area) const {
-    const std::vector<ImpactRow> rows = impact_table(measures, cluster);
+    const std::vector<ImpactRow> rows = impact_table(measures, cluster_spec);
     const auto found = std::ranges::find(rows, area, &ImpactRow::area);
     return found == rows.end() ? std::nullopt : std::optional(*found);
   }
@@ -48,14 +48,14 @@ struct ImpactRun {
 
 TEST_CASE("impact: a run without faults has five unaffected rows") {
   const ImpactRun run;
-  const std::vector<ImpactRow> rows = impact_table(run.measures, run.cluster);
+  const std::vector<ImpactRow> rows = impact_table(run.measures, run.cluster_spec);
   CHECK(rows.size() == 5);
   for (const ImpactRow& row : rows) CHECK(line(row.status) == "ok");
 }
 
 TEST_CASE("impact: areas that the scenario lacks are not simulated") {
   ImpactRun run;
-  run.cluster.topics.clear();
+  run.cluster_spec.topics.clear();
   run.measures.data.clients.clear();
   CHECK(run.status(ImpactArea::kController) == "ok");
   for (const ImpactArea area :
@@ -68,7 +68,7 @@ TEST_CASE("impact: an incomplete run rules nothing out") {
   ImpactRun run;
   SUBCASE("ended early") { run.measures.cut_short = true; }
   SUBCASE("a fault is pending") { run.measures.unfinished.pending_fault = true; }
-  for (const ImpactRow& row : impact_table(run.measures, run.cluster)) CHECK(line(row.status) == "not_simulated");
+  for (const ImpactRow& row : impact_table(run.measures, run.cluster_spec)) CHECK(line(row.status) == "not_simulated");
 }
 
 TEST_CASE("impact: client outages that could not be observed are not reported as absent") {
