@@ -121,11 +121,7 @@ std::string mermaid(const std::vector<RunResult>& runs) {
 std::string result_text(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
   if (auto table = table_text(arguments, runs)) return *std::move(table);
   switch (format(arguments)) {
-    case Format::kText: {
-      report::TextOptions options = text_options(arguments);
-      options.verbose = flag(arguments, "verbose");
-      return report::run_text(report::this_build(), scenario, runs, options);
-    }
+    case Format::kText: return report::run_text(report::this_build(), scenario, runs, text_options(arguments));
     case Format::kJson: return report::run_json(report::this_build(), scenario, runs);
     case Format::kCsv: {
       const auto sides = [&] {
