@@ -220,13 +220,13 @@ def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     for node in sorted(kept, key=by_number):
         lanes[node] = brokers.pop(node)
     if brokers:
-        lanes[f"{len(brokers)} more brokers"] = together(brokers.values(), start, end)
+        lanes[f"{len(brokers)} more brokers"] = together(brokers.values(), start, end, fenced)
     return lanes
 
 
 def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
-    names = {"controller": "no active controller", "changes": "no metadata writes", "partitions": "offline partitions",
+    names = {"controller": "controller unavailable", "changes": "no metadata writes", "partitions": "offline partitions",
              "writing": "not writable", "reading": "not readable"}
     lanes: dict[str, list[Bar]] = {name: [] for name in names.values()}
     for row in sorted(run.timeline.unavailable.to_dicts(), key=lambda row: row["partitions"] or 0):  # the most on top
@@ -292,7 +292,7 @@ def covered(below: Iterable[Bar], above: Iterable[Bar]) -> list[Bar]:
     return sorted(seen + above)
 
 
-def together(lanes: Iterable[list[Bar]], start: float, end: float) -> list[Bar]:
+def together(lanes: Iterable[list[Bar]], start: float, end: float, fenced: str = "fenced") -> list[Bar]:
     """One lane for many: when any of them was not as usual, and how many at once."""
     result = [Bar(start, end, "waiting")]
     apart = sorted(bar for lane in lanes for bar in lane if bar.look != "waiting")
@@ -308,7 +308,8 @@ def together(lanes: Iterable[list[Bar]], start: float, end: float) -> list[Bar]:
         merged = []
         for group in groups:
             most = max(sum(other.start <= bar.start < other.end for other in group) for bar in group)
-            merged.append(Bar(group[0].start, max(bar.end for bar in group), look, (f"{most} {look}", f"{most}")))
+            state = fenced if look == "fenced" else look
+            merged.append(Bar(group[0].start, max(bar.end for bar in group), look, (f"{most} {state}", f"{most}")))
         result = covered(result, merged)
     return result
 
