@@ -71,6 +71,7 @@ class Run {
   [[nodiscard]] RunResult result() const;
 
   [[nodiscard]] const cluster::ControlPlane& plane() const { return *plane_; }
+  [[nodiscard]] const measure::Recorder& recorder() const { return recorder_; }
   /// The observations of the last step.
   [[nodiscard]] const std::vector<cluster::Observation>& observations() const { return observations_; }
   /// The faults carried out so far, with what was settled by role and chance written out; those that struck nobody

@@ -84,7 +84,7 @@ def test_the_report_of_a_sweep_embeds_the_first_failing_run(command: Path, path:
     data = page_data(kraftsim.sweep(path, "1-4", grid={FETCH_TIMEOUT: [1000, 3200]}).to_html())
     assert data == page_data(page.read_text())
     assert data["examples"][-1]["result"]["runs"][0]["verdict"] == "violated"
-    assert [example["why"] for example in data["examples"]].count("the first that did not hold") == 1
+    assert [example["why"] for example in data["examples"]].count("first run that did not pass") == 1
 
 
 @pytest.mark.parametrize("number", [1, 2, 3])

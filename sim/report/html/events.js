@@ -122,10 +122,10 @@ class EventLayer {
       select.addEventListener("change", () => this.filter());
       return select;
     };
-    this.node = choice("every node", events.nodes);
-    this.kind = choice("every kind", [...new Set(events.forms.map(({kind}) => kind))].sort());
+    this.node = choice("All nodes", events.nodes);
+    this.kind = choice("All event types", [...new Set(events.forms.map(({kind}) => kind))].sort());
     this.words = element("input", {type: "search", placeholder: "Fetch, Vote, lost …",
-                                   ariaLabel: "Find an event that says"});
+                                   ariaLabel: "Search events"});
     this.words.addEventListener("keydown", (event) => {
       if (event.key === "Enter") this.find(event.shiftKey ? -1 : 1);
     });
@@ -136,7 +136,7 @@ class EventLayer {
     };
     this.element = element("div", {className: "events"}, element("div", {className: "finder"},
         element("span", {className: "faint"}, `${events.count.toLocaleString("en")} events` +
-            (this.waits.length ? "; a bar below a lane is a wait for the disk" : "")), this.node, this.kind,
+            (this.waits.length ? "; bars below a lane show disk waits" : "")), this.node, this.kind,
         this.words, button("Previous", () => this.find(-1)), button("Next", () => this.find(1))), this.chain);
   }
   filter() {
@@ -149,7 +149,7 @@ class EventLayer {
     const start = this.chosen >= 0 ? this.chosen : this.events.from(Math.max(0, view[0])) - (step > 0 ? 1 : 0);
     const found = this.events.find(this.words.value, start, step);
     if (found >= 0) return this.choose(found, true);
-    this.picture.said.textContent = step > 0 ? "No later event says that." : "No earlier event says that.";
+    this.picture.said.textContent = step > 0 ? "No later event matches." : "No earlier event matches.";
   }
 
   rows() {
@@ -269,9 +269,9 @@ class EventLayer {
       };
       const led = this.led(i), effects = events.effects(i), more = effects.length - 20;
       this.chain.replaceChildren(
-          element("p", {}, `What led to it, ${events.cause[led[0]] >= 0 ? "last of all" : "from the beginning"}`),
+          element("p", {}, events.cause[led[0]] >= 0 ? `Causal chain (last ${led.length} events)` : "Causal chain"),
           element("ol", {className: "story"}, ...led.map(item)),
-          element("p", {}, effects.length ? "What it led to" : "It led to nothing."),
+          element("p", {}, effects.length ? "Effects" : "This event has no effects."),
           element("ol", {className: "story"}, ...effects.slice(0, 20).map(item)),
           ...more > 0 ? [element("p", {className: "faint"}, `and ${more.toLocaleString("en")} more`)] : []);
       const current = this.chain.querySelector("[aria-current]");

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,8 +11,12 @@
 #include "core/base/check.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/html/series.hpp"
 #include "sim/report/sweep_notes.hpp"
+#include "sim/report/text/trade_offs.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/fields.hpp"
+#include "sim/scenario/versions.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
@@ -36,6 +41,80 @@ std::string compact(const Document& document) {
   return document.dump(-1, ' ', false, Document::error_handler_t::replace);
 }
 
+Document cluster_for_page(const scenario::Scenario& scenario, scenario::Coordination mode) {
+  const cluster::ClusterSpec& spec = scenario.spec(mode);
+  const auto stated = [&](const std::string& pointer, std::string_view fallback) {
+    const auto found = scenario.stated.find(pointer);
+    return found == scenario.stated.end() ? std::string(fallback) : found->second;
+  };
+  const auto& releases = scenario::kafka_versions();
+  const auto newest =
+      std::find_if(releases.rbegin(), releases.rend(), [&](std::string_view one) { return scenario::has(one, mode); });
+  const auto servers = std::ranges::count_if(spec.coordinators, [&](const cluster::NodeSpec& node) {
+    return mode == scenario::Coordination::kZookeeper || cluster::is_of_ensemble(node.id);
+  });
+  std::int64_t partitions = 0;
+  for (const cluster::TopicSpec& topics : spec.topics) partitions += std::int64_t{topics.count} * topics.partitions;
+  std::set<std::string> racks;
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (node.rack) racks.insert(*node.rack);
+    }
+  }
+  return {{"release", stated("/kafka", newest == releases.rend() ? "" : *newest)},
+          {"profile", stated("/profile", scenario::object_type("scenario").find("profile")->fallback)},
+          {"controllers", std::ssize(spec.coordinators) - servers},
+          {"zookeeper_servers", servers},
+          {"brokers", spec.brokers.size()},
+          {"combined", spec.combined},
+          {"partitions", partitions},
+          {"racks", racks}};
+}
+
+/// What the report shows of each run beyond its JSON result: [{"cluster", "series"}].
+Document details_for_page(const scenario::Scenario& scenario, const Document& result, bool with_series) {
+  const std::uint64_t seed = std::stoull(result.at("seed").get<std::string>());
+  Document details = Document::array();
+  for (const Document& run : result.at("runs")) {
+    const scenario::Coordination mode = scenario::choose(scenario, run.at("coordination").get<std::string>());
+    details.push_back({{"cluster", cluster_for_page(scenario, mode)},
+                       {"series", with_series ? time_series(scenario, seed, run) : Document()}});
+  }
+  return details;
+}
+
+/// comparison_json, with the words that the text report uses for the baseline and for settings that are not set.
+Document comparison_for_page(const std::vector<Summary>& sides, const Comparison& comparison) {
+  std::vector<std::string> titles;
+  titles.reserve(sides.size());
+  for (const Summary& summary : sides) titles.push_back(shown_title(*summary.side));
+  Document json = comparison_json(sides, comparison);
+  json["baseline"] = titles.front();
+  json["outcomes"][0]["design"] = titles.front();
+  json["to_be_weighed"] = to_be_weighed(sides, titles);
+  for (Document& difference : json["also_different"]) {
+    for (const char* side : {"baseline", "here"}) {
+      if (difference[side].get<std::string>() == scenario::kNotSet) difference[side] = "not set";
+    }
+  }
+  return json;
+}
+
+/// The two means behind each finding, over the seeds that were paired: [[baseline, variant]].
+Document compared_means(const std::vector<Summary>& sides, const Comparison& comparison) {
+  const auto mean = [](const std::vector<double>& values) {
+    if (values.empty()) return Document();
+    const double sum = std::accumulate(values.begin(), values.end(), 0.0);
+    return Document::parse(mean_data(sum / static_cast<double>(values.size())));
+  };
+  Document means = Document::array();
+  for (const Versus& versus : comparison.versus) {
+    const measure::Pairs pairs = pairs_of(sides.front(), sides[versus.side], *versus.metric);
+    means.push_back(Document::array({mean(pairs.baseline), mean(pairs.design)}));
+  }
+  return means;
+}
+
 /// A run that people want to see: its place on its side, and why.
 using Notable = std::pair<std::size_t, std::string>;
 
@@ -46,16 +125,16 @@ std::vector<Notable> notable(const std::vector<RunValues>& runs) {
   const auto longest = [&](std::size_t i) { return runs[i].of(outage).observed.value_or(measure::RunValue{}).mean; };
   std::ranges::stable_sort(order, {}, longest);
   if (order.empty()) return {};
-  std::vector<Notable> found{{order[(order.size() - 1) / 2], "in the middle"},
-                             {order.back(), "longest without a controller"}};
+  std::vector<Notable> found{{order[(order.size() - 1) / 2], "median run"},
+                             {order.back(), "longest controller outage"}};
   const auto failed = std::ranges::find_if(runs, [](const RunValues& run) { return run.failure.has_value(); });
   if (failed != runs.end()) {
-    found.emplace_back(static_cast<std::size_t>(failed - runs.begin()), "the first that did not hold");
+    found.emplace_back(static_cast<std::size_t>(failed - runs.begin()), "first run that did not pass");
   }
   return found;
 }
 
-Document side_for_page(const Summary& summary, const RunLookup& run_at, Document& examples) {
+Document side_for_page(const Summary& summary, const RunLookup& run_at, bool with_series, Document& examples) {
   const Side& side = *summary.side;
   Document seeds = Document::array(), broken = Document::object(), values = Document::object();
   Document open = Document::object();
@@ -74,13 +153,16 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, Document
     if (!std::ranges::all_of(means, &Document::is_null)) values[metric.name] = std::move(means);
     if (std::ranges::count(bounds, Document(true)) > 0) open[metric.name] = std::move(bounds);
   }
-  const std::string label = label_of(side);
+  const std::string label = shown_title(side) + label_of(side).substr(title_of(side).size());
   for (const auto& [place, why] : notable(summary.values)) {
+    const std::vector<RunResult> runs{run_at(summary, place)};
+    Document result = Document::parse(run_json(this_build(), *side.scenario, runs));
     examples.push_back({{"side", label},
                         {"seed", seeds[place]},
                         {"why", why},
                         {"duration_ns", side.scenario->duration.count()},
-                        {"result", Document::parse(run_json(this_build(), *side.scenario, {run_at(summary, place)}))}});
+                        {"details", details_for_page(*side.scenario, result, with_series && runs[0].began)},
+                        {"result", std::move(result)}});
   }
   return {{"label", label},
           {"command", fmt::format("kraftsim run {} --coordination {}{}", scenario::shell_word(side.scenario->path),
@@ -97,7 +179,9 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
                  const std::vector<std::string>& events) {
   const Document about{{"description", scenario.description},
                        {"command", command},
-                       {"duration_ns", scenario.duration.count()}};
+                       {"duration_ns", scenario.duration.count()},
+                       {"details", details_for_page(scenario, Document::parse(result), /*with_series=*/true)},
+                       {"metrics", metrics_for_page()}};
   std::string page(scenario::report_page());
   put(page, "about", compact(about));
   put(page, "result", result);
@@ -121,14 +205,19 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
                  const PageSource& source) {
   ENSURE(!sides.empty());
   Document examples = Document::array(), list = Document::array();
-  for (const Summary& side : sides) list.push_back(side_for_page(side, source.run_at, examples));
+  constexpr std::size_t kMostSidesWithSeries = 12;  // each embedded run is repeated for its series
+  const bool with_series = sides.size() <= kMostSidesWithSeries;
+  for (const Summary& side : sides) list.push_back(side_for_page(side, source.run_at, with_series, examples));
   for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   const Document about{{"name", scenario.name}, {"description", scenario.description}, {"command", command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
   many["notes"] = source.notes;
-  if (comparison != nullptr) many["comparison"] = comparison_json(sides, *comparison);
+  if (comparison != nullptr) {
+    many["comparison"] = comparison_for_page(sides, *comparison);
+    many["means"] = compared_means(sides, *comparison);
+  }
   std::string page(scenario::report_page());
   put(page, "about", compact(about));
   put(page, "many", compact(many));
@@ -139,7 +228,12 @@ Document metrics_for_page() {
   Document list = Document::array();
   for (const measure::Metric& metric : measure::metrics()) {
     if (!metric.alias_of.empty()) continue;
-    list.push_back({{"name", metric.name}, {"what", metric.what}, {"unit", line(metric.unit)}, {"per", metric.per}});
+    list.push_back({{"name", metric.name},
+                    {"label", words(metric)},
+                    {"what", metric.what},
+                    {"unit", line(metric.unit)},
+                    {"per", metric.per},
+                    {"more_is_better", metric.more_is_better}});
   }
   return list;
 }

@@ -16,7 +16,7 @@
 namespace kraftsim::report {
 
 /// `result`: from run_json. `command`: what makes the same runs again. `events`: those of each run, from packed_events;
-/// none: the page has the story and the tables alone.
+/// none: the page has the story and the tables alone. Each run is repeated for its charts (series.hpp).
 [[nodiscard]] std::string page(const scenario::Scenario& scenario, const std::string& result,
                                const std::string& command, const std::vector<std::string>& events = {});
 
@@ -36,7 +36,7 @@ struct PageSource {
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
                                const Comparison* comparison, const PageSource& source);
 
-/// [{"name", "what", "unit", "per"}], in the order of `list metrics`.
+/// [{"name", "label", "what", "unit", "per", "more_is_better"}], in the order of `list metrics`.
 [[nodiscard]] scenario::Document metrics_for_page();
 /// {metric: value}; of a metric with several samples their mean, null without any.
 [[nodiscard]] scenario::Document values_for_page(const scenario::RunResult& run);

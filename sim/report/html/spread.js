@@ -28,6 +28,7 @@ class Spread {
     this.sides = [];
     this.rows = [];
     this.chosen = null;
+    this.preferred = [];  // names of the metrics to open with
     this.select = element("select", {className: "metric"});
     this.select.addEventListener("change", () => {
       this.point(null);
@@ -37,9 +38,10 @@ class Spread {
     this.canvas.setAttribute("role", "img");
     this.said = element("p", {className: "said faint"});
     this.said.setAttribute("aria-live", "polite");
+    this.meaning = element("p", {className: "meaning faint"});
     this.found = element("div", {});
     this.element = element("div", {className: "spread"},
-        element("label", {className: "faint"}, "What is measured: ", this.select), this.canvas, this.said, this.found);
+        element("label", {className: "faint"}, "Metric ", this.select), this.meaning, this.canvas, this.said, this.found);
     this.canvas.addEventListener("pointermove", (event) => this.point(this.at(event)));
     this.canvas.addEventListener("pointerleave", () => this.point(null));
     this.canvas.addEventListener("click", (event) => {
@@ -65,8 +67,7 @@ class Spread {
     const names = this.metrics.map(({name}) => name).join();
     if (this.select.dataset.names !== names) {
       const before = this.select.value;
-      this.select.replaceChildren(...this.metrics.map(({name}) =>
-          element("option", {value: name}, name.replaceAll("_", " "))));
+      this.select.replaceChildren(...this.metrics.map((one) => element("option", {value: one.name}, labelOf(one))));
       this.select.dataset.names = names;
       this.select.value = this.metrics.some(({name}) => name === before) ? before : this.first();
     }
@@ -75,7 +76,8 @@ class Spread {
   first() {
     // An outage that had not ended comes first.
     const outages = ["controller", "writing", "reading", "partitions", "changes"].map((what) => `unavailable_${what}_longest`);
-    const liked = [...outages.filter((name) => this.sides.some(({open}) => open[name]?.includes(true))),
+    const liked = [...this.preferred,
+                   ...outages.filter((name) => this.sides.some(({open}) => open[name]?.includes(true))),
                    "unavailable_controller_longest", "controller_failover"];
     return liked.find((name) => this.metrics.some((one) => one.name === name)) ?? this.metrics[0]?.name;
   }
@@ -94,23 +96,20 @@ class Spread {
           .filter(({value}) => value !== null).sort((a, b) => a.value - b.value || a.open - b.open);
       return {side, dots, missing: side.seeds.length - dots.length, ...medianOfDots(dots)};
     });
-    const scale = devicePixelRatio || 1, width = this.width = this.canvas.clientWidth || 600;
+    const metric = this.metrics?.find((one) => one.name === name);
+    this.meaning.replaceChildren(...metric ? [element("code", {}, name), `: ${metric.what}`] : []);
+    const width = this.width = this.canvas.clientWidth || 600;
     const tall = this.sides.length > 6 ? 34 : 96, height = tall * this.rows.length + 22;
-    this.canvas.style.height = `${height}px`;
-    [this.canvas.width, this.canvas.height] = [width * scale, height * scale];
-    const pen = this.canvas.getContext("2d");
-    pen.scale(scale, scale);
-    pen.font = "12px system-ui, sans-serif";
-    pen.textBaseline = "middle";
+    const pen = penOf(this.canvas, width, height);
     const most = Math.max(...this.rows.map(({dots}) => dots.at(-1)?.value ?? 0));
     const runs = this.rows.reduce((sum, {dots}) => sum + dots.length, 0);
-    this.canvas.setAttribute("aria-label", `${runs} runs, a dot each, by ${name.replaceAll("_", " ")}. ` +
-        "Arrow keys go from run to run, Enter opens one.");
+    this.canvas.setAttribute("aria-label", `Distribution of ${metric ? labelOf(metric) : "the metric"} over ${runs} ` +
+        "runs. The arrow keys select a run and Enter opens it.");
     this.found.replaceChildren();
     if (most <= 0 && this.rows.every(({dots}) => dots.length === 0)) return;
     // What happens more than once in a run has one value for each: the mean.
-    const isOnce = this.metrics.find((one) => one.name === name)?.per === "run";
-    const medianWord = isOnce ? "median" : "median of the runs' means";
+    const isOnce = metric?.per === "run";
+    const medianWord = isOnce ? "median" : "median of run means";
     const BIN = 7, left = 8, x = (value) => left + value / (most || 1) * (width - 2 * left - BIN);
     const [found] = ticks(0, most || 1, width);
     for (const at of found) {
@@ -136,16 +135,20 @@ class Spread {
       const gap = row.step > 3 ? 1 : 0;
       for (const dot of row.dots) {
         const broken = dot.side.broken?.[dot.seed];
-        pen.fillStyle = ink[this.isChosen(dot) ? "--candidate" : broken ? "--ink" : "--active"];
+        pen.fillStyle = ink[this.isChosen(dot) ? "--ink" : broken ? "--bad" : "--active"];
         const tall = Math.max(row.step - gap, dot.place === 0 ? 2 : 0.5);  // one alone can be seen, too
-        pen.fillRect(dot.bin * BIN, base - dot.place * row.step - tall, BIN - 1, tall);
+        pen.beginPath();
+        pen.roundRect(dot.bin * BIN, base - dot.place * row.step - tall, BIN - 1, tall, broken || !gap ? 0 : BIN);
+        pen.fill();
       }
-      pen.fillStyle = ink["--ink"];
+      pen.fillStyle = ink["--rule"];
       pen.fillRect(0, base, width, 1);
+      pen.fillStyle = ink["--ink"];
       if (row.dots.length) pen.fillRect(x(row.median) - 1, base - tall + 20, 2, tall - 20);
-      const median = row.dots.length ? `${medianWord} ${this.text(row.median, row.isOpen)}` : "in no run";
+      const median = row.dots.length ? `${medianWord} ${this.text(row.median, row.isOpen)}` : "no samples";
       const bounds = row.dots.filter(({open}) => open).length;
-      pen.fillText(`${row.side.label}: ${median}${bounds ? `; only a lower bound in ${bounds} of ${row.dots.length} runs` : ""}`, 4, base - tall + 12);
+      const caveat = bounds ? `; lower bound in ${bounds} of ${row.dots.length} runs` : "";
+      pen.fillText(`${row.side.label}: ${median}${caveat}`, 4, base - tall + 12, width - 8);
     });
     const sure = ({low, high}) => low === null ? "–" : `${this.text(low)} to ${this.text(high)}`;
     const open = (dot) => {
@@ -154,7 +157,7 @@ class Spread {
       button.addEventListener("click", () => this.pick(dot.side, dot.seed));
       return button;
     };
-    this.found.append(tableOf(["runs", "median", "95 % interval", "in the middle", "greatest", "did not happen"],
+    this.found.append(tableOf(["Runs", "Median", "95 % CI", "Median run", "Maximum", "No sample"],
         this.rows.map((row) => {
           const {dots, side, missing} = row, middle = dots[(dots.length - 1) >> 1];
           const told = middle ? [this.text(row.median, row.isOpen), sure(row), open(middle), open(dots.at(-1))]

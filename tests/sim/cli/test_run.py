@@ -90,10 +90,10 @@ def test_a_browser_shows_the_page(tmp_path, write):
                               capture_output=True, text=True, timeout=60).stdout
 
     both = shown(BOTH)
-    assert "<h2>KRaft</h2>" in both and "<h2>ZooKeeper</h2>" in both and '"verdict">' not in both
-    assert both.count("<li>") >= 2 and re.search(r'id="shown"[^>]*>[\d.]+ s to [\d.]+ s<', both)
+    assert "<h2>KRaft</h2>" in both and "<h2>ZooKeeper</h2>" in both and both.count('data-verdict="held"') == 2
+    assert both.count("<li data-kind=") >= 2 and re.search(r'id="shown"[^>]*>[\d.]+ s to [\d.]+ s<', both)
     missed = shown(write(FAILING))
-    assert '"verdict">Expectation missed</span>: unavailable_controller' in missed
+    assert 'data-verdict="violated"' in missed and 'data-failure="Expectation"' in missed
 
 
 def test_commands_that_are_printed_can_be_pasted(write):

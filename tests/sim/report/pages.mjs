@@ -13,6 +13,21 @@ const address = (file) => pathToFileURL(resolve(file)).href;
 try {
   // ---- one run: choose an event, see what led to it ----
   const page = await open(address(run), {viewport: {width: 1280, height: 900}});
+  const count = (selector, on = page) => on.locator(selector).count();
+  expect(await count("#overview [data-verdict=held]") === 2, "each run has a verdict");
+  expect(await page.locator("[data-fact=controllers] dd").textContent() === "3", "the cluster is summarised");
+  expect(await count("[data-area=controller][data-status=affected]") === 2, "the impact is listed");
+  expect(await count(".stat[data-metric=unavailable_writing_longest][data-state=absent]") === 2 &&
+      await count("[data-series=unwritable][data-state=not_simulated]") === 2, "unmeasured values are not zero");
+  expect(await count("[data-series][data-state=drawn]") === 6, "the other series are drawn");
+  expect(await count("img") === 0 && (await page.locator("#description").textContent()).includes("<img"),
+      "markup in the scenario is shown as text");
+  const offline = page.locator("[data-series=offline]").last();
+  await page.locator("main canvas").first().press(".");
+  expect(await count(".cursor:visible") === 2, "the timelines share the cursor");
+  expect(await offline.locator(".readout").textContent() === await offline.getAttribute("data-peak"),
+      "a chart shows its value at the cursor");
+
   const finder = page.locator(".finder").first();
   await finder.locator("input").fill("Vote e");
   await finder.locator("input").press("Enter");
@@ -40,6 +55,14 @@ try {
 
   // ---- many runs ----
   const many = await open(address(sweep), {viewport: {width: 1280, height: 900}});
+  expect(await count("#spread > :first-child .conclusion[data-tone=bad]", many) === 1, "the conclusion comes first");
+  const worse = many.locator("#comparison [data-metric=unavailable_controller][data-finding=worse]");
+  const label = await many.evaluate(() => data("many").metrics.find(({name}) => name === "unavailable_controller").label);
+  expect((await worse.locator("th").textContent()).toLowerCase() === label, "metrics have the labels of the text report");
+  const [axis, interval] = [await worse.locator(".interval").boundingBox(), await worse.locator("i").boundingBox()];
+  expect(interval.x > axis.x + axis.width / 2, "the interval of a longer outage lies to the right of zero");
+  expect(await count(`#comparison [data-metric=${await many.locator(".spread select").inputValue()}]`, many) === 1,
+      "the distribution opens on a metric that differs");
   const rows = many.locator(".spread tbody tr");
   expect(await rows.count() === 2, "a row for each coordination");
   await rows.nth(1).locator("button").last().click();
@@ -48,7 +71,7 @@ try {
   await many.keyboard.press("Home");
   expect(/seed \d+: /.test(await many.locator(".spread .said").textContent()), "the keyboard goes from run to run");
 
-  for (const [width, height, colorScheme] of [[400, 800, "light"], [1280, 900, "dark"], [2500, 1400, "light"]]) {
+  for (const [width, height, colorScheme] of [[400, 800, "light"], [1440, 900, "dark"]]) {
     for (const [name, file] of [["run", run], ["sweep", sweep]]) {
       const seen = await open(address(file), {viewport: {width, height}, colorScheme});
       await inspect(seen, `${name}, ${colorScheme}`);

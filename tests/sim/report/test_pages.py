@@ -2,6 +2,7 @@
 drives one)."""
 from __future__ import annotations
 
+import csv
 import json
 import os
 import re
@@ -60,6 +61,33 @@ def test_a_page_has_every_event_as_the_trace_has_it(tmp_path, coordination):
         assert did == "; ".join(notes.get(i, []))
 
 
+def area(points: list[list[int]], end: int) -> int:
+    """The integral of a step function."""
+    return sum(value * (until - at) for (at, value), (until, _) in zip(points, [*points[1:], [end, 0]], strict=True))
+
+
+@pytest.mark.parametrize("options", [("--coordination", "kraft", "--shuffle-ties"), ("--coordination", "zookeeper")])
+def test_the_series_agree_with_the_metrics_of_the_run(tmp_path, options):
+    page = tmp_path / "run.html"
+    table = kraftsim("run", "clients_broker_paused", *options, "--set", "/duration=21s", "--html", page,
+                     "--table", "jmx", "--format", "csv")
+    [run], [details] = held(page, "result")["runs"], held(page, "about")["details"]
+    assert (details["cluster"]["brokers"], details["cluster"]["partitions"]) == (5, 300)
+    series = details["series"]
+    offline = series["offline"]["points"]
+    assert area(offline, run["ended_ns"]) == run["unavailable_ns"]["partitions"] > 0
+    assert max(count for _, count in offline) == run["partitions_unserved_most"]
+    commits = series["commit_latency"]["points"]
+    assert sum(point[3] for point in commits) == run["commit_latency_ns"]["count"]
+    assert max((point[2] for point in commits), default=None) == run["commit_latency_ns"]["max"]
+    # The broker is still paused at the end, and several groups of producers wait for the same partitions.
+    assert 0 < series["unwritable"]["points"][-1][1] <= series["unwritable"]["of"] == 24
+    reported = sum(int(row["value"]) for row in csv.DictReader(table.stdout.splitlines())
+                   if row["metric"].endswith("=UnderReplicatedPartitions") and int(row["at_ns"]) == 20 * 10**9
+                   and row["node"] != "broker 1")
+    assert series["under_replicated"]["points"][-1][1] == reported
+
+
 def test_many_runs_are_a_page(tmp_path):
     swept, compared = tmp_path / "sweep.html", tmp_path / "compared.html"
     grid = "/cluster/controllers/config/controller.quorum.fetch.timeout.ms=1000,2000"
@@ -74,6 +102,11 @@ def test_many_runs_are_a_page(tmp_path):
     many = held(compared, "many")
     assert [side["label"] for side in many["sides"]] == ["KRaft", "ZooKeeper"]
     assert {found["design"] for found in many["comparison"]["findings"]} == {"ZooKeeper"}
+    for found, (baseline, variant) in zip(many["comparison"]["findings"], many["means"], strict=True):
+        assert variant - baseline == pytest.approx(found["mean"], abs=2)
+    for example in many["examples"]:
+        series = example["details"][0]["series"]
+        assert series["offline"] is not None and series["unwritable"] is None  # the scenario has no producers
     for example in many["examples"]:  # what the page says of another run, and what it holds, are the same
         side = next(side for side in many["sides"] if side["label"] == example["side"])
         again = kraftsim(*shlex.split(side["command"])[1:], "--seed", example["seed"], "--format", "json")
@@ -109,7 +142,8 @@ def test_pages_in_a_browser(tmp_path, browser):
     if path is None or not (ROOT / "build/web-tools/node_modules").exists():
         pytest.skip(f"there is no {browser}, or what drives it is missing: run tools/web --test")
     run, sweep = tmp_path / "run.html", tmp_path / "sweep.html"
-    kraftsim("run", "scenarios/demo.json", "--html", run, "--events")
+    markup = "</script><img src=x>"
+    kraftsim("run", "scenarios/demo.json", "--html", run, "--events", "--set", f"/description={json.dumps(markup)}")
     kraftsim("compare", "scenarios/demo.json", "--seeds", "1-12", "--html", sweep)
     test = subprocess.run(["node", "tests/sim/report/pages.mjs", run, sweep, path, ROOT / f"build/web-pictures/{browser}"],
                           cwd=ROOT, capture_output=True, text=True, timeout=600)

@@ -1,0 +1,128 @@
+"use strict";
+// The top of a comparison's report: a conclusion for each variant, then each difference with its confidence interval.
+// The data is the "comparison" of `kraftsim compare --format json`.
+
+const FINDINGS = {
+  better: {tone: "ok", sign: "✓", text: "Better"},
+  worse: {tone: "bad", sign: "✕", text: "Worse"},
+  alike: {tone: "neutral", sign: "=", text: "Equivalent"},
+  open: {tone: "warn", sign: "?", text: "Inconclusive"},
+};
+
+const hasBounds = (row) => row.baseline_open + row.design_open > 0;
+const signed = (value, unit) => (value > 0 ? "+" : "") + amount(value, unit);
+
+function differenceOf(row) {
+  if (row.baseline_open && row.design_open) return "unknown: both are lower bounds";
+  if (row.mean === null) return "too few samples";
+  return (row.design_open ? "at least " : row.baseline_open ? "at most " : "") + signed(row.mean, row.metric.unit);
+}
+
+/// The tone and the sentence that sum up the findings of one variant.
+function headlineOf(design, baseline, rows) {
+  const so = (finding) => rows.filter((row) => row.finding === finding).length;
+  const on = (finding) => `on ${so(finding)} of ${counted(rows.length, "metric")}`;
+  if (rows.length === 0) return ["neutral", `${design} and ${baseline} have no metric that can be compared`];
+  if (so("better") && so("worse")) {
+    return ["warn", `${design} is better than ${baseline} ${on("better")} and worse on ${so("worse")}`];
+  }
+  if (so("better")) return ["ok", `${design} is better than ${baseline} ${on("better")}`];
+  if (so("worse")) return ["bad", `${design} is worse than ${baseline} ${on("worse")}`];
+  const isSame = rows.every((row) => row.low === 0 && row.high === 0 && !hasBounds(row));
+  if (isSame && so("open")) return ["warn", `${design} matches ${baseline} in every run, but there are too few runs`];
+  if (so("open")) return ["warn", `The comparison of ${design} with ${baseline} is inconclusive ${on("open")}`];
+  return ["neutral", `${design} is equivalent to ${baseline} on the compared metrics`];
+}
+
+function conclusionOf(design, rows, {baseline, matters, limits}, runs) {
+  const [tone, headline] = headlineOf(design, baseline, rows), margin = `${count(100 * matters)}\u00a0%`;
+  const item = (look, text, data) => element("li", {data}, badgeOf(look), element("span", {}, text));
+  const items = Object.entries(FINDINGS).flatMap(([finding, look]) => {
+    const found = rows.filter((row) => row.finding === finding);
+    const list = found.map((row) => `${labelOf(row.metric)} (${differenceOf(row)})`).join(", ");
+    return found.length ? [item(look, finding === "alike" ? `Within ${margin}: ${list}` : list, {finding})] : [];
+  });
+  for (const {limit, kept} of limits.filter((one) => one.design === design)) {
+    const verdict = kept === null ? "inconclusive" : kept ? "held" : "violated";
+    items.push(item(kept === false ? {...VERDICTS.violated, text: "Exceeded"} : VERDICTS[verdict],
+        `Limit ${limit}`, {limit: verdict}));
+  }
+  const seeds = Math.max(0, ...rows.filter((row) => row.finding === "open" && row.pairs > 0 && !hasBounds(row))
+      .map((row) => Math.ceil(row.pairs_wanted * runs / row.pairs)));
+  return element("section", {className: "conclusion card", data: {tone, variant: design}},
+      element("h2", {}, headline), element("ul", {}, ...items),
+      seeds > runs ? element("p", {className: "faint"},
+          `Detecting a difference of ${margin} requires about ${count(seeds)} seeds.`) : null);
+}
+
+/// The difference on an axis from -reach to +reach. With lower bounds there is an arrow instead of an interval.
+function intervalOf(row, reach) {
+  if (row.mean === null) return "–";
+  const place = (value) => 50 + 46 * value / (reach || 1);
+  const [from, to] = row.design_open ? [place(row.mean), 100] : row.baseline_open ? [0, place(row.mean)]
+      : [place(row.low), place(row.high)];
+  const text = hasBounds(row) ? "no interval: lower bounds"
+      : `${signed(row.low, row.metric.unit)} to ${signed(row.high, row.metric.unit)}`;
+  const open = row.design_open ? "right" : row.baseline_open ? "left" : undefined;
+  return element("div", {}, element("div", {className: "interval", "aria-hidden": "true", data: {open}},
+      element("span", {style: `left: ${Math.min(50, place(row.mean))}%; width: ${Math.abs(place(row.mean) - 50)}%`}),
+      element("i", {style: `left: ${from}%; width: ${to - from}%`})),
+      element("small", {className: "faint"}, text));
+}
+
+function findingsOf(rows, {baseline, looks}) {
+  const columns = ["Finding", "Baseline mean", "Variant mean", "Difference", "95 % confidence interval", "Wins"];
+  const hasVariants = new Set(rows.map(({design}) => design)).size > 1;
+  const body = rows.map((row) => {
+    const {metric, design, finding, means} = row;
+    const reach = Math.max(...rows.filter((other) => other.metric === metric)
+        .flatMap(({low, mean, high}) => [low, mean, high].map((value) => Math.abs(value ?? 0))));
+    const mean = (value, isOpen) => value === null ? "–" : (isOpen ? "at least " : "") + amount(value, metric.unit);
+    const cells = [badgeOf(FINDINGS[finding]), mean(means[0], row.baseline_open), mean(means[1], row.design_open),
+                   differenceOf(row), intervalOf(row, reach),
+                   row.wins === null ? "–" : `${Math.round(100 * row.wins)} %`];
+    return element("tr", {data: {metric: metric.name, finding, tone: FINDINGS[finding].tone}},
+        element("th", {scope: "row", title: `${metric.name}: ${metric.what}`}, labelOf(metric),
+            hasVariants ? element("small", {className: "faint"}, design) : null),
+        ...cells.map((cell, i) => element("td", {data: {label: columns[i]}}, cell)));
+  });
+  const method = [
+    "Differences are variant minus baseline, paired by seed. Bars show the mean difference from zero and whiskers",
+    "its confidence interval; each metric has its own scale.",
+    "Wins is the fraction of seeds in which the variant did better; ties count half.",
+    rows.some(({metric}) => metric.per === "failover") ? "Only failovers caused by a fault are compared." : "",
+    rows.length > 1 ? "Findings are corrected for multiple comparisons (Holm, 5 % family-wise error rate)." : "",
+    looks.length > 1 ? `The intervals account for ${looks.length} interim analyses (Lan and DeMets).` : "",
+  ];
+  const head = element("tr", {}, ...["Metric", ...columns].map((name) => element("th", {scope: "col"}, name)));
+  return element("section", {className: "card", id: "comparison"},
+      element("h2", {className: "card-title"},
+          "Differences from the baseline" + (baseline === "baseline" ? "" : ` (${baseline})`)),
+      element("table", {className: "findings"}, element("thead", {}, head), element("tbody", {}, ...body)),
+      element("p", {className: "method faint"}, keepUnits(method.join(" "))));
+}
+
+/// Trade-offs and other differences between the configurations that the findings do not show.
+function contextOf({baseline, to_be_weighed, outcomes, also_different}) {
+  const designs = [...new Set(also_different.map(({design}) => design))];
+  return [
+    ...to_be_weighed.map((text) => noteOf("warn", "Trade-off", text)),
+    ...outcomes.filter(({none, unfinished}) => none + unfinished > 0).map(({design, failover, none, unfinished}) =>
+        noteOf("neutral", design, `failover in ${failover + unfinished} of ${failover + none + unfinished} runs` +
+            (unfinished ? `; ${unfinished} had not completed, so failover times are lower bounds.` : "."))),
+    ...designs.map((design) => noteOf("neutral", `Other differences, ${design} vs ${baseline}`,
+        also_different.filter((one) => one.design === design)
+            .map(({what, baseline: there, here}) => `${what}: ${here} vs ${there}`).join("; ") + ".")),
+  ];
+}
+
+/// `notes`: elements with the caveats of the runs, which belong next to the conclusion.
+function comparisonOf({comparison, means, metrics, sides}, notes) {
+  const rows = comparison.findings.map((row, i) =>
+      ({...row, metric: metrics.find(({name}) => name === row.metric), means: means[i]}));
+  const conclusions = comparison.outcomes.slice(1).map(({design}) =>
+      conclusionOf(design, rows.filter((row) => row.design === design), comparison, sides[0].seeds.length));
+  return [element("div", {className: "conclusions"}, ...conclusions),
+          ...caveatsOf([...notes, ...contextOf(comparison)]),
+          ...rows.length ? [findingsOf(rows, comparison)] : []];
+}

@@ -1,0 +1,122 @@
+"use strict";
+// The top of a run's report: verdict, cluster summary, key figures, impact and caveats.
+
+const VERDICTS = {
+  held: {tone: "ok", sign: "✓", text: "Passed"},
+  violated: {tone: "bad", sign: "✕", text: "Violated"},
+  inconclusive: {tone: "warn", sign: "?", text: "Inconclusive"},
+};
+const IMPACTS = {
+  ok: {tone: "ok", sign: "✓", text: "OK"},
+  affected: {tone: "warn", sign: "!", text: "Affected"},
+  not_simulated: {tone: "neutral", sign: "–", text: "Not measured"},  // also if the run ended too early to tell
+};
+
+const titleOf = (run) => run.title ?? SPELLED[run.coordination];
+const statusOf = (run, area) => run.impact?.find((row) => row.area === area)?.status;
+const isMeasured = (run, area) => statusOf(run, area) !== "not_simulated";
+/// The impact on metadata operations also covers commit latency, so it can be "affected" without any operation.
+const hasOperations = ({operations, unavailable_ns: total}) =>
+    operations.ok + operations.failed + operations.latency_ns.count + total.changes > 0;
+
+/// Why the run did not pass, as a list of at most one note.
+function failureOf(run) {
+  if (run.verdict === "held") return [];
+  const title = run.verdict === "inconclusive" ? "Inconclusive"
+      : run.invariant === "Expectation" ? "Expectation not met" : `Invariant ${run.invariant} violated`;
+  return [noteOf(VERDICTS[run.verdict].tone, title, run.detail ?? "", {failure: run.invariant ?? run.verdict})];
+}
+
+function gapsOf(run) {
+  return (run.not_modelled ?? []).map(({mechanism, text}) => noteOf("warn", "Not modelled", text, {gap: mechanism}));
+}
+
+function lowerBoundsOf(run, metrics) {
+  const open = metrics.filter(({name}) => name in run.lower_bounds);
+  if (open.length === 0) return [];
+  const bounds = open.filter(({name}) => run.lower_bounds[name] > 0)
+      .map((metric) => `${labelOf(metric)}: at least ${amount(run.lower_bounds[metric.name], metric.unit)}.`);
+  const zeros = open.length - bounds.length;
+  if (zeros > 0) bounds.push(`Unknown (zero so far): ${counted(zeros, "metric")}.`);
+  return [noteOf("warn", "Lower bounds", `some values were not final when the run ended. ${bounds.join(" ")}`,
+      {lowerBounds: open.length})];
+}
+
+function factsOf(run, cluster, seed) {
+  const facts = [
+    ["mode", "Metadata mode", SPELLED[run.coordination] + (cluster.combined ? " (combined)" : "")],
+    ["release", "Kafka", cluster.release],
+    ["controllers", "Controllers", cluster.controllers],
+    ["zookeeper_servers", "ZooKeeper servers", cluster.zookeeper_servers],
+    ["brokers", "Brokers", count(cluster.brokers)],
+    ["racks", "Racks", cluster.racks.length > 4 ? cluster.racks.length : cluster.racks.join(", ")],
+    ["partitions", "Initial partitions", count(cluster.partitions)],
+    ["profile", "Profile", cluster.profile],
+    ["seed", "Seed", seed],
+    ["duration", "Duration", amount(Math.max(0, run.ended_ns))],
+  ];
+  return element("dl", {className: "facts"}, ...facts.filter(([, , value]) => value).map(([fact, label, value]) =>
+      element("div", {data: {fact}}, element("dt", {}, label), element("dd", {}, String(value)))));
+}
+
+function figuresOf(run, metrics) {
+  const label = (name) => labelOf(metrics.find((metric) => metric.name === name));
+  const absent = (metric, text) => statOf(label(metric), text, "", {metric, state: "absent"});
+  const outage = (metric, area, ns, hint) => {
+    const bound = run.lower_bounds[metric];
+    if (bound === 0) return absent(metric, "unknown");
+    if (bound) {
+      return statOf(label(metric), `≥\u00a0${amount(bound)}`, "lower bound",
+          {metric, tone: "bad", state: "lower_bound"});
+    }
+    if (!isMeasured(run, area)) return absent(metric, "not measured");
+    const tone = ns > 0 && statusOf(run, area) === "affected" ? "warn" : undefined;
+    return statOf(label(metric), amount(ns), ns > 0 ? hint : "no outage", {metric, tone});
+  };
+  const latency = (metric, {count: samples, p50, p99}, more = "") => samples === 0 ? absent(metric, "no samples")
+      : statOf(label(metric), amount(p50), `median; p99 ${amount(p99)}${more}`, {metric});
+  const {unavailable_ns: total, operations} = run;
+  const writing = run.timeline.unavailable.filter(({what}) => what === "writing");
+  return element("dl", {className: "stats"},
+      outage("unavailable_controller", "controller", total.controller, `longest ${amount(total.controller_longest)}`),
+      !hasOperations(run) ? absent("unavailable_changes", "not measured") :
+      outage("unavailable_changes", "metadata_operations", total.changes, `longest ${amount(total.changes_longest)}`),
+      outage("unavailable_partitions_longest", "partitions", total.partitions_longest,
+          `peak ${count(run.partitions_unserved_most)} offline`),
+      outage("unavailable_writing_longest", "producers", writing.reduce((ns, row) => Math.max(ns, row.longest_ns), 0),
+          "of a single partition"),
+      latency("commit_latency", run.commit_latency_ns),
+      latency("operation_latency", operations.latency_ns,
+          "operation_latency" in run.lower_bounds ? "; includes lower bounds" : ""));
+}
+
+function statusRowOf(data, label, look, text) {
+  return element("tr", {data}, element("th", {scope: "row"}, label), element("td", {}, badgeOf(look)),
+      element("td", {}, keepUnits(text)));
+}
+
+function impactOf(run) {
+  const rows = (run.impact ?? []).map(({area, label, status, text}) => {
+    const look = area === "data_loss" && status === "affected" ? {...IMPACTS.affected, tone: "bad"} : IMPACTS[status];
+    return statusRowOf({area, status}, label, look, text);
+  });
+  for (const {text, held, observed, observed_ns, lower_bound} of run.expect) {
+    const verdict = held === null ? "inconclusive" : held ? "held" : "violated";
+    const value = observed ?? (observed_ns === null ? null : (lower_bound ? "at least " : "") + amount(observed_ns));
+    rows.push(statusRowOf({expectation: verdict}, "Expectation", VERDICTS[verdict],
+        `${text} (${value === null ? "no samples" : `observed: ${value}`})`));
+  }
+  return element("table", {className: "impact", "aria-label": "Impact and expectations"},
+      element("tbody", {}, ...rows));
+}
+
+function overviewOf(run, cluster, seed, metrics) {
+  const verdict = VERDICTS[run.verdict];
+  return element("section", {className: "overview card", data: {verdict: run.verdict}},
+      element("div", {className: "overview-head", data: {tone: verdict.tone}},
+          element("div", {className: "headline"}, badgeOf(verdict), element("h2", {}, titleOf(run)),
+              run.verdict === "held" ? element("span", {className: "faint"}, "No invariant was violated.") : null),
+          factsOf(run, cluster, run.seed ?? seed)),
+      element("div", {className: "notes"}, ...failureOf(run), ...gapsOf(run), ...lowerBoundsOf(run, metrics)),
+      figuresOf(run, metrics), impactOf(run));
+}
