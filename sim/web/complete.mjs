@@ -86,7 +86,7 @@ export function complete(text, cursor, schema) {
     for (const value of one.enum ?? []) add(String(value), one.description, JSON.stringify(value));
     if (one.type === "boolean") for (const value of ["true", "false"]) add(value, one.description, value);
     if (one.default !== undefined) {
-      add(String(one.default), `The default. ${one.description ?? ""}`.trim(), JSON.stringify(one.default));
+      add(String(one.default), `Default value. ${one.description ?? ""}`.trim(), JSON.stringify(one.default));
     }
     if (one.type === "object" && from === to) add("{ }", one.description, "{}", 1);
   }

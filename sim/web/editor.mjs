@@ -10,7 +10,7 @@ export async function completeIn(text, list, says) {
   schema = await fetch("scenario.schema.json").then((file) => file.json());
   const tell = () => {
     const fits = complete(text.value, text.selectionStart, schema);
-    says.textContent = fits.length > 1 ? "What fits here (Ctrl and the space bar go there):" : fits[0]?.says ?? "";
+    says.textContent = fits.length > 1 ? "Completions (press Ctrl+Space to select one):" : fits[0]?.says ?? "";
     list.replaceChildren(...fits.slice(0, MOST).map((fit) => {
       const button = document.createElement("button");
       Object.assign(button, {type: "button", textContent: fit.name, title: fit.says});

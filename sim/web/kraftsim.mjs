@@ -29,7 +29,7 @@ export async function load(module) {
       view().setUint32(written, sum, true);
       return 0;
     },
-    proc_exit: (code) => { throw new Error(`kraftsim ended with ${code}: ${said}`); },
+    proc_exit: (code) => { throw new Error(`kraftsim exited with code ${code}: ${said}`); },
   };
   const imports = {};
   for (const {module: from, name} of WebAssembly.Module.imports(module)) {

@@ -14,7 +14,7 @@ namespace kraftsim::scenario {
 
 TextFile read_text_file(const std::filesystem::path& path, std::int64_t most, std::string_view kind) {
   static_cast<void>(path), static_cast<void>(most), static_cast<void>(kind);
-  return {.text = {}, .error = "a web page has no files", .is_there = false};
+  return {.text = {}, .error = "the playground cannot read files", .is_there = false};
 }
 
 std::vector<std::string> json_files(const std::filesystem::path& folder) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 #include <vector>
@@ -26,10 +28,13 @@ using scenario::Scenario;
 using scenario::Simulation;
 
 constexpr const char* kPath = "playground.json";
+constexpr const char* kSamplingPointer = "/jmx";
 
 std::string text_at(const Document& request, const char* key) {
   const auto found = request.find(key);
-  if (found == request.end() || !found->is_string()) throw std::invalid_argument(std::string(key) + " must be text");
+  if (found == request.end() || !found->is_string()) {
+    throw std::invalid_argument("expected a string for '" + std::string(key) + "'");
+  }
   return found->get<std::string>();
 }
 
@@ -38,7 +43,7 @@ std::uint64_t seed_of(const Document& request) {
   std::uint64_t seed = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seed);
   if (error != std::errc() || end != text.data() + text.size()) {
-    throw std::invalid_argument("the seed must be a whole number from 0 to 18446744073709551615");
+    throw std::invalid_argument("expected a seed from 0 to 18446744073709551615, got '" + text + "'");
   }
   return seed;
 }
@@ -76,7 +81,7 @@ Document list() {
 
 Document built_in(const std::string& name) {
   const scenario::BuiltIn* found = find(scenario::built_in_scenarios(), name);
-  if (found == nullptr) throw std::invalid_argument("there is no scenario '" + name + "'");
+  if (found == nullptr) throw std::invalid_argument("unknown scenario '" + name + "'");
   return {{"text", found->text}};
 }
 
@@ -102,7 +107,9 @@ Document measure(const std::string& text, std::uint64_t seed, const std::string&
   const Scenario scenario = scenario::read_text(text, kPath);
   const auto found = std::ranges::find(scenario.coordination, coordination,
                                        [](scenario::Coordination one) { return line(one); });
-  if (found == scenario.coordination.end()) throw std::invalid_argument("this scenario is not for " + coordination);
+  if (found == scenario.coordination.end()) {
+    throw std::invalid_argument("the scenario does not define the metadata mode '" + coordination + "'");
+  }
   const RunResult run = scenario::run(scenario, *found, seed, {});
   return {{"verdict", line(run.verdict)},
           {"invariant", run.invariant ? Document(*run.invariant) : Document()},
@@ -118,12 +125,56 @@ Document replay(const std::string& text) {
   return {{"change", report::digest_change_text(scenario, run)}};
 }
 
-std::string result(const Simulation& simulation, RunResult run) {
+Scenario scenario_of(const Simulation& simulation) {
   const Simulation::Source& source = simulation.source();
-  const Scenario scenario = scenario::read_text(source.text, source.path, {.overrides = source.overrides, .only = {}});
+  return scenario::read_text(source.text, source.path, {.overrides = source.overrides, .only = {}});
+}
+
+/// Enables JMX sampling unless the scenario does so itself. Sampling does not affect the digest.
+std::vector<scenario::Override> sampling_for(const Scenario& scenario) {
+  using std::chrono::milliseconds;
+  constexpr std::int64_t kMostSamples = 240;
+  if (scenario.jmx > kraft::Duration::zero()) return {};
+  const auto interval = std::max(milliseconds(500), duration_cast<milliseconds>(scenario.duration / kMostSamples));
+  return {{kSamplingPointer, scenario::duration_value(interval)}};
+}
+
+/// {node: rack}, for the nodes that have one.
+Document racks_of(const cluster::ClusterSpec& spec) {
+  Document racks = Document::object();
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (node.rack) racks[cluster::name(node.id, spec.coordination)] = *node.rack;
+    }
+  }
+  return racks;
+}
+
+/// UnderReplicatedPartitions in the latest JMX sample, summed over the brokers that were neither down nor paused.
+Document under_replicated(const RunResult& run, kraft::Duration interval) {
+  const auto& measures = run.measures;
+  // A sample has no rows if all nodes are down, in which case the last row is from an earlier sample.
+  if (measures.jmx.empty() || measures.jmx.back().at + interval < measures.end) return nullptr;
+  const kraft::Time at = measures.jmx.back().at;
+  std::optional<std::int64_t> sum;
+  for (auto sample = measures.jmx.rbegin(); sample != measures.jmx.rend() && sample->at == at; ++sample) {
+    if (kraftsim::measure::jmx_metrics()[sample->metric].short_name() != "UnderReplicatedPartitions") continue;
+    const bool is_stopped = std::ranges::any_of(measures.processes, [&](const auto& stop) {
+      return stop.node == sample->node && stop.from <= at && (!stop.to || at < *stop.to);
+    });
+    if (!is_stopped) sum = sum.value_or(0) + sample->value;
+  }
+  return sum ? Document{{"count", *sum}, {"at_ns", at.time_since_epoch().count()}} : Document();
+}
+
+Document result(const Simulation& simulation, RunResult run) {
+  const Scenario scenario = scenario_of(simulation);
+  Document replicas = under_replicated(run, scenario.jmx);
   std::vector<RunResult> runs;
   runs.push_back(std::move(run));
-  return report::run_json(report::this_build(), scenario, runs);
+  Document all = Document::parse(report::run_json(report::this_build(), scenario, runs));
+  all["under_replicated"] = std::move(replicas);
+  return all;
 }
 
 /// With everything that was put in, for this coordination alone, and with the run that it gives.
@@ -132,6 +183,7 @@ std::string written(const Simulation& simulation, const RunResult& run) {
   Document document = Document::parse(source.text);
   document.erase("$schema");  // its path led there from another folder
   for (const scenario::Override& set : source.overrides) {
+    if (set.pointer == kSamplingPointer) continue;
     document[Document::json_pointer(set.pointer)] = Document::parse(set.value);
   }
   document["coordination"] = Document::array({line(run.coordination)});
@@ -155,14 +207,17 @@ std::string Playground::answer(std::string_view request) {
       return measure(text_at(asked, "text"), seed_of(asked), text_at(asked, "coordination")).dump();
     }
     if (what == "start") {
-      Simulation started({text_at(asked, "text"), kPath, {}}, seed_of(asked), text_at(asked, "coordination"));
+      const std::string text = text_at(asked, "text");
+      const Scenario scenario = scenario::read_text(text, kPath);
+      Simulation started({text, kPath, sampling_for(scenario)}, seed_of(asked), text_at(asked, "coordination"));
       Document state = Document::parse(started.state());
+      state["racks"] = racks_of(scenario.spec(started.coordination()));
       runs_.emplace(++last_, std::move(started));
       state["run"] = last_;
       return state.dump();
     }
     const auto found = runs_.find(asked.value("run", std::int64_t{0}));
-    if (found == runs_.end()) throw std::invalid_argument("there is no such run");
+    if (found == runs_.end()) throw std::invalid_argument("unknown run");
     Simulation& simulation = found->second;
     if (what == "go") {
       simulation.run_until(asked.at("until_ns").get<std::int64_t>());
@@ -178,10 +233,10 @@ std::string Playground::answer(std::string_view request) {
       runs_.emplace(++last_, simulation);
       return Document{{"run", last_}}.dump();
     }
-    if (what == "result") return result(simulation, simulation.so_far());
+    if (what == "result") return result(simulation, simulation.so_far()).dump();
     if (what == "finish") {
       const RunResult run = simulation.finish();
-      Document all = Document::parse(result(simulation, run));
+      Document all = result(simulation, run);
       all["scenario"]["text"] = written(simulation, run);
       return all.dump();
     }
@@ -193,7 +248,7 @@ std::string Playground::answer(std::string_view request) {
       scenario::RunOptions options;
       options.trace = true;
       const RunResult again = scenario::run(scenario, ended.coordination, ended.seed, options);
-      Document all = Document::parse(result(copy, again));
+      Document all = result(copy, again);
       all["events"] = Document::parse(report::packed_events(again));
       return all.dump();
     }
@@ -201,7 +256,7 @@ std::string Playground::answer(std::string_view request) {
       runs_.erase(found);
       return "{}";
     }
-    throw std::invalid_argument("there is nothing called '" + what + "' to do");
+    throw std::invalid_argument("unknown request '" + what + "'");
   } catch (const scenario::ScenarioError& error) {
     return Document{{"error", error.what()}, {"problems", problems(error.diagnostics())}}.dump(
         -1, ' ', false, Document::error_handler_t::replace);

@@ -23,11 +23,13 @@ class Playground {
   ///   measure  text seed coordination  {"verdict", "invariant", "values": {metric: number or null}} of one whole run,
   ///                                    and "open": the metrics whose values are lower bounds
   ///   replay   text                    {"change"}: why its run no longer has the saved digest; empty if it has
-  ///   start    text seed coordination  {"run"}, a number that names it from now on, and its state, at time 0
+  ///   start    text seed coordination  {"run"}, a number that names it from now on, and its state, at time 0,
+  ///                                    with "racks": {node: rack} for the nodes that have one
   ///   go       run until_ns            its state
   ///   inject   run fault               its state and "did": what the fault did, which is one of a scenario's "faults"
   ///   fork     run                     {"run"}: a copy that goes on by itself
-  ///   result   run                     what came of it so far, as "whole" has it
+  ///   result   run                     what came of it so far, as "whole" has it, and "under_replicated":
+  ///                                    {"count", "at_ns"} from the latest JMX sample, or null if no broker reported
   ///   finish   run                     the same of its end; in "scenario" also "text", a file for `kraftsim replay`
   ///   events   run                     the same of its end, and in "events" every event (report::packed_events)
   ///   drop     run                     {}: it is forgotten

@@ -1,12 +1,16 @@
 // The playground's page. The viewer is that of reports (sim/report/html/page.html), whose `tell` and `show` are called here;
 // the simulator runs in a worker. What is done by hand is kept as a list of faults: going back in time is the same run
 // anew, up to that time, with those faults that had struck by then.
+import {seconds} from "./cluster_state.mjs";
+import {MODE_NAMES, keepScroll, showLegend, showNodes, showStatus} from "./dashboard.mjs";
 import {completeIn} from "./editor.mjs";
+import {partitionCounts} from "./partitions.mjs";
 
 const at = (id) => document.getElementById(id);
 const SECOND = 1e9;
 const TELL_EVERY_MS = 250;  // of real time, while it plays
 const BOTH = "both";        // beside each other, instead of a coordination
+const CUSTOM = "";          // in the scenario list: an edited or shared scenario
 
 // ---- the simulator ----
 
@@ -18,7 +22,8 @@ function simulator() {
     waiting.delete(id);
     if (error === undefined) resolve(answer); else reject(Object.assign(new Error(error), {problems}));
   });
-  worker.addEventListener("error", (event) => say(`The simulator could not be loaded: ${event.message ?? "see the console"}`));
+  worker.addEventListener("error", (event) =>
+      say(`The simulator could not be loaded: ${event.message ?? "see the browser console"}`, "error"));
   let asked = 0;
   return (request) => new Promise((resolve, reject) => {
     waiting.set(++asked, {resolve, reject});
@@ -32,7 +37,7 @@ let last = Promise.resolve();
 function then(act) {
   last = last.then(act).catch((error) => {
     playing = false;
-    say(error.message);
+    say(error.message, "error");
   });
   return last;
 }
@@ -41,15 +46,18 @@ function then(act) {
 
 let source = {text: "", seed: "1", coordinations: ["kraft"]};
 let duration = 60 * SECOND;
-let clusters = [];  // {coordination, run: its number in the simulator, state: as the simulator last told it}
+let clusters = [];  // {coordination, run: its number in the simulator, state, racks, result, partitions}
 let deeds = [];     // done by hand, in all clusters: {at_ns, fault}
 let left = null;    // the future that was left by going back: a result for each cluster
 let other = null;   // the same, once another one has begun: seen beside it
 let playing = false, plays = 0;
 
-const say = (text) => at("happened").textContent = text;
-const seconds = (ns) => `${(ns / SECOND).toFixed(1)} s`;
-const spelled = (coordination) => ({kraft: "KRaft", zookeeper: "ZooKeeper"})[coordination];
+/// Sets the status line. `kind` identifies the message for styles and tests.
+function say(text, kind = "info") {
+  at("happened").textContent = keepUnits(text);
+  at("happened").dataset.kind = kind;
+}
+const spelled = (coordination) => MODE_NAMES[coordination];
 const now = () => Math.max(...clusters.map(({state}) => state.time_ns));
 const isOver = () => clusters.every(({state}) => state.over);
 
@@ -67,7 +75,7 @@ async function inject(fault) {
     const who = clusters.length > 1 ? `${spelled(cluster.coordination)}: ` : "";
     try {
       cluster.state = await ask({do: "inject", run: cluster.run, fault});
-      told.push(who + (cluster.state.did || "it struck nobody"));
+      told.push(who + (cluster.state.did || "the fault matched no node"));
     } catch (wrong) {
       error = wrong;
     }
@@ -81,7 +89,7 @@ async function begin(next, until = 0, again = []) {
   for (const {run} of clusters.splice(0)) await ask({do: "drop", run});
   for (const coordination of source.coordinations) {
     const state = await ask({do: "start", text: source.text, seed: source.seed, coordination});
-    clusters.push({coordination, run: state.run, state});
+    clusters.push({coordination, run: state.run, state, racks: state.racks});
   }
   deeds = [];
   for (const deed of again.filter((one) => one.at_ns <= until)) {
@@ -96,9 +104,8 @@ async function strike(fault) {
   const at_ns = now(), did = await inject(fault);
   deeds.push({at_ns, fault});
   if (left) [other, left] = [left, null];
-  showNow();
-  say(`${seconds(at_ns)}: ${did}`);
   await tellRun();
+  say(`${seconds(at_ns)}: ${did}`, "fault");
 }
 
 async function goTo(ns) {
@@ -113,31 +120,45 @@ async function goTo(ns) {
       }
     }
     for (const one of left) {
-      const whose = left.length > 1 ? ` with ${spelled(one.coordination)}` : "";
-      one.title = `The other future${whose}, left at ${seconds(ns)}`;
+      const whose = left.length > 1 ? ` (${spelled(one.coordination)})` : "";
+      one.title = `Previous timeline${whose}, before rewinding to ${seconds(ns)}`;
     }
     if (deeds.some((deed) => deed.at_ns > ns)) [other, left] = [left, null];  // what was done then is undone
     await begin(source, ns, deeds);
-    say(`Back at ${seconds(ns)}. What you do now makes another future.`);
+    say(`Rewound to ${seconds(ns)}. Injecting a fault now starts a new timeline.`);
   }
   await tellRun();
 }
 
 // ---- what is seen ----
 
+/// The final result, with expectations evaluated. The run itself stays where it is.
+async function finishCopy(run) {
+  const copy = await ask({do: "fork", run});
+  const ended = await ask({do: "finish", run: copy.run});
+  await ask({do: "drop", run: copy.run});
+  return ended;
+}
+
 async function tellRun(anew = false) {
   const runs = [];
   let result;
-  for (const {run, state} of clusters) {
+  for (const cluster of clusters) {
+    const {run, state} = cluster, isComplete = state.time_ns >= duration && !state.over;
     result = await ask({do: "result", run});
+    cluster.partitions = await partitionCounts(ask, cluster, result);
+    if (isComplete) result = await finishCopy(run);
     const [one] = result.runs;
-    if (!state.over) Object.assign(one, {now_ns: state.time_ns, verdict: state.broken ? "violated" : "held"});
-    runs.push(one);
+    if (!state.over && !isComplete) {
+      Object.assign(one, {now_ns: state.time_ns, verdict: state.broken ? "violated" : "held"});
+    }
+    runs.push(cluster.result = one);
   }
-  const focus = focusIn(at("runs"));
+  const focus = focusIn(at("runs")), restoreScroll = keepScroll(at("runs"));
   document.documentElement.classList.remove("unready");
   tell({about: {duration_ns: duration}, result: {...result, runs: [...runs, ...other ?? []]}}, !anew);
-  if (anew) show(whole);
+  if (anew) show(whole); else restoreScroll();
+  document.title = `${result.scenario.name} – kraftsim playground`;
   focus();
   if (performance.getEntriesByName("first-run").length === 0) performance.mark("first-run");
   showNow();
@@ -145,7 +166,7 @@ async function tellRun(anew = false) {
 
 /// Of each cluster, to its end. Whoever goes on afterwards, back in time, has them no more: they would be others.
 async function tellEvents() {
-  await go(duration);
+  await goTo(duration);
   const runs = [];
   let result;
   for (const {run} of clusters) {
@@ -154,7 +175,7 @@ async function tellEvents() {
   }
   tell({about: {duration_ns: duration}, result: {...result, runs}}, true);
   showNow();
-  say("Come closer until messages are arrows. Click one to see what led to it, and what it led to.");
+  say("Zoom in until messages appear as arrows. Click one to see its causes and effects.");
 }
 
 /// What had the focus is made anew; its successor gets it.
@@ -164,49 +185,25 @@ function focusIn(place) {
   return () => { if (index >= 0) all()[index]?.focus({preventScroll: true}); };
 }
 
+let isScrubbing = false;  // the time slider is being dragged
+
 function showNow() {
+  if (clusters.length === 0) return;  // a run is being restarted
   const over = isOver() || now() >= duration;
   at("time").max = duration / SECOND;
-  at("time").value = now() / SECOND;
-  at("now").textContent = `${seconds(now())} of ${seconds(duration)}${isOver() ? ", over" : ""}`;
-  at("play").textContent = playing ? "Stop" : over ? "Play again" : "Play";
-  at("play").disabled = at("time").disabled = false;
-  showNodes();
+  if (!isScrubbing) at("time").value = now() / SECOND;
+  at("now").textContent = `${seconds(now())} / ${seconds(duration)}${isOver() ? " (ended)" : ""}`;
+  at("now").dataset.seconds = (now() / SECOND).toFixed(1);
+  at("play").textContent = playing ? "Pause" : over ? "Replay" : "Play";
+  at("play").dataset.playing = playing;
+  for (const id of ["play", "time", "rewind", "back", "forward"]) at(id).disabled = false;
+  showStatus(at("cluster-status"), clusters);
+  showCluster();
 }
 
-function describe(node) {
-  if (node.process !== "up") return node.process;
-  const parts = [];
-  if (node.role) parts.push(node.role.toLowerCase());
-  if (node.epoch !== null) parts.push(`epoch ${node.epoch}`);
-  if (node.fenced) parts.push("fenced");
-  return parts.join(", ") || "runs";
-}
-
-function showNodes() {
-  const all = clusters.flatMap((cluster) => Object.keys(cluster.state.nodes).map((name) => ({cluster, name})));
-  const place = at("nodes"), known = clusters.map(({run}) => run) + all.map(({name}) => name);
-  if (place.dataset.known !== known) {
-    place.dataset.known = known;
-    place.replaceChildren(...clusters.flatMap((cluster) => [
-      ...clusters.length > 1 ? [element("p", {className: "side-name"}, spelled(cluster.coordination))] : [],
-      element("div", {className: "nodes"}, ...all.filter((one) => one.cluster === cluster).map(({name}) => {
-        const button = element("button", {type: "button", draggable: true},
-            element("b", {}, name), element("span", {}));
-        button.addEventListener("click", () => then(() => clicked(cluster, name)));
-        button.addEventListener("dragstart", (event) => event.dataTransfer.setData("text/plain", target(name)));
-        return button;
-      }))]));
-    takeApart(null);
-  }
-  const buttons = place.querySelectorAll("button");
-  all.forEach(({cluster: {state}, name}, i) => {
-    const node = state.nodes[name], button = buttons[i], active = state.active_controller === name;
-    button.className = active ? "active" : node.process === "up" ? "" : "absent";
-    const text = (active ? "active controller, " : "") + describe(node) + (node.process === "down" ? "; click starts it" : "");
-    if (button.lastChild.textContent !== text) button.lastChild.textContent = text;
-    button.disabled = state.over;
-  });
+function showCluster() {
+  const onClick = (mode, name) => then(() => clicked(clusters.find(({coordination}) => coordination === mode), name));
+  if (showNodes(at("nodes"), clusters, {onClick, target, selected: apart})) takeApart(null);
 }
 
 /// "ZooKeeper server 3" is "zookeeper:3" in a scenario; with both clusters "coordinator:3", which each of them has.
@@ -217,12 +214,16 @@ function target(name) {
 
 function clicked({state}, name) {
   // Whoever is the active controller is so in another run, too, where it may have another number.
-  const node = state.active_controller === name ? "active_controller" : target(name), long = at("long").value;
+  const node = state.active_controller === name ? "active_controller" : target(name), long = faultDuration();
   if (state.nodes[name].process === "down") return strike({start: {node}});
   const deed = document.querySelector("[name=deed]:checked").value;
   if (deed === "apart") return takeApart(target(name));
-  return strike({[deed]: {crash: {node}, partition: {isolate: node, for: long}}[deed] ?? {node, for: long}});
+  const special = {crash: {node, restart_after: long}, partition: {isolate: node, for: long}};
+  return strike({[deed]: special[deed] ?? {node, for: long ?? `${Math.ceil(duration / SECOND)}s`}});
 }
+
+/// Undefined for "no end", which omits the key from the fault's JSON.
+const faultDuration = () => at("long").value || undefined;
 
 // ---- a cut between two groups: nodes are dragged to its other side ----
 
@@ -232,22 +233,23 @@ let apart = [];
 function takeApart(node) {
   apart = node === null ? [] : apart.includes(node) ? apart.filter((one) => one !== node) : [...apart, node];
   showApart();
+  showCluster();
 }
 function showApart() {
   const chips = apart.map((one) => {
-    const button = element("button", {type: "button", title: "Take it back"}, `${one.replace(":", " ")} ×`);
+    const button = element("button", {type: "button", title: "Remove from the selection"}, `${one.replace(":", " ")} ×`);
     button.addEventListener("click", () => takeApart(one));
     return button;
   });
-  const cut = element("button", {type: "button", className: "main"},
-      `Cut the network between them and the rest for ${at("long").value.replace("s", " s")}`);
+  const cut = element("button", {type: "button", className: "primary"},
+      `Partition from the rest${faultDuration() ? ` for ${at("long").selectedOptions[0].text}` : ""}`);
   cut.addEventListener("click", () => then(async () => {
     const groups = [apart, ["*"]];
     takeApart(null);
-    await strike({partition: {groups, for: at("long").value}});
+    await strike({partition: {groups, for: faultDuration()}});
   }));
-  at("apart").replaceChildren(...apart.length ? ["On the other side:", ...chips, cut]
-      : ["To cut the network in two, drag nodes here, or choose “takes it to the other side” and click them."]);
+  at("apart").replaceChildren(...apart.length ? [...chips, cut]
+      : ["To split the network, drag nodes here, or select Partition and click them."]);
 }
 at("apart").addEventListener("dragover", (event) => {
   event.preventDefault();
@@ -297,9 +299,11 @@ function setPlaying(on) {
 
 // ---- choosing and writing a scenario ----
 
+let builtIn = null;  // {name, text} of the built-in scenario that was loaded last
+
 async function choose(name) {
   const {text} = await ask({do: "scenario", name});
-  at("scenario").value = name;
+  builtIn = {name, text};
   await take(text, at("luck").value, at("coordination").value);
 }
 
@@ -310,19 +314,22 @@ async function take(text, seed, coordination) {
   const found = await check();
   if (!found.coordination) {
     at("writing").open = true;
-    return say("This scenario has mistakes; they are listed below it.");
+    return say("The scenario is invalid; the errors are listed below the editor.", "error");
   }
   const choices = found.coordination.length > 1 ? [...found.coordination, BOTH] : found.coordination;
   const on = choices.includes(coordination) ? coordination : choices[0];
   at("coordination").replaceChildren(...choices.map((one) =>
-      element("option", {value: one, selected: one === on}, spelled(one) ?? "both, beside each other")));
+      element("option", {value: one, selected: one === on}, spelled(one) ?? "Both")));
   at("luck").value = seed;
+  at("scenario").value = text === builtIn?.text ? builtIn.name : CUSTOM;
   at("about-it").textContent = JSON.parse(text).description ?? "";
   duration = found.duration_ns;
   left = other = null;
+  apart = [];
+  showApart();
   await begin({text, seed, coordinations: on === BOTH ? found.coordination : [on]});
-  say("");
   await tellRun(true);
+  say("Press Play, then click a node to inject a fault.", "ready");
 }
 
 async function check() {
@@ -331,6 +338,7 @@ async function check() {
     const hint = problem.suggestion ? ` Did you mean ${problem.suggestion}?` : "";
     const button = element("button", {type: "button"}, `${problem.warning ? "Warning, line" : "Line"} ${problem.line}: ` +
         `${problem.pointer ? `${problem.pointer}: ` : ""}${problem.message}.${hint}`);
+    button.dataset.line = problem.line;
     button.addEventListener("click", () => {
       const before = text.split("\n").slice(0, problem.line - 1).join("\n").length + (problem.line > 1 ? 1 : 0);
       at("text").focus();
@@ -347,8 +355,8 @@ let askCrowd = null, crowds = 0, metrics = [];
 const spread = new Spread((side, seed) => then(async () => {
   await take(side.text, seed, side.coordination);
   await goTo(duration);
-  at("runs").scrollIntoView({block: "start"});
-  say(`This is seed ${seed}, to its end. Move the time back to try otherwise.`);
+  scrollTo(0, 0);
+  say(`Showing seed ${seed} at the end of its run. Rewind to inject other faults.`, "seed");
 }));
 
 async function runMany(mine) {
@@ -376,7 +384,8 @@ async function runMany(mine) {
     if (mine !== crowds || performance.now() - shownAt < 100 && seed < most) continue;
     shownAt = performance.now();
     spread.tell(metrics, sides);
-    at("ran-many").textContent = `${seed} of ${most}`;
+    at("ran-many").textContent = `${seed} of ${most} seeds`;
+    at("ran-many").dataset.done = seed;
   }
 }
 
@@ -395,10 +404,9 @@ async function fromFragment(fragment) {
 }
 
 async function keep() {
-  const copy = await ask({do: "fork", run: clusters[0].run});
-  const ended = await ask({do: "finish", run: copy.run});
-  await ask({do: "drop", run: copy.run});
+  const ended = await finishCopy(clusters[0].run);
   const {text} = ended.scenario;
+  at("copied").textContent = "";
   at("file").value = text;
   at("digest").textContent = ended.runs[0].digest;
   URL.revokeObjectURL(at("save").href);
@@ -408,11 +416,11 @@ async function keep() {
 async function copy(text, what) {
   try {
     await navigator.clipboard.writeText(text);
-    say(`${what} is in the clipboard.`);
+    at("copied").textContent = `${what} was copied to the clipboard.`;
   } catch {
     at("file").value = text;
     at("file").select();
-    say(`${what} stands below, to be copied by hand: this page may not write to the clipboard.`);
+    at("copied").textContent = `${what} is selected below. Copy it manually: this page cannot write to the clipboard.`;
   }
 }
 
@@ -424,13 +432,13 @@ async function openScene(next) {
   scene = next;
   step = 0;
   at("scene").hidden = !scene;
-  at("scenes").hidden = at("about-it").hidden = Boolean(scene);
+  at("scene-list").hidden = at("about-it").hidden = Boolean(scene);
   stopAt = Infinity;
   if (!scene) return;
   at("question").textContent = scene.question;
   at("luck").value = scene.seed;
   const {text} = await ask({do: "scenario", name: scene.scenario});
-  at("scenario").value = scene.scenario;
+  builtIn = {name: scene.scenario, text};
   await take(text, scene.seed, scene.coordination);
   await tellStep();
 }
@@ -438,6 +446,7 @@ async function openScene(next) {
 async function tellStep() {
   const now = scene.steps[step];
   at("told").textContent = now.say;
+  at("scene-step").textContent = `Step ${step + 1} of ${scene.steps.length}`;
   at("next").hidden = step + 1 >= scene.steps.length;
   at(at("next").hidden ? "leave" : "next").focus({preventScroll: true});  // what had it may be hidden now
   if (now.fault) await strike(now.fault);
@@ -456,14 +465,41 @@ on("play", "click", () => {
   if (now() >= duration || isOver()) return then(() => goTo(0)).then(() => setPlaying(true));
   setPlaying(true);
 });
+/// `position`: returns the time to go to, once earlier requests have finished.
+function seek(position) {
+  setPlaying(false);
+  then(() => goTo(Math.min(Math.max(position(), 0), duration)));
+}
+on("time", "input", () => isScrubbing = true);
+for (const event of ["pointerup", "blur"]) on("time", event, () => isScrubbing = false);
 on("time", "change", () => {
   const ns = Math.round(Number(at("time").value) * SECOND);
-  setPlaying(false);
-  then(() => goTo(ns));
+  isScrubbing = false;
+  seek(() => ns);
 });
-on("scenario", "change", () => then(async () => {
+on("rewind", "click", () => seek(() => 0));
+on("back", "click", () => seek(() => now() - SECOND));
+on("forward", "click", () => seek(() => now() + SECOND));
+on("scenario", "change", () => {
+  const name = at("scenario").value;
+  then(async () => {
+    await openScene(null);
+    await choose(name);
+  });
+});
+for (const button of document.querySelectorAll("[data-opens]")) {
+  button.addEventListener("click", () => {
+    const panel = at(button.dataset.opens);
+    if (panel.open && panel.id === "share") then(keep);  // the run may have changed since it was opened
+    panel.open = true;
+    panel.scrollIntoView({block: "start"});
+    panel.querySelector("summary").focus({preventScroll: true});
+  });
+}
+on("apply", "click", () => then(async () => {
   await openScene(null);
-  await choose(at("scenario").value);
+  await take(at("text").value, at("luck").value.trim(), at("coordination").value);
+  if (source.text === at("text").value) scrollTo(0, 0);
 }));
 for (const id of ["coordination", "luck"]) {
   on(id, "change", () => then(() => take(at("text").value, at("luck").value.trim(), at("coordination").value)));
@@ -482,24 +518,24 @@ on("other", "submit", (event) => {
     try {
       fault = JSON.parse(at("fault").value);
     } catch (error) {
-      return say(`This is no JSON: ${error.message}`);
+      return say(`The fault is not valid JSON: ${error.message}`, "error");
     }
     return strike(fault);
   });
 });
 on("every-event", "click", () => {
   setPlaying(false);
-  say("The run is made once more, to note every event …");
+  say("Rerunning the scenario to record every event…");
   then(tellEvents);
 });
 on("kind", "change", () => at("fault").value = at("kind").value);
 on("run-many", "click", () => {
   const stop = at("run-many").textContent === "Stop";
-  at("run-many").textContent = stop ? "Run them" : "Stop";
+  at("run-many").textContent = stop ? "Run sweep" : "Stop";
   if (stop) return void ++crowds;
   const mine = ++crowds;
-  runMany(mine).catch((error) => say(error.message)).finally(() => {
-    if (mine === crowds) at("run-many").textContent = "Run them";
+  runMany(mine).catch((error) => at("ran-many").textContent = error.message).finally(() => {
+    if (mine === crowds) at("run-many").textContent = "Run sweep";
   });
 });
 on("share", "toggle", () => { if (at("share").open) then(keep); });
@@ -525,18 +561,22 @@ async function open() {
     const text = await fromFragment(shared);
     await take(text, JSON.parse(text).replay?.seed ?? "1", "kraft");
     const {change} = await ask({do: "replay", text});
-    return say(`This is the run that somebody shared with you. ${change && `Note: ${change}. `}Press play.`);
+    return say(`Loaded a shared run. ${change && `Note: ${change}. `}Press Play.`, change ? "shared-changed" : "shared");
   }
   await choose("demo");
 }
 
+at("timeline").querySelector(".card-title").after(document.querySelector(".tools"));
+at("timeline").append(at("runs"));
+showLegend(at("state-legend"));
+
 then(async () => {
   const [list, scenes] = await Promise.all([ask({do: "list"}), fetch("scenes.json").then((file) => file.json())]);
   ({metrics} = list);
-  at("scenario").replaceChildren(...list.scenarios.map((name) =>
-      element("option", {value: name}, name.replaceAll("_", " "))));
+  at("scenario").replaceChildren(element("option", {value: CUSTOM, disabled: true}, "(custom scenario)"),
+      ...list.scenarios.map((name) => element("option", {value: name}, name)));
   at("kind").replaceChildren(...list.faults.map(({name, example}) =>
-      element("option", {value: example}, name.replaceAll("_", " "))));
+      element("option", {value: example}, name)));
   at("fault").value = at("kind").value;
   at("scenes").replaceChildren(...scenes.map((one) => {
     const button = element("button", {type: "button"}, one.question);

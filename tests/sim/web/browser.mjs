@@ -11,7 +11,7 @@ const [site, kraftsim, browserPath, folder] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
 
 const TYPES = {".html": "text/html", ".mjs": "text/javascript", ".js": "text/javascript", ".json": "application/json",
-               ".wasm": "application/wasm"};
+               ".css": "text/css", ".wasm": "application/wasm"};
 const server = createServer((request, response) => {
   const path = join(site, normalize(new URL(request.url, "http://x").pathname).replace(/\/$/, "/index.html"));
   if (!existsSync(path)) return response.writeHead(404).end();
@@ -21,165 +21,229 @@ await new Promise((ready) => server.listen(0, "127.0.0.1", ready));
 const address = `http://127.0.0.1:${server.address().port}/`;
 
 const {isFirefox, expect, inspect, end, ...browser} = await start(browserPath);
+const DESKTOP = {width: 1440, height: 900};
 const open = async (options = {}, where = address) => {
-  const page = await browser.open(where, options);
-  await page.waitForFunction(() => !document.querySelector("#play").disabled, null, {timeout: 60000});
+  const page = await browser.open(where, {viewport: DESKTOP, ...options});
+  await page.waitForSelector("#happened[data-kind]", {timeout: 60000});
   return page;
 };
-const active = (page) => page.evaluate(() => document.querySelector("#nodes .active b")?.textContent ?? null);
+/// Performs an action and waits for the status message of this kind that it causes.
+const until = async (page, kind, action) => {
+  await page.locator("#happened").evaluate((status) => { delete status.dataset.kind; });
+  await action();
+  await page.waitForSelector(`#happened[data-kind=${kind}]`, {timeout: 60000});
+};
+const select = (page, id, value) => until(page, "ready", () => page.locator(id).selectOption(value));
+const reaches = (page, seconds) => page.waitForSelector(`#now[data-seconds="${seconds.toFixed(1)}"]`, {timeout: 60000});
 const goTo = async (page, seconds) => {
   await page.locator("#time").fill(String(seconds));
-  await page.waitForFunction((s) => document.querySelector("#now").textContent.startsWith(`${s.toFixed(1)} s`), seconds);
+  await reaches(page, seconds);
+};
+const node = (page, name) => page.locator(`[data-node="${name}"]`).first();
+const inject = async (page, type, name) => {
+  await page.locator(`#deeds [value=${type}]`).check();
+  await until(page, "fault", () => node(page, name).click());
+};
+const stateOf = (page, name) => node(page, name).getAttribute("data-state");
+const names = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((one) => one.dataset.node));
+const active = async (page) => (await names(page, "[data-active]"))[0] ?? null;
+const figure = (page, key) => page.locator(`[data-figure=${key}]`).last().getAttribute("data-value");
+
+/// Checks that the controls, the status, every node and every timeline are visible without scrolling.
+const fitsOneScreen = async (page, what) => {
+  const hidden = await page.evaluate(async () => {
+    scrollTo(0, 0);
+    await new Promise(requestAnimationFrame);
+    const parts =
+        document.querySelectorAll("#top, #playback, #fault-bar, #apart, [data-figure], [data-node], #runs .lanes");
+    const entries = await new Promise((resolve) => {  // also accounts for clipping by a scrolling panel
+      const observer = new IntersectionObserver((all) => {
+        observer.disconnect();
+        resolve(all);
+      });
+      for (const part of parts) observer.observe(part);
+    });
+    return entries.filter((entry) => entry.intersectionRatio < 0.99).map(({target}) => target.outerHTML.slice(0, 70));
+  });
+  expect(hidden.length === 0, [`${what}: the main panels fit one screen`, ...hidden].join("\n      "));
 };
 
 try {
+  // ---- the dashboard ----
+  const page = await open();
+  const times = await page.evaluate(() => ({paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
+                                            run: performance.getEntriesByName("first-run")[0]?.startTime}));
+  console.log(`first paint after ${Math.round(times.paint)} ms, first run after ${Math.round(times.run)} ms`);
+  expect((await names(page, "[data-rack=a] [data-node]")).join() === "broker 1,broker 4", "nodes are grouped by rack");
+  expect(await figure(page, "offline") === "0" && await figure(page, "under_replicated") === "0",
+         "the cluster starts healthy");
+  await goTo(page, 14);
+  await page.locator("#long").selectOption("30s");
+  await inject(page, "pause", "broker 2");
+  await inject(page, "partition", "broker 4");
+  await goTo(page, 20);
+  expect(Number(await figure(page, "offline")) > 0, "the partitions of two unreachable brokers are offline");
+  await goTo(page, 32);
+  const states = await Promise.all(["controller 3", "broker 1", "broker 2", "broker 4"].map((name) => stateOf(page, name)));
+  expect(states.join() === "down,running,paused,isolated", `nodes show their states: ${states}`);
+  expect(await figure(page, "offline") === "0" && Number(await figure(page, "under_replicated")) > 0,
+         "once they are fenced, their partitions are under-replicated instead");
+  await fitsOneScreen(page, "demo");
+  await page.screenshot({path: join(folder, "playground.png")});  // docs/figures/playground.png
+  await inspect(page, "1440 pixels, light");
+  await page.locator("#long").selectOption("10s");
+
   // ---- a click kills the leader ----
-  const page = await open({viewport: {width: 1280, height: 900}});
-  await page.locator("#scenario").selectOption("crash_leader_60s_r3");
-  await page.waitForFunction(() => document.querySelector("#now").textContent.startsWith("0.0 s"));
+  await select(page, "#scenario", "crash_leader_60s_r3");
   await goTo(page, 2);
   const first = await active(page);
-  await page.locator("#nodes .active").click();
-  await page.waitForFunction(() => document.querySelector("#happened").textContent.includes("is killed"));
-  expect(await active(page) === null, `a click kills ${first}: nobody is active`);
+  await inject(page, "crash", first);
+  expect(await active(page) === null && await figure(page, "controller") === "none", `a click kills ${first}`);
   await goTo(page, 8);
   const second = await active(page);
-  expect(second !== null && second !== first, `${second} is elected`);
+  expect(second !== null && second !== first && await figure(page, "controller") === second, `${second} is elected`);
 
   const digestOf = async (name) => {
-    await page.locator("#share").evaluate((details) => { details.open = false; });
     await page.locator("#digest").evaluate((digest) => { digest.textContent = ""; });
-    await page.locator("#share > summary").click();
+    await page.locator("[data-opens=share]").click();
     await page.waitForFunction(() => document.querySelector("#digest").textContent.length === 16);
-    const file = join(folder, name);
-    writeFileSync(file, await page.locator("#file").inputValue());
+    const file = join(folder, name), text = await page.locator("#file").inputValue();
+    writeFileSync(file, text);
     const told = execFileSync(kraftsim, ["replay", file], {encoding: "utf8"});
     const here = await page.locator("#digest").textContent();
-    expect(told.includes(`digest ${here}`), `${name}: digest ${here} here, and on the command line: ${told.trim()}`);
+    expect(told.includes(here), `${name}: digest ${here} here, and on the command line: ${told.trim()}`);
+    return text;
   };
-  await digestOf("killed.json");
+  const killed = JSON.parse(await digestOf("killed.json"));
+  expect(killed.faults.at(-1).crash.restart_after === "10s", "a killed node restarts after the selected duration");
 
   // ---- back in time, and otherwise ----
-  await goTo(page, 1);
+  await page.locator("#rewind").click();
+  await reaches(page, 0);
+  await page.locator("#forward").click();
+  await reaches(page, 1);
   expect(await active(page) === first, `back at 1 s ${first} is active again`);
-  await page.locator("[value=pause]").check();
-  await page.locator("#nodes .active").click();
-  await page.waitForFunction(() => document.querySelector("#happened").textContent.includes("stops running"));
+  await inject(page, "pause", first);
   await goTo(page, 6);
-  expect(await page.locator("#runs h2").count() === 2, "both futures are seen");
-  await digestOf("otherwise.json");
+  expect(await page.locator("#runs .run").count() === 2, "both timelines are shown");
+  await fitsOneScreen(page, "two timelines");
+  const file = await digestOf("otherwise.json");
 
   // ---- the link gives the run to somebody else ----
-  const file = await page.locator("#file").inputValue();
-  await page.evaluate(() => Object.defineProperty(navigator, "clipboard", {value: {writeText: async (text) => { window.copied = text; }}}));
+  await page.evaluate(() => Object.defineProperty(navigator, "clipboard",
+      {value: {writeText: async (text) => { window.clipboardText = text; }}}));
   await page.locator("#copy-link").click();
-  await page.waitForFunction(() => document.querySelector("#happened").textContent.includes("clipboard"));
-  const link = await page.evaluate(() => window.copied);
+  await page.waitForFunction(() => window.clipboardText);
+  const link = await page.evaluate(() => window.clipboardText);
   const theirs = await open({}, link);
   expect(await theirs.locator("#text").inputValue() === file, `a link of ${link.length} characters holds the run`);
-  const released = await open({}, address + readFileSync("tests/compat/b66ebc8.link", "utf8").trim());
-  await released.waitForFunction(() => document.querySelector("#happened").textContent.includes("shared with you"));
-  expect((await released.locator("#happened").textContent()).includes("the simulator has changed"),
-         "a link of an earlier release runs, and says that the simulator has changed");
+  await theirs.waitForSelector("#happened[data-kind=shared]");
+  await until(theirs, "shared-changed", () =>
+    theirs.evaluate((hash) => { location.hash = hash; }, readFileSync("tests/compat/b66ebc8.link", "utf8").trim()));
+  expect(await active(theirs) !== null, "a link of an earlier release runs, and reports that the digest has changed");
+  await theirs.close();
 
-  // ---- ZooKeeper, a scene, a mistake, the keyboard ----
-  const other = await open({viewport: {width: 1280, height: 900}});
-  await other.locator("#coordination").selectOption("zookeeper");
-  await other.waitForFunction(() => document.querySelector("#nodes").textContent.includes("ZooKeeper server 1"));
-  expect((await active(other))?.startsWith("broker"), "with ZooKeeper a broker is the controller");
-  await other.locator("#scenes button").nth(1).click();
-  await other.waitForFunction(() => document.querySelector("#now").textContent.startsWith("7.0 s"), null, {timeout: 60000});
-  expect(await other.locator("#told").isVisible(), "a guided scene plays to its first stop");
-  await other.locator("#leave").click();
-  await other.locator("#writing > summary").click();
-  await other.locator("#text").fill('{"version": 1,\n "duratoin": "10s"}');
-  await other.waitForFunction(() => document.querySelector("#problems").textContent.includes("Line 2"));
-  expect((await other.locator("#problems").textContent()).includes("duration"), "a mistake is told with its line");
-  const keys = await open();
-  await keys.locator("#play").focus();
-  await keys.keyboard.press("Enter");
-  await keys.waitForFunction(() => parseFloat(document.querySelector("#now").textContent) > 0.5);
-  await keys.keyboard.press("Enter");
-  expect(await keys.locator("#play").textContent() === "Play", "the keyboard starts and stops it");
+  // ---- the keyboard ----
+  await select(page, "#scenario", "demo");
+  await page.locator("#play").focus();
+  await page.keyboard.press("Enter");
+  await page.waitForFunction(() => document.querySelector("#now").dataset.seconds > 0.5);
+  await page.keyboard.press("Enter");
+  expect(await page.locator("#play").getAttribute("data-playing") === "false", "the keyboard starts and pauses playback");
+  await page.locator("#deeds [value=pause]").press("ArrowLeft");
+  await until(page, "fault", () => node(page, "broker 1").press("Enter"));
+  expect(await stateOf(page, "broker 1") === "down", "the keyboard selects a fault and injects it");
+  await until(page, "fault", () => page.keyboard.press("Enter"));
+  expect(await stateOf(page, "broker 1") !== "down", "the node keeps the focus, and starts again");
 
   // ---- KRaft beside ZooKeeper: one click strikes both ----
-  const both = await open({viewport: {width: 1280, height: 900}});
-  await both.locator("#coordination").selectOption("both");
-  await both.waitForFunction(() => document.querySelectorAll("#runs h2").length === 2);
-  await goTo(both, 3);
-  const leaders = () => both.locator("#nodes .active b").allTextContents();
-  const [controller, broker] = await leaders();
+  await select(page, "#coordination", "both");
+  await goTo(page, 3);
+  const [controller, broker] = await names(page, "[data-active]");
   expect(controller.startsWith("controller") && broker.startsWith("broker"), "each cluster has its active controller");
-  await both.locator("#nodes .active").first().click();
-  await both.waitForFunction(() => document.querySelectorAll("#nodes .active").length === 0);
-  await goTo(both, 8);
-  expect((await leaders()).join().startsWith("controller"), "KRaft has another one after 5 s, ZooKeeper has none");
+  await inject(page, "crash", controller);
+  await goTo(page, 8);
+  expect((await names(page, "[data-mode=kraft] [data-active]")).length === 1 && await figure(page, "controller") === "none",
+         "KRaft has another one after 5 s, ZooKeeper has none");
+  await fitsOneScreen(page, "both modes");
 
   // ---- a cut between two groups ----
-  const cut = await open({viewport: {width: 1280, height: 900}});
-  await goTo(cut, 3);
-  await cut.locator("[value=apart]").check();
-  await cut.locator("#nodes .active").click();
-  if (isFirefox) await cut.locator("#nodes button:last-child").click();
-  else await cut.locator("#nodes button:last-child").dragTo(cut.locator("#apart"));
-  expect(await cut.locator("#apart button").count() === 3, "two nodes are on the other side");
-  await cut.locator("#apart .main").click();
-  await cut.waitForFunction(() => /cannot reach|cut off|partition|apart/.test(document.querySelector("#happened").textContent));
-  console.log(`     ${await cut.locator("#happened").textContent()}`);
-  await goTo(cut, 9);
-  expect(await cut.locator("#runs .story li").count() > 1, "the cut has an effect");
+  await select(page, "#coordination", "kraft");
+  await goTo(page, 3);
+  await page.locator("[value=apart]").check();
+  await page.locator("[data-active]").click();
+  if (isFirefox) await node(page, "broker 5").click();
+  else await node(page, "broker 5").dragTo(page.locator("#apart"));
+  await page.waitForFunction(() => document.querySelectorAll("[data-selected]").length === 2);
+  await until(page, "fault", () => page.locator("#apart .primary").click());
+  await goTo(page, 9);
+  expect((await names(page, "[data-node][data-state=isolated]")).length === 2, "two nodes are isolated");
+  expect(await page.locator("#runs .story li").count() > 1, "the cut has an effect");
 
   // ---- every message ----
-  await cut.locator("#every-event").click();
-  await cut.locator(".finder input").fill("lost");
-  await cut.locator(".finder input").press("Enter");
-  expect((await cut.locator(".chain [aria-current]").textContent()).includes("lost"), "a message that the cut lost is found");
+  await page.locator("#every-event").click();
+  await page.locator(".finder input").fill("lost");
+  await page.locator(".finder input").press("Enter");
+  expect((await page.locator(".chain [aria-current]").textContent()).includes("lost"),
+         "a message that the cut lost is found");
+  expect(await figure(page, "verdict") === "held", "a complete run has its final verdict");
 
   // ---- many seeds: a distribution grows, and a dot is a run ----
-  const crowd = await open({viewport: {width: 1280, height: 900}});
-  await goTo(crowd, 3);
-  await crowd.locator("#nodes button:not(.active)").first().click();
-  await crowd.waitForFunction(() => document.querySelector("#happened").textContent.includes("is killed"));
-  await crowd.locator("#crowd > summary").click();
-  await crowd.locator("#so-many").selectOption("50");
-  await crowd.locator("#run-many").click();
-  await crowd.waitForFunction(() => parseInt(document.querySelector("#ran-many").textContent) > 2, null, {timeout: 60000});
-  expect(parseInt(await crowd.locator("#ran-many").textContent()) < 50, "the distribution is seen while it grows");
-  await crowd.waitForFunction(() => document.querySelector("#ran-many").textContent === "50 of 50", null, {timeout: 240000});
-  const slowest = crowd.locator(".spread tbody tr").first().locator("button").last();
-  const [told, seed] = (await slowest.textContent()).split(", seed ");
-  await crowd.screenshot({path: join(folder, "crowd.png"), fullPage: true});
-  await slowest.click();
-  await crowd.waitForFunction((wanted) => document.querySelector("#happened").textContent.includes(`seed ${wanted},`), seed);
-  expect(await crowd.locator("#luck").inputValue() === seed, `a click opens seed ${seed}, the slowest with ${told}`);
-  expect((await crowd.locator("#runs .story").textContent()).includes("is killed"), "with what was done by hand");
+  await until(page, "ready", () => page.locator("#start").click());
+  await goTo(page, 3);
+  await inject(page, "crash", "controller 1");
+  await page.locator("[data-opens=crowd]").click();
+  await page.locator("#so-many").selectOption("50");
+  await page.locator("#run-many").click();
+  await page.waitForFunction(() => document.querySelector("#ran-many").dataset.done > 2, null, {timeout: 60000});
+  expect(await page.locator("#ran-many").getAttribute("data-done") < 50, "the distribution is seen while it grows");
+  await page.waitForSelector('#ran-many[data-done="50"]', {timeout: 240000});
+  const slowest = page.locator(".spread tbody tr").first().locator("button").last();
+  const [seed] = (await slowest.textContent()).match(/\d+$/);
+  await page.screenshot({path: join(folder, "crowd.png"), fullPage: true});
+  await until(page, "seed", () => slowest.click());
+  expect(await page.locator("#luck").inputValue() === seed, `a click opens seed ${seed}, the slowest`);
+  expect(await page.locator("#runs .story [data-kind=fault]").count() === 2, "with the injected fault");
 
-  // ---- what fits where one writes ----
-  const writer = await open({viewport: {width: 1280, height: 900}});
-  await writer.locator("#writing > summary").click();
-  await writer.locator("#text").fill('{"version": 1, "faults": [{"at": "5s", "pau');
-  await writer.locator("#text").press("End");
-  await writer.waitForFunction(() => document.querySelector("#fits").textContent === "pause");
-  await writer.locator("#text").press("Control+ ");
-  await writer.keyboard.press("Enter");
-  expect((await writer.locator("#text").inputValue()).endsWith('"at": "5s", "pause": {}'), "the keyboard completes a key");
-  await writer.waitForFunction(() => document.querySelector("#fits").textContent.includes("node"));
+  // ---- the editor ----
+  await page.locator("[data-opens=writing]").click();
+  await page.locator("#text").fill('{"version": 1,\n "duratoin": "10s"}');
+  await page.locator('#problems [data-line="2"]', {hasText: "duration"}).waitFor();
+  await page.locator("#text").fill('{"version": 1, "faults": [{"at": "5s", "pau');
+  await page.locator("#text").press("End");
+  await page.waitForFunction(() => document.querySelector("#fits").textContent === "pause");
+  await page.locator("#text").press("Control+ ");
+  await page.keyboard.press("Enter");
+  expect((await page.locator("#text").inputValue()).endsWith('"at": "5s", "pause": {}'), "the keyboard completes a key");
+  await page.waitForFunction(() => document.querySelector("#fits").textContent.includes("node"));
+  const markup = "<img src=x>";
+  await page.locator("#text").fill(JSON.stringify({version: 1, description: markup, duration: "10s", coordination: ["kraft"],
+                                                   cluster: {controllers: {count: 3}, brokers: {count: 1, racks: [markup]}}}));
+  await until(page, "ready", () => page.locator("#apply").click());
+  expect(await page.locator("#scenario").inputValue() === "", "an edited scenario is not listed as a built-in one");
+  expect(await page.locator("[data-rack]").getAttribute("data-rack") === markup && await page.locator("img").count() === 0,
+         "text from a scenario is not interpreted as HTML");
+
+  // ---- a guided scene ----
+  await page.locator("#scenes button").nth(1).click();
+  await page.waitForSelector("#play[data-playing=true]");
+  await page.locator("#speed").selectOption("20");
+  await reaches(page, 7);
+  expect(await page.locator("#told").isVisible(), "a guided scene plays to its first stop");
+  await fitsOneScreen(page, "a guided scene");
+  await page.close();
 
   // ---- looks ----
-  for (const [width, height, colorScheme] of [[400, 800, "light"], [1280, 900, "dark"], [2500, 1400, "light"]]) {
-    const seen = await open({viewport: {width, height}, colorScheme, ...isFirefox ? {} : {isMobile: width < 500, hasTouch: width < 500}});
+  for (const [width, height, colorScheme] of [[400, 800, "light"], [1440, 900, "dark"], [2500, 1400, "light"]]) {
+    const seen = await open({viewport: {width, height}, colorScheme,
+                             ...isFirefox ? {} : {isMobile: width < 500, hasTouch: width < 500}});
     await goTo(seen, 12);
-    await seen.locator("#nodes button").first().click();
-    await goTo(seen, 25);
+    await inject(seen, "pause", "broker 1");
+    await goTo(seen, 21.9);
     await seen.screenshot({path: join(folder, `${width}.png`), fullPage: true});
     await inspect(seen, `${width} pixels, ${colorScheme}`);
+    await seen.close();
   }
-
-  // ---- how long it takes ----
-  const fresh = await open();
-  const times = await fresh.evaluate(() => ({paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
-                                             run: performance.getEntriesByName("first-run")[0]?.startTime}));
-  console.log(`first paint after ${Math.round(times.paint)} ms, first run after ${Math.round(times.run)} ms`);
 } catch (error) {
   expect(false, error.stack);
 } finally {
