@@ -34,6 +34,7 @@ try {
           setTimeout(() => done(performance.now()))))));
     }
     const drag = async () => {
+      await page.locator("main canvas").first().scrollIntoViewIfNeeded();
       const box = await page.locator("main canvas").first().boundingBox();
       await page.evaluate(() => {
         window.frames_ms = [];

@@ -35,7 +35,8 @@ function headlineOf(design, baseline, rows) {
 }
 
 function conclusionOf(design, rows, {baseline, matters, limits}, runs) {
-  const [tone, headline] = headlineOf(design, baseline, rows), margin = `${count(100 * matters)}\u00a0%`;
+  const [tone, headline] = headlineOf(design, baseline === "baseline" ? "the baseline" : baseline, rows);
+  const margin = `${count(100 * matters)}\u00a0%`;
   const item = (look, text, data) => element("li", {data}, badgeOf(look), element("span", {}, text));
   const items = Object.entries(FINDINGS).flatMap(([finding, look]) => {
     const found = rows.filter((row) => row.finding === finding);

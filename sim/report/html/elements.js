@@ -7,8 +7,8 @@ const digits = (value) => value >= 99.95 ? value.toFixed(0) : String(+value.toPr
 function duration(ns) {
   const seconds = Math.round(ns / 1e9);
   if (ns >= 120e9) return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-  if (ns >= 1e9) return `${digits(ns / 1e9)} s`;
-  return ns >= 1e6 ? `${digits(ns / 1e6)} ms` : `${digits(ns / 1e3)} µs`;
+  if (ns >= 999.5e6) return `${digits(ns / 1e9)} s`;
+  return ns >= 999.5e3 ? `${digits(ns / 1e6)} ms` : `${digits(ns / 1e3)} µs`;
 }
 /// "12.5 s", from an hour on "1:02:03.5"; as exact as steps of so many ns need.
 function clock(ns, step = 1e8) {

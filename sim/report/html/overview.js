@@ -34,10 +34,10 @@ function gapsOf(run) {
 function lowerBoundsOf(run, metrics) {
   const open = metrics.filter(({name}) => name in run.lower_bounds);
   if (open.length === 0) return [];
-  const bounds = open.filter(({name}) => run.lower_bounds[name] > 0)
+  const bounds = open.filter(({name, per}) => per === "run" && run.lower_bounds[name] > 0)
       .map((metric) => `${labelOf(metric)}: at least ${amount(run.lower_bounds[metric.name], metric.unit)}.`);
-  const zeros = open.length - bounds.length;
-  if (zeros > 0) bounds.push(`Unknown (zero so far): ${counted(zeros, "metric")}.`);
+  const others = open.length - bounds.length;
+  if (others > 0) bounds.push(`The JSON result lists ${count(others)}${bounds.length ? " more" : ""} in lower_bounds.`);
   return [noteOf("warn", "Lower bounds", `some values were not final when the run ended. ${bounds.join(" ")}`,
       {lowerBounds: open.length})];
 }
@@ -50,10 +50,10 @@ function factsOf(run, cluster, seed) {
     ["zookeeper_servers", "ZooKeeper servers", cluster.zookeeper_servers],
     ["brokers", "Brokers", count(cluster.brokers)],
     ["racks", "Racks", cluster.racks.length > 4 ? cluster.racks.length : cluster.racks.join(", ")],
-    ["partitions", "Initial partitions", count(cluster.partitions)],
+    ["partitions", "Partitions", count(cluster.partitions)],
     ["profile", "Profile", cluster.profile],
     ["seed", "Seed", seed],
-    ["duration", "Duration", amount(Math.max(0, run.ended_ns))],
+    ["duration", "Duration", keepUnits(`${count(Math.max(0, run.ended_ns) / 1e9)} s`)],
   ];
   return element("dl", {className: "facts"}, ...facts.filter(([, , value]) => value).map(([fact, label, value]) =>
       element("div", {data: {fact}}, element("dt", {}, label), element("dd", {}, String(value)))));
@@ -117,6 +117,6 @@ function overviewOf(run, cluster, seed, metrics) {
           element("div", {className: "headline"}, badgeOf(verdict), element("h2", {}, titleOf(run)),
               run.verdict === "held" ? element("span", {className: "faint"}, "No invariant was violated.") : null),
           factsOf(run, cluster, run.seed ?? seed)),
-      element("div", {className: "notes"}, ...failureOf(run), ...gapsOf(run), ...lowerBoundsOf(run, metrics)),
-      figuresOf(run, metrics), impactOf(run));
+      element("div", {className: "notes"}, ...failureOf(run)), figuresOf(run, metrics), impactOf(run),
+      element("div", {className: "notes"}, ...gapsOf(run), ...lowerBoundsOf(run, metrics)));
 }

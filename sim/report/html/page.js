@@ -145,5 +145,6 @@ if (data("many")) {
 } else {
   const told = {about: data("about"), result: data("result")}, events = data("events");
   told.result.runs.forEach((run, i) => { if (events[i]) run.traced = new Events(events[i]); });
+  if (told.result.runs.some((run) => "now_ns" in run)) delete told.about.details;
   tell(told);
 }

@@ -71,7 +71,8 @@ function lanesOf(run) {
     bar.brief = (bar.open ? "at least " : "") + duration(bar.to - bar.from);
     bar.text = bar.partitions > 1 ? `${bar.brief}, up to ${count(bar.partitions)} partitions` : bar.brief;
   }
-  return {faults, nodes, missed: [...missed]};
+  const order = Object.values(MISSED);
+  return {faults, nodes, missed: [...missed].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b))};
 }
 
 /// The first from `low` on that ends after this moment.
