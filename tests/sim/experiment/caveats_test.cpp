@@ -22,10 +22,12 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
   const SweepFacts facts = fixture::facts(3);
   const std::string lost = "ZooKeeper: committed metadata records were lost in 2 of 3 runs, up to 7 (seed 3).";
   const std::string gap = "KRaft, not modelled in 1 of 3 runs: log recovery takes no time.";
-  const std::string both = lost + '\n' + gap;
   for (const std::string& text : {sweep_text(fixture::build(), facts, summaries, {}),
                                   compare_text(fixture::build(), facts, summaries, compare(summaries, {}), {})}) {
-    CHECK(text.find(both) < text.find("p50"));
+    CAPTURE(text);
+    REQUIRE(text.find("p50") != std::string::npos);
+    CHECK(text.find(lost) < text.find(gap));
+    CHECK(text.find(gap) < text.find("p50"));
   }
   CHECK(page(summaries, "").find(R"("notes":[")" + lost + R"(",")" + gap) != std::string::npos);
   const auto json = scenario::Document::parse(sweep_json(fixture::build(), facts, summaries));

@@ -28,8 +28,10 @@ TEST_CASE("two scenarios differ in what they state, but for what was named") {
 TEST_CASE("coordinations differ in how patient they are") {
   const Scenario a = cluster("");
   const auto found = contrast({&a, Coordination::kKraft}, {&a, Coordination::kZookeeper}, {});
-  CHECK(found == std::vector<Contrast>{{"a silent controller is given up after", "2s", "18s"},
-                                       {"a silent broker is given up after", "9s", "18s"}});
+  const std::string session = "zookeeper.session.timeout.ms";
+  CHECK(found ==
+        std::vector<Contrast>{{"controller timeout", "2s", "18s", "controller.quorum.fetch.timeout.ms", session},
+                              {"broker session timeout", "9s", "18s", "broker.session.timeout.ms", session}});
 }
 
 TEST_CASE("a random start is drawn once for a seed, and only where none is drawn") {

@@ -84,7 +84,7 @@ TEST_CASE("of several faults the one that was needed is named, with the silence 
   CHECK(told.luck.still == 6);
   CHECK(line(told.tried[1].verdict) == "makes no difference");
   CHECK(line(told.tried[2].verdict) == "makes no difference");
-  CHECK(has_step(told, "no answer to a Fetch has come from"));
+  CHECK(has_step(told, "no Fetch response from"));
   CHECK(has_step(told, "because it is paused"));
   CHECK(has_step(told, "wins the election"));
   CHECK(told.steps.size() <= 10);
@@ -114,10 +114,10 @@ TEST_CASE("what the machines do is tried, too: packets that are lost, recorded p
   const Question slowest{.metric = "operation_latency"};
   Document lossy = document("[]");
   lossy["network"] = {{"loss", 0.1}};
-  CHECK(contains(explained(lossy, slowest).answer, "the network loses 10 % of all segments"));
+  CHECK(contains(explained(lossy, slowest).answer, "10 % packet loss"));
   Document pausing = document("[]");
   pausing["pauses"] = {{"after", Document::array({"3s"})}, {"for", Document::array({"1s"})}};
-  CHECK(contains(explained(pausing, slowest).answer, "every process has the pauses"));
+  CHECK(contains(explained(pausing, slowest).answer, "GC pauses recorded"));
 }
 
 TEST_CASE("a step of a migration is named where no fault explains an outage") {
@@ -140,8 +140,12 @@ TEST_CASE("a move that stands still is explained by whom its controller waits fo
   for (const Question& question : {any, then, move}) {
     const Explanation told = explained(moving, question);
     REQUIRE(told.effect);
-    CHECK(contains(told.effect->text, "waits for controller 2, which has not said that it can migrate"));
-    CHECK(contains(told.answer, "controller 2 restarts with zookeeper.metadata.migration.enable=0"));
+    REQUIRE(told.effect->entry);
+    CHECK(told.effect->entry->kind == kraftsim::measure::Kind::kMoveStood);
+    CHECK(contains(told.effect->text, "waiting for controller 2 to register as migration-ready"));
+    CHECK(std::ranges::any_of(told.causes, [](const std::string& cause) {
+      return contains(cause, "controller 2") && contains(cause, "zookeeper.metadata.migration.enable=0");
+    }));
   }
 }
 
@@ -166,7 +170,7 @@ TEST_CASE("a broken invariant: the last event and those that led to it, each the
   REQUIRE(steps.size() == 3);
   CHECK(steps[0].text == "controller 1: due; asks");
   CHECK(steps[1].text == "controller 1: told; believes");
-  CHECK(steps[2].text == "thus: it is broken");
+  CHECK(steps[2].text == "result: it is broken");
 }
 
 TEST_CASE("nothing happens, and nothing is explained") {
@@ -201,5 +205,5 @@ TEST_CASE("where no fault is needed because there were too many, the fewest that
   CHECK(std::ranges::count(told.tried, Tried::Verdict::kTogether, &Tried::verdict) == 2);
   CHECK(told.tried.back().verdict == Tried::Verdict::kIrrelevant);
   CHECK(told.tried.front().enough_still >= 5);
-  CHECK(contains(told.answer, "together"));
+  CHECK(contains(told.answer, "only in combination"));
 }

@@ -137,7 +137,7 @@ TEST_CASE("ZooKeeper: the controller needs an ensemble that has a leader") {
   CHECK(story.command.lost_since() == Time(10s));
   story.command.set_ensemble_leader(NodeId(2), story.presence, Time(12s));
   CHECK_FALSE(story.command.lost_since());
-  CHECK(story.command.outages().back().why == Reasons{{"the ZooKeeper ensemble has no working leader", 2s}});
+  CHECK(story.command.outages().back().why == Reasons{{"the ZooKeeper ensemble has no available leader", 2s}});
 }
 
 TEST_CASE("who waits for its disk does not lead a quorum, but an ensemble whose others acknowledge") {
@@ -169,7 +169,7 @@ TEST_CASE("ZooKeeper: a controller that is cut off is not the ensemble's fault")
   story.command.set_active(std::nullopt, story.presence, Time(16s));
   story.command.set_active(NodeId(102), story.presence, Time(17s));
   CHECK(story.command.outages().back().why ==
-        Reasons{{"broker 1, the Kafka controller, cannot reach the ensemble", 6s}});
+        Reasons{{"broker 1, the controller, cannot reach ZooKeeper", 6s}});
 }
 
 // ---- partitions without a leader that serves ----

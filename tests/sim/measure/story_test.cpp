@@ -55,6 +55,8 @@ const Entry* find(const Measures& measures, Kind kind) {
   return found == measures.story.end() ? nullptr : &*found;
 }
 
+bool contains(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
+
 TEST_CASE("a broker dies and comes back: who was without what, for how long, and because of what") {
   Telling run(cluster::Coordination::kKraft);
   const std::size_t crash = run.at(15s).strike(cluster::CrashFault{.restart_after = 25s}, {NodeId(101)});
@@ -71,17 +73,16 @@ TEST_CASE("a broker dies and comes back: who was without what, for how long, and
     told += std::to_string(nanos(entry.at) / 1'000'000'000) + " " + entry.text + "\n";
   }
   CHECK(told ==
-        "5 fault: broker 1 is killed; it starts again after 25 s\n"
-        "5 10 of 30 partitions have no working leader, most of them for up to 9 s\n"
+        "5 fault: broker 1 is killed and restarts after 25 s\n"
+        "5 10 of 30 partitions have no available leader, most of them for up to 9 s\n"
         "14 broker 1 is fenced, 9 s after the fault\n"
-        "30 broker 1 starts again\n"
-        "31 broker 1 may lead again, 17 s after it was fenced\n");
+        "30 broker 1 restarts\n"
+        "31 broker 1 is unfenced, 17 s after it was fenced\n");
   CHECK(measures.story[1].cause == 0U);
   CHECK(measures.story[2].cause == 0U);
   CHECK(measures.story[4].cause == 2U);
-  CHECK(measures.summary ==
-        "1 of 3 brokers was fenced; up to 10 of 30 partitions at a time had no working leader, most of them for up "
-        "to 9 s");
+  CHECK(measures.summary == "up to 10 of 30 partitions had no available leader (longest outage 9 s); "
+                            "broker 1 was fenced");
   CHECK(measures.brokers_fenced() == 1);
 }
 
@@ -100,7 +101,7 @@ TEST_CASE("of brokers that are thrown out those that run are told apart, with wh
   }
   CHECK(told == std::vector<std::string>{
                     "broker 1 is fenced, 11 s after the fault",
-                    "broker 3 is fenced although it is up: it has not found the new controller yet"});
+                    "broker 3 is fenced although it is running: it has not yet discovered the new controller"});
 }
 
 TEST_CASE("a broker that was told to stop is not thrown out, and the length of its stop is known") {
@@ -113,8 +114,10 @@ TEST_CASE("a broker that was told to stop is not thrown out, and the length of i
   CHECK(find(measures, Kind::kBrokersFenced) == nullptr);
   CHECK(measures.shutdown_ns == std::vector<std::int64_t>{2'400'000'000});
   REQUIRE(find(measures, Kind::kStopped) != nullptr);
-  CHECK(find(measures, Kind::kStopped)->text == "broker 2 has stopped after 2.4 s");
-  CHECK(measures.summary == "no client asked for anything");
+  CHECK(find(measures, Kind::kStopped)->nodes == std::vector{NodeId(102)});
+  CHECK(find(measures, Kind::kStopped)->duration == 2400ms);
+  CHECK(contains(find(measures, Kind::kStopped)->text, "broker 2 completes its shutdown after 2.4 s"));
+  CHECK(measures.summary == "no outage; no client requests were simulated");
 
   run.at(80s).recorder.process(NodeId(102), ProcessState::kUp, run.now);
   run.tell(102, cluster::BrokerFenceChanged{false});
@@ -134,8 +137,8 @@ TEST_CASE("sessions that expire together are one thing, brokers' among them; a s
   CHECK(measures.sessions.connects_most == 100);
   REQUIRE(find(measures, Kind::kSessionsExpired) != nullptr);
   CHECK(find(measures, Kind::kSessionsExpired)->text ==
-        "ZooKeeper server 3 expires 267 of 281 sessions, those of brokers 1 and 2 among them, having heard nothing "
-        "from them for 6 s");
+        "ZooKeeper server 3 expires 267 of 281 sessions, including those of brokers 1 and 2, after 6 s without a "
+        "heartbeat");
   REQUIRE(find(measures, Kind::kSessionsBack) != nullptr);
   CHECK(find(measures, Kind::kSessionsBack)->at == Time(32760ms));
 
@@ -144,7 +147,8 @@ TEST_CASE("sessions that expire together are one thing, brokers' among them; a s
   run.at(110s).tell(3, cluster::SessionsExpired{.expired = 3, .open = 281, .timeout = 6s, .brokers = {}});
   const Measures later = run.recorder.finish(Time(120s));
   CHECK(std::ranges::count(later.story, Kind::kSessionsExpired, &Entry::kind) == 2);  // three more are no news
-  CHECK(later.story.back().text == "as many sessions are open again; up to 2 connects came within a second");
+  CHECK(later.story.back().kind == Kind::kSessionsBack);
+  CHECK(contains(later.story.back().text, "up to 2 connections per second"));
 }
 
 TEST_CASE("the ensemble's own failover has a timeline, and is none of the controller's") {
@@ -176,8 +180,9 @@ TEST_CASE("each change of the voters is told with its end") {
   run.at(60s).tell(100, cluster::OperationDone{.operation = 8, .submitted = Time(30s), .ok = false, .error = "E"});
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(measures.story.size() == 2);
-  CHECK(measures.story[0].text == "controller 2 is removed from the voters: done after 1 s");
-  CHECK(measures.story[1].text == "controller 2 is to be added to the voters: not done; given up after 30 s (E)");
+  CHECK(measures.story[0].text == "controller 2 is removed from the voter set (completed in 1 s)");
+  CHECK(measures.story[1].text ==
+        "requested: controller 2 is added to the voter set; the request fails after 30 s (E)");
   CHECK(measures.operations.ok + measures.operations.failed == 0);  // no client's
 }
 
@@ -197,7 +202,7 @@ TEST_CASE("commits are told apart by the faults: before, during, after") {
   commit(12ms);
   const Measures measures = run.recorder.finish(Time(70s));
   CHECK(measures.commit.when == std::vector{When::kBefore, When::kDuring, When::kAfter});
-  CHECK(measures.summary == "during faults a commit took 50 ms instead of 10 ms");
+  CHECK(measures.summary == "median commit latency rose from 10 ms to 50 ms during faults");
 }
 
 TEST_CASE("a controller whose disk completes nothing is no controller; a broker does not wait for its disk") {
@@ -229,8 +234,7 @@ TEST_CASE("whoever waits for half of a run does not make the wait usual") {
   ask(42s, 42030ms, {});
   const Measures measures = run.recorder.finish(Time(70s));
   CHECK(measures.unavailable.changes_longest == 20s);
-  CHECK(measures.summary.find("1 metadata change was refused (INVALID_REPLICATION_FACTOR)") !=
-        std::string::npos);
+  CHECK(contains(measures.summary, "1 metadata operation was rejected (INVALID_REPLICATION_FACTOR)"));
 }
 
 TEST_CASE("a reason that held for a part of an outage is told of that part") {
@@ -242,7 +246,7 @@ TEST_CASE("a reason that held for a part of an outage is told of that part") {
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(find(measures, Kind::kControllerLost) != nullptr);
   CHECK(find(measures, Kind::kControllerLost)->text ==
-        "no controller can act for 20 s; for 3 s of it controller 1 is down; controller 2 is paused");
+        "no active controller for 20 s; for 3 s of that time, controller 1 is down; controller 2 is paused");
 }
 
 TEST_CASE("links that took no new connections do again when the last such fault is over") {
@@ -275,13 +279,14 @@ TEST_CASE("who held an office is said of every fault that struck its holder") {
     return words(fault, coordination);
   };
   CHECK(told(cluster::Coordination::kZookeeper, cluster::CrashFault{.machine = true}, {NodeId(2), NodeId(102)}) ==
-        "ZooKeeper server 2 and broker 2 lose power; they stay down; broker 2 is the Kafka controller");
+        "ZooKeeper server 2 and broker 2 lose power and are not restarted; broker 2 is the active controller");
   CHECK(told(cluster::Coordination::kKraft, cluster::CrashFault{}, {NodeId(1)}) ==
-        "controller 1, the active controller, is killed; it stays down");
+        "controller 1, the active controller, is killed and is not restarted");
   CHECK(told(cluster::Coordination::kKraft, cluster::ClockFault{.forward = 5s}, {NodeId(1)}) ==
         "the clock of controller 1, the active controller, is set forward by 5 s");
   CHECK(told(cluster::Coordination::kKraft, cluster::RestartFault{.config = {{"x.ms", 5}}, .restart_after = 2s},
-             {NodeId(1)}) == "controller 1, the active controller, restarts with x.ms=5; it starts again after 2 s");
+             {NodeId(1)}) ==
+        "controller 1, the active controller, receives SIGTERM, is reconfigured with x.ms=5 and restarts after 2 s");
 }
 
 TEST_CASE("of those that were to start again only who does is said to") {
@@ -292,7 +297,7 @@ TEST_CASE("of those that were to start again only who does is said to") {
   run.recorder.process(NodeId(3), world::ProcessState::kUp, run.now);
   const Measures measures = run.recorder.finish(Time(30s));
   REQUIRE(find(measures, Kind::kFaultOver) != nullptr);
-  CHECK(find(measures, Kind::kFaultOver)->text == "controller 3 starts again");
+  CHECK(find(measures, Kind::kFaultOver)->text == "controller 3 restarts");
 }
 
 TEST_CASE("what was over long ago is no cause, even on the same node") {
@@ -330,7 +335,7 @@ TEST_CASE("a move that stands still says whom its controller waits for, why, and
   run.at(20s).act("broker 1 restarts", {NodeId(101)});
   run.at(21s).tell(1, cluster::MigrationAwaits{});  // it looks again
   run.at(22s).tell(1, cluster::MigrationAwaits{{NodeId(2)}});
-  const std::string waits = "controller 1 waits for controller 2, which has not said that it can migrate";
+  const std::string waits = "controller 1 is waiting for controller 2 to register as migration-ready";
 
   const Measures open = run.recorder.finish(Time(100s));
   CHECK(std::ranges::count(open.story, Kind::kMoveStood, &Entry::kind) == 1);
@@ -338,18 +343,19 @@ TEST_CASE("a move that stands still says whom its controller waits for, why, and
   const Entry& stood = *find(open, Kind::kMoveStood);
   CHECK(stood.at == Time(6s));
   CHECK(stood.duration == 84s);
-  CHECK(stood.text == "the move stands still until the end (at least 84 s): " + waits +
+  CHECK(stood.text == "migration stalls until the end (at least 84 s): " + waits +
                           "; " + line(cluster::Advice(cluster::Remedy::kEnableMigration)));
   CHECK(why(open, stood) ==
-        "fault: controller 2 restarts with zookeeper.metadata.migration.enable=0; it starts again after 2 s");
-  CHECK(open.summary.starts_with("the move was not complete when the run ended: " + waits +
-                                 "; the last act was \"broker 1 restarts\""));
+        "fault: controller 2 receives SIGTERM, is reconfigured with zookeeper.metadata.migration.enable=0 and "
+        "restarts after 2 s");
+  CHECK(open.summary.starts_with("the migration was incomplete when the run ended: " + waits +
+                                 "; the last step was \"broker 1 restarts\""));
 
   run.at(76s).tell(1, cluster::MigrationAwaits{});
   run.tell(1, cluster::MigrationEntered{"WAIT_FOR_BROKERS"});
   const Measures over = run.recorder.finish(Time(100s));
   REQUIRE(find(over, Kind::kMoveStood) != nullptr);
-  CHECK(find(over, Kind::kMoveStood)->text == "the move stands still for 60 s: " + waits);
+  CHECK(find(over, Kind::kMoveStood)->text == "migration stalls for 60 s: " + waits);
 }
 
 TEST_CASE("brokers that the operator restarts are not waited for in vain") {
@@ -362,8 +368,8 @@ TEST_CASE("brokers that the operator restarts are not waited for in vain") {
   const Measures measures = run.recorder.finish(Time(70s));
   CHECK(find(measures, Kind::kMoveStood) == nullptr);
   CHECK(measures.summary.starts_with(
-      "the move was not complete when the run ended: the last act was \"broker 2 restarts\", and controller 1 waits "
-      "for brokers 2 and 3, which have not registered as ready for the move"));
+      "the migration was incomplete when the run ended: the last step was \"broker 2 restarts\", and controller 1 "
+      "is waiting for brokers 2 and 3 to register as migration-ready"));
 }
 
 TEST_CASE("a broker that is gone keeps the operator from going on") {
@@ -374,9 +380,9 @@ TEST_CASE("a broker that is gone keeps the operator from going on") {
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(find(measures, Kind::kMoveStood) != nullptr);
   CHECK(find(measures, Kind::kMoveStood)->text ==
-        "the move stands still until the end (at least 50 s): broker 2 is down, and the operator restarts no other "
-        "before all replicas are in sync");
-  CHECK(why(measures, *find(measures, Kind::kMoveStood)) == "fault: broker 2 is killed; it stays down");
+        "migration stalls until the end (at least 50 s): broker 2 is down, and the rolling restart waits "
+        "until all replicas are in sync");
+  CHECK(why(measures, *find(measures, Kind::kMoveStood)) == "fault: broker 2 is killed and is not restarted");
 }
 
 TEST_CASE("a controller that takes its own write for another's is stuck until another works") {
@@ -387,10 +393,10 @@ TEST_CASE("a controller that takes its own write for another's is stuck until an
   const Measures open = run.recorder.finish(Time(70s));
   REQUIRE(find(open, Kind::kMoveStuck) != nullptr);
   CHECK(find(open, Kind::kMoveStuck)->text ==
-        "controller 1 can do nothing more in ZooKeeper until the end (at least 40 s): it takes its own last write for "
+        "controller 1 cannot write to ZooKeeper until the end (at least 40 s): it takes its own last write for "
         "another's; " + line(cluster::Advice(cluster::Remedy::kRestartActiveController)));
-  CHECK(open.summary.find("controller 1 could do nothing more in ZooKeeper until the end (at least 40 s): what came "
-                          "after would be lost on a way back") != std::string::npos);
+  CHECK(contains(open.summary, "controller 1 could not write to ZooKeeper until the end (at least 40 s), so a rollback "
+                               "would lose later changes"));
 
   run.at(50s).tell(2, cluster::MigrationEntered{"BECOME_CONTROLLER"});
   const Measures over = run.recorder.finish(Time(70s));
@@ -402,19 +408,22 @@ TEST_CASE("a controller that takes its own write for another's is stuck until an
 TEST_CASE("a change that ZooKeeper never gets is told with whom else it does not reach") {
   Telling run = moving();
   run.at(12s).tell(1, cluster::MigrationEntered{"DUAL_WRITE"});
-  const std::string why = "of topic a ZooKeeper has only a part";
+  const std::string why = "topic a is incomplete in ZooKeeper";
   run.at(30s).tell(1, cluster::MigrationStuck{.why = why, .topics = {"a"}, .left_out = 3});
   run.at(35s).tell(1, cluster::MigrationStuck{.why = why, .topics = {"b"}, .left_out = 42});
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(find(measures, Kind::kMoveStuck) != nullptr);
   CHECK(find(measures, Kind::kMoveStuck)->duration == 40s);
-  CHECK(find(measures, Kind::kMoveStuck)->text ==
-        "controller 1 gives up a change of 42 partitions: of topic a ZooKeeper has only a part; brokers that run with "
-        "ZooKeeper hear nothing of it until the end (at least 40 s), new leaders included; incomplete in ZooKeeper: "
-        "a, b; " +
-            line(cluster::Advice(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"})));
-  CHECK(measures.summary.find("controller 1 gave up a change of 42 partitions, which ZooKeeper and its brokers lacked "
-                              "until the end") != std::string::npos);
+  const std::string& text = find(measures, Kind::kMoveStuck)->text;
+  CAPTURE(text);
+  CHECK(text.starts_with("controller 1 drops an update of 42 partitions: " + why + "; "));
+  CHECK(contains(text, "ZooKeeper-mode brokers do not receive"));
+  CHECK(contains(text, "new leaders"));
+  CHECK(contains(text, "until the end (at least 40 s)"));
+  const cluster::Advice advice(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
+  CHECK(text.ends_with("; incomplete in ZooKeeper: a, b; " + line(advice)));
+  CHECK(contains(measures.summary, "controller 1 dropped an update of 42 partitions, which ZooKeeper and the "
+                                   "ZooKeeper-mode brokers lacked until the end"));
 }
 
 TEST_CASE("a controller without the flag ends the move, however long ago it was restarted so") {
@@ -423,13 +432,17 @@ TEST_CASE("a controller without the flag ends the move, however long ago it was 
   run.at(200s).strike(cluster::CrashFault{}, {NodeId(1)});
   run.at(202s).tell(2, cluster::MigrationEnded{{NodeId(101), NodeId(102), NodeId(103)}});
   const std::string ends =
-      "controller 2 becomes active without zookeeper.metadata.migration.enable and ends the move; brokers 1 to 3 still "
-      "need ZooKeeper; " + line(cluster::Advice(cluster::KafkaDocs::kMigration));
+      "controller 2 becomes active without zookeeper.metadata.migration.enable and finalises the migration; "
+      "brokers 1 to 3 still need ZooKeeper; " + line(cluster::Advice(cluster::KafkaDocs::kMigration));
   const Measures open = run.recorder.finish(Time(300s));
   REQUIRE(find(open, Kind::kMoveEnded) != nullptr);
   CHECK(find(open, Kind::kMoveEnded)->text == ends);
   CHECK(find(open, Kind::kMoveEnded)->duration == 98s);
-  CHECK(why(open, *find(open, Kind::kMoveEnded)).find("controller 2 restarts with") != std::string::npos);
+  REQUIRE(find(open, Kind::kMoveEnded)->cause);
+  const Entry& cause = open.story.at(*find(open, Kind::kMoveEnded)->cause);
+  CHECK(cause.kind == Kind::kFault);
+  CHECK(cause.nodes == std::vector{NodeId(2)});
+  CHECK(contains(cause.text, "zookeeper.metadata.migration.enable=0"));
   CHECK(open.summary.starts_with(ends));
 
   for (const int broker : {101, 102, 103}) run.at(210s).act("restarts with KRaft", {NodeId(broker)});
@@ -455,7 +468,7 @@ TEST_CASE("after a return nobody can act until /controller is deleted") {
   const Measures measures = run.recorder.finish(Time(70s));
   REQUIRE(find(measures, Kind::kControllerLost) != nullptr);
   CHECK(find(measures, Kind::kControllerLost)->text ==
-        "no controller can act for 30.1 s: /controller is not deleted yet");
+        "no active controller for 30.1 s: the /controller znode has not been deleted");
   CHECK(why(measures, *find(measures, Kind::kControllerLost)) == "the KRaft controllers are taken away");
 }
 
@@ -466,12 +479,15 @@ TEST_CASE("what an operator restarts is his doing, and not a fault's that struck
   run.at(18s).act("broker 1 restarts", {NodeId(101)});
   run.at(19s).recorder.process(NodeId(101), ProcessState::kDown, run.now);
   const Measures measures = run.recorder.finish(Time(30s));
+  const auto is_broker_shutdown = [](const Entry& entry) {
+    return entry.kind == Kind::kStopped && entry.nodes == std::vector{NodeId(101)} && entry.duration == 1s;
+  };
   for (const Entry& entry : measures.story) {
-    const bool by_him = entry.kind == Kind::kPartitionsUnserved || entry.text == "broker 1 has stopped after 1 s";
+    const bool by_him = entry.kind == Kind::kPartitionsUnserved || is_broker_shutdown(entry);
     if (by_him) CHECK(why(measures, entry) == "broker 1 restarts");
   }
   CHECK(find(measures, Kind::kPartitionsUnserved) != nullptr);
-  CHECK(std::ranges::count(measures.story, "broker 1 has stopped after 1 s", &Entry::text) == 1);
+  CHECK(std::ranges::count_if(measures.story, is_broker_shutdown) == 1);
 }
 
 TEST_CASE("a fault whose moment never came is told at the end") {
@@ -479,11 +495,11 @@ TEST_CASE("a fault whose moment never came is told at the end") {
   const cluster::Target active{cluster::Target::Kind::kActiveController};
   run.recorder.planned({{.at = Time(5s), .action = cluster::CrashFault{.node = active}, .when = "DUAL_WRITE"}});
   const auto last = [&] { return run.recorder.finish(Time(70s)).story.back().text; };
-  CHECK(last() == "crash active_controller never strikes: the controllers do not come to DUAL_WRITE");
-  CHECK(run.recorder.finish(Time(70s)).summary.find("crash active_controller never struck") != std::string::npos);
+  CHECK(last() == "crash active_controller is never injected: the migration does not reach DUAL_WRITE");
+  CHECK(contains(run.recorder.finish(Time(70s)).summary, "crash active_controller was never injected"));
   SUBCASE("or came too late") {
     run.at(68s).tell(1, cluster::MigrationEntered{"DUAL_WRITE"});
-    CHECK(last() == "crash active_controller never strikes: the run ends before its time");
+    CHECK(last() == "crash active_controller is never injected: the run ends before it is due");
   }
   SUBCASE("but not of one that struck") {
     run.at(50s).tell(1, cluster::MigrationEntered{"DUAL_WRITE"});
@@ -498,8 +514,8 @@ TEST_CASE("what a broken promise cut short did not last until the end") {
   const auto lost = [&](bool cut_short) {
     return find(run.recorder.finish(Time(70s), {}, cut_short), Kind::kControllerLost)->text;
   };
-  CHECK(lost(false).starts_with("no controller can act any more, until the end"));
-  CHECK(lost(true).starts_with("no controller can act any more, until the early end of the run"));
+  CHECK(lost(false).starts_with("no active controller until the end"));
+  CHECK(lost(true).starts_with("no active controller until the early end of the run"));
 }
 
 TEST_CASE("lengths as people say them") {

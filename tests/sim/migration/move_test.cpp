@@ -45,7 +45,7 @@ TEST_CASE("a cluster moves to KRaft through every state of the driver") {
   REQUIRE(gone.size() >= all.size());
   CHECK(std::vector(gone.begin(), gone.begin() + static_cast<std::ptrdiff_t>(all.size())) == all);
   CHECK(result.measures.migration[3].records > 20);
-  CHECK(tells(result, "broker 3 restarts with KRaft"));
+  CHECK(tells(result, "broker 3 restarts in KRaft mode"));
   CHECK(tells(result, "controller 3 restarts without zookeeper.metadata.migration.enable"));
 }
 
@@ -82,7 +82,7 @@ TEST_CASE("a broker that crashes as it is to stop, and is back at once, does not
     CAPTURE(at);
     const RunResult result = move("3m", std::string(R"(, "faults": [{"at": ")") + at +
                                             R"(", "crash": {"node": "broker:2", "restart_after": "1500ms"}}])");
-    CHECK(tells(result, "broker 3 restarts with KRaft"));
+    CHECK(tells(result, "broker 3 restarts in KRaft mode"));
   }
 }
 
@@ -91,7 +91,9 @@ TEST_CASE("topics that ZooKeeper never got are lost on the way back") {
     "faults": [{"at": "0ms", "when": {"migration": "DUAL_WRITE"}, "slow_disk": {"node": ["zookeeper:1", "zookeeper:2",
     "zookeeper:3"], "fsync": "800ms", "for": "60s"}}])");
   CHECK(result.measures.topics_lost > 0);
-  CHECK(result.measures.summary.find("that clients had created") != std::string::npos);
+  CHECK(result.measures.summary.starts_with(std::to_string(result.measures.topics_lost) + " topic"));
+  CHECK(result.measures.summary.find("created by clients") != std::string::npos);
+  CHECK(result.measures.summary.find("lost in the rollback") != std::string::npos);
 }
 
 TEST_CASE("a fault waits for a state of the driver") {
@@ -109,12 +111,12 @@ TEST_CASE("topics that nobody wanted to delete are told when a new quorum delete
       "300s", R"(, "migration": {"last_step": "migrating_brokers", "roll_back": "5s", "forget_migration": true,
                                  "again": "5s"})");
   CHECK(result.verdict == Verdict::kInconclusive);
-  CHECK(result.detail.find("10 topics are gone from ZooKeeper") != std::string::npos);
+  CHECK(result.detail.find("10 topics are missing from ZooKeeper") != std::string::npos);
   using kraftsim::measure::Kind;
   const auto told = std::ranges::find(result.measures.story, Kind::kTopicsDeleted, &kraftsim::measure::Entry::kind);
   REQUIRE(told != result.measures.story.end());
   // Those of clients do not count: they have asked for their deletion meanwhile, in vain.
   CHECK(told->text.find("deletes 10 topics with 10 partitions from ZooKeeper") != std::string::npos);
   CHECK(told->nodes.size() == 1);
-  CHECK(result.measures.summary.find("10 topics with 10 partitions vanished") != std::string::npos);
+  CHECK(result.measures.summary.find("10 topics with 10 partitions disappeared") != std::string::npos);
 }

@@ -192,7 +192,7 @@ TEST_CASE("no failover is an outcome; one that the run's end cut short counts un
   // The run lasts 60 s, and the controller was killed at 30 s.
   CHECK(compared_on(swept.sides[0], failover).max() == measure::Sample{30'000'000'000, true});
   const std::string page = compare_text(fixture::build(), fixture::facts(kSeeds), swept.summaries, comparison, {});
-  CHECK(page.find("KRaft: a failover in 15 of 20 runs, 1 not over at the end") != std::string::npos);
+  CHECK(page.find("Runs with a failover:\n  - KRaft: 15 of 20 (1 unfinished") != std::string::npos);
   CHECK(page.find("> 30.000 s") != std::string::npos);
 }
 
@@ -229,10 +229,10 @@ TEST_CASE("what a design does to nodes that live makes it no better, and is name
   CHECK(comparison.versus[0].judged.difference->mean == 0);
   CHECK(difference(sides[0], sides[1], failover).mean->mean == 0);
   CHECK(to_be_weighed(sides, {"as it is", "hasty"}) ==
-        std::vector<std::string>{"hasty can do without 2 of 5 voters, the scenario as it is without 1 of 3.",
-                                 "After losing rack a or b, hasty can lose no further one.",
-                                 "hasty has 4.0 failovers a run, the scenario as it is 1.0.",
-                                 "hasty fences 1.0 live brokers a run, the scenario as it is 0.0."});
+        std::vector<std::string>{"hasty tolerates the loss of 2 of 5 voters; the baseline tolerates 1 of 3.",
+                                 "After losing rack a or b, hasty cannot tolerate another voter failure.",
+                                 "hasty averages 4.0 failovers per run (the baseline: 1.0).",
+                                 "hasty fences an average of 1.0 running brokers per run (the baseline: 0.0)."});
   const std::vector<WorstRun> worst = worst_runs(sides, comparison);
   REQUIRE(worst.size() == 2);
   CHECK(worst[1].run->seed == 20);  // split, and the last
@@ -267,7 +267,7 @@ TEST_CASE("failovers of several faults are told apart by the moment of their fau
   swept.result.runs[0].measures.failovers.push_back(second);
   swept.summarise_all();
   const std::string text = sweep_text(fixture::build(), fixture::facts(kSeeds), swept.summaries, {});
-  CHECK(text.find("over 21 failovers") != std::string::npos);
+  CHECK(text.find("(21 failovers)") != std::string::npos);
   CHECK(text.find("crash active_controller at 30s (20 failovers)") != std::string::npos);
   CHECK(text.find("crash active_controller at 50s (1 failover)") != std::string::npos);
 }
@@ -278,7 +278,7 @@ TEST_CASE("sides with long names are letters in tables") {
   swept.sides[0].label = "as it is";
   swept.sides[1].label = "--set /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500";
   const std::string page = text_of(swept, fixture::facts(kSeeds));
-  CHECK(page.find("\nA: as it is\nB: --set /cluster") != std::string::npos);
+  CHECK(page.find("\nA: baseline\nB: --set /cluster") != std::string::npos);
   CHECK(page.find("\n  A  ") != std::string::npos);
 }
 
@@ -304,7 +304,7 @@ TEST_CASE("nothing to chart, nobody to pair: empty sides still make a page and a
   swept.summarise_all();
   const SweepFacts facts{.seeds = {.first = 1, .last = 20}, .interrupted = true, .samples = true};
   const std::string page = text_of(swept, facts);
-  CHECK(page.find("No run had ended.") != std::string::npos);
+  CHECK(page.find("No run completed.") != std::string::npos);
   const auto json = ordered_json::parse(json_of(swept, facts));
   CHECK(json["differences"]["elected"]["mean"].is_null());
   CHECK(json["interrupted"] == true);

@@ -59,7 +59,7 @@ TEST_CASE("faults that had an effect do not crowd the effects out") {
     story.push_back(entry(at, Kind::kControllerLost, "nobody", 2 * i, 2s));
   }
   const std::string text = report::story_text(story);
-  CHECK(text.find("fault (3), no controller could act (3)") != std::string::npos);
+  CHECK(text.find("fault (3), no active controller (3)") != std::string::npos);
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ bool has(const std::string& text, std::string_view part) { return text.find(part
 TEST_CASE("JUnit: a case for all that held and one a failing seed, with what its XML must not hold escaped") {
   const std::string xml = swarm_junit({.seeds = {1, 20}, .wall_ns = 2'500'000'000, .kept = {}}, failed());
   CHECK(has(xml, R"(<testsuite name="swarm" tests="2" failures="1" time="2.500">)"));
-  CHECK(has(xml, R"(name="19 of seeds 1-20 held")"));
+  CHECK(has(xml, R"(name="19 of seeds 1-20 passed")"));
   CHECK(has(xml, R"(<testcase classname="swarm" name="seed 17">)"));
   CHECK(has(xml, R"(<failure message="VoteOnce">n1 voted for n2 &lt;&amp; n3&gt;)"));
   CHECK(has(xml, "reproduce: kraftsim swarm --seeds 17"));
@@ -41,10 +41,10 @@ TEST_CASE("a failure that was shrunk is told with its files") {
   facts.kept.push_back(
       {17, "out/seed_17.json", "out/seed_17.shrunk.json", scenario::ShrinkResult{}, "out/seed_17.html"});
   const std::string text = swarm_text({}, facts, failed(), {});
-  CHECK(has(text, "replay     kraftsim replay out/seed_17.shrunk.json\n  why        kraftsim explain "
-                  "out/seed_17.shrunk.json\n  see it     out/seed_17.html\n"));
+  CHECK(has(text, "replay     kraftsim replay out/seed_17.shrunk.json\n  explain    kraftsim explain "
+                  "out/seed_17.shrunk.json\n  report     out/seed_17.html\n"));
   CHECK(has(swarm_junit(facts, failed()),
-            "\nreplay: kraftsim replay out/seed_17.shrunk.json\nsee it: out/seed_17.html<"));
+            "\nreplay: kraftsim replay out/seed_17.shrunk.json\nHTML report: out/seed_17.html<"));
   CHECK(has(swarm_json({}, facts, failed()), R"("page": "out/seed_17.html")"));
 }
 
@@ -63,8 +63,8 @@ TEST_CASE("a swarm that is large enough to meet every marker and did not is told
   result.markers.fill(1);
   result.markers.front() = 0;
   const std::string name(check::marker_names().front().name);
-  CHECK(swarm_annotations({}, result) == "::error title=swarm: markers never met::" + name + "\n");
+  CHECK(swarm_annotations({}, result) == "::error title=swarm: coverage markers not hit::" + name + "\n");
   const std::string xml = swarm_junit({.seeds = {1, 3'000}, .wall_ns = 0, .kept = {}}, result);
   CHECK(has(xml, R"(tests="2" failures="1")"));
-  CHECK(has(xml, "<failure message=\"never met\">" + name + "</failure>"));
+  CHECK(has(xml, "<failure message=\"coverage markers not hit\">" + name + "</failure>"));
 }
