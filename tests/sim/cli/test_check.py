@@ -12,7 +12,7 @@ from cli_process import FAILING, GOOD, SMALL, kraftsim
 def test_a_profile_in_the_wrong_place_is_called_one(tmp_path):
     (tmp_path / "mine.json").write_text('{"description": "Ours.", "network": {"latency": "1ms"}}')
     checked = kraftsim("check", tmp_path / "mine.json")
-    assert checked.returncode == 3 and "this is a profile" in checked.stderr and "'profiles'" in checked.stderr
+    assert checked.returncode == 3 and "got a profile" in checked.stderr and "'profiles'" in checked.stderr
 
 
 def test_ten_mistakes_are_ten_messages(tmp_path):
@@ -52,7 +52,7 @@ def test_warnings_are_said_and_change_no_exit_code(write):
                                      "brokers": {"count": 0}}, "duration": "1s"})
     said = f"{path}:1:"
     checked, run = kraftsim("check", path), kraftsim("run", path)
-    assert checked.returncode == 0 and f"{path}: good" in checked.stdout and checked.stderr.startswith(said)
+    assert checked.returncode == 0 and checked.stdout == f"{path}: valid, with 1 warning\n" and checked.stderr.startswith(said)
     assert run.stderr.splitlines()[0].startswith("kraftsim run") and run.stderr.splitlines()[1].startswith(said)
     assert kraftsim("run", path, "--quiet").stderr == ""
     (warning,) = json.loads(kraftsim("check", path, "--format", "json").stdout)
@@ -64,29 +64,29 @@ def test_check_takes_folders(tmp_path):
     assert done.returncode == 0 and len(done.stdout.splitlines()) >= 12
     assert all(line.startswith("scenarios/mistake_") for line in done.stderr.splitlines())  # these show what is warned of
     empty = kraftsim("check", tmp_path)
-    assert empty.returncode == 3 and "there is no .json file in this folder" in empty.stderr
+    assert empty.returncode == 3 and "no .json files" in empty.stderr
 
 
 def test_one_bad_file_hides_no_other(write, tmp_path):
     write(GOOD | {"version": 7}, "bad.json")
     violated = write(FAILING, "violated.json")
     done = kraftsim("replay", tmp_path / "bad.json", violated)
-    assert done.returncode == 1 and "breaks Expectation" in done.stdout and "bad.json:1:" in done.stderr
+    assert done.returncode == 1 and "violates Expectation" in done.stdout and "bad.json:1:" in done.stderr
     listed = kraftsim("list", "scenarios", tmp_path)
     assert listed.returncode == 3 and "violated" in listed.stdout and "bad.json:1:" in listed.stderr
 
 
 @pytest.mark.parametrize(("change", "said"), [
-    ({"network": {"loss": 1}}, "/network/loss: a link that loses everything is cut"),
-    ({"cluster": {"controllers": {"observers": 97}}}, "/cluster/controllers/observers: there can be at most 99"),
-    ({"coordination": "zookeeper", "cluster": {"brokers": {"count": 0}}}, "/cluster/brokers/count: without brokers"),
-    ({"raft_paper": {"timeout": ["1ns", "1ns"]}}, "with so short a time-out no leader lasts"),
-    ({"cluster": {"topics": [{"count": 2_000_000, "partitions": 9_999}]}}, "these are more than 10000000 replicas"),
-    ({"cluster": {"topics": [{"partitions": 10_000}]}}, "10000 is out of range; the range is 1 to 9999"),
+    ({"network": {"loss": 1}}, "/network/loss: expected a loss below 1; use a \"cut\" fault"),
+    ({"cluster": {"controllers": {"observers": 97}}}, "/cluster/controllers/observers: expected at most 99"),
+    ({"coordination": "zookeeper", "cluster": {"brokers": {"count": 0}}}, "/cluster/brokers/count: expected at least 1 broker"),
+    ({"raft_paper": {"timeout": ["1ns", "1ns"]}}, "/raft_paper/timeout: this timeout is too short"),
+    ({"cluster": {"topics": [{"count": 2_000_000, "partitions": 9_999}]}}, "at most 10000000 replicas"),
+    ({"cluster": {"topics": [{"partitions": 10_000}]}}, "from 1 to 9999, got 10000"),
     ({"coordination": "zookeeper", "cluster": {}, "workload": [{"clients": {"zookeeper_sessions": 6_000_000}}] * 2},
-     "/workload/1/clients/zookeeper_sessions: there can be at most 10000000 sessions in all"),
-    ({"replay": {"seed": 7}}, "the number 7 is no text"),
-    ({"name": "a\x1b[31m"}, "has a control character in it"),
+     "/workload/1/clients/zookeeper_sessions: expected at most 10000000 sessions in total"),
+    ({"replay": {"seed": 7}}, "/replay/seed: expected a string, got the number 7"),
+    ({"name": "a\x1b[31m"}, "/name: expected text without control characters"),
 ])
 def test_what_could_only_fail_later_is_a_mistake(write, change, said):
     done = kraftsim("check", write(GOOD | change))
@@ -96,4 +96,5 @@ def test_what_could_only_fail_later_is_a_mistake(write, change, said):
 def test_set_is_checked_too():
     done = kraftsim("run", SMALL, "--set", "/cluster/controllers/count=0")
     assert done.returncode == 3
-    assert done.stderr.startswith("--set /cluster/controllers/count=0: error: /cluster/controllers/count: 0 is out of")
+    assert done.stderr.startswith("--set /cluster/controllers/count=0: error: /cluster/controllers/count: ")
+    assert "from 1 to 99, got 0" in done.stderr

@@ -19,8 +19,8 @@ def test_metadata_with_a_gap_is_shown_by_no_tool(tmp_path):
     whole = kraftsim("metadata", "shell", node, *topics)
     assert whole.returncode == 0 and "orders" in whole.stdout
     last = kraftsim("metadata", "shell", log / "00000000000000004493.log", *topics)
-    assert last.returncode == 3 and "offsets 0 to 4492 are missing: name the folder" in last.stderr and not last.stdout
-    for name, said in (("server.properties", "neither a log directory nor"), ("none.log", "no record of a metadata log")):
+    assert last.returncode == 3 and "offsets 0 to 4492 are missing: specify the directory" in last.stderr and not last.stdout
+    for name, said in (("server.properties", "expected a log directory"), ("none.log", "no metadata log records")):
         (node / "none.log").write_text("[2026-12-23 10:00:00,000] INFO started")
         other = kraftsim("metadata", "shell", node / name, *topics)
         assert other.returncode == 3 and said in other.stderr and not other.stdout
@@ -41,7 +41,7 @@ def test_what_is_no_scenario_or_no_log_is_named_with_the_command_that_reads_it(t
         assert done.returncode == 3 and f"kraftsim quorum describe {settings}" in done.stderr
     (tmp_path / "quorum-state").write_text("{}")
     done = kraftsim("log", "dump", tmp_path / "quorum-state", settings)
-    assert done.returncode == 3 and "kraftsim quorum describe" in done.stderr and "no file of a metadata log" in done.stderr
+    assert done.returncode == 3 and "kraftsim quorum describe" in done.stderr and "expected a metadata log file" in done.stderr
 
 
 def test_a_directory_that_cannot_be_read_is_passed_over_as_by_kafka(tmp_path):
@@ -69,7 +69,7 @@ def test_either_all_directories_are_formatted_or_none(tmp_path):
     assert kraftsim(*command).returncode == 0 and len(list(tmp_path.glob("*/meta.properties"))) == 2
     assert kraftsim("storage", "info", "-c", settings).returncode == 0
     again = kraftsim(*command)
-    assert again.returncode == 3 and "it is formatted already" in again.stderr
+    assert again.returncode == 3 and "already formatted" in again.stderr
 
 
 def test_a_real_cluster_is_imported_and_run_and_its_secrets_stay_where_they_are(tmp_path):
@@ -93,8 +93,8 @@ def test_calibrate_writes_a_profile_that_checks_and_runs(tmp_path):
     (tmp_path / "profiles").mkdir()
     profile = tmp_path / "profiles/mine.json"
     done = kraftsim("calibrate", "--rtt", tmp_path / "ping.txt", "--out", profile)
-    assert done.returncode == 0 and "warning: ping.txt: 500 samples say nothing of what is rarer" in done.stderr
-    assert kraftsim("check", profile).stdout == f"{profile}: good\n"
+    assert done.returncode == 0 and "warning: ping.txt: 500 samples cannot show events rarer than 1 in 500" in done.stderr
+    assert kraftsim("check", profile).stdout == f"{profile}: valid\n"
     (tmp_path / "scenario.json").write_text(json.dumps(GOOD | {"profile": "mine"}))
     assert kraftsim("run", tmp_path / "scenario.json", "--quiet").returncode == 0
     profile.write_text(profile.read_text().replace('"p0"', '"p200"'))

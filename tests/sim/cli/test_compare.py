@@ -50,10 +50,12 @@ def test_a_mistake_in_a_design_names_the_option():
 
 def test_it_compares_until_enough_is_known_and_says_what_else_differs():
     done = kraftsim("compare", BOTH, "--quiet")
-    assert done.returncode == 0 and "ZooKeeper also differs from KRaft: a silent controller" in done.stdout
+    assert done.returncode == 0
+    assert ("Other differences, ZooKeeper vs KRaft: - controller timeout: 18s (zookeeper.session.timeout.ms) vs 2s "
+            "(controller.quorum.fetch.timeout.ms)") in " ".join(done.stdout.split())
     assert int(re.search(r"^seeds 1 to (\d+)$", done.stdout, re.M)[1]) in (50, 100, 200, 400, 800, 1000)
     other = kraftsim("compare", "thesis_wan_same_f0", "thesis_wan_same_f1", "--seeds", "1-3", "--quiet").stdout
-    assert re.search(r"also\s+differs\s+from\s+\S+\s/faults/", other)
+    assert re.search(r"Other differences, \S+ vs \S+:\s+- /faults/", other)
 
 
 def test_tune_finds_time_outs_that_hold_with_fresh_seeds(write):

@@ -101,9 +101,14 @@ def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, v
 
 
 def test_save_is_an_alias_of_keep(tmp_path: Path) -> None:
+    saved = []
     for option in ("keep", "save"):
         result("sweep", "election_leader_killed", "--seeds", "1", f"--{option}", str(tmp_path / option))
-    assert (tmp_path / "keep").read_text() == (tmp_path / "save").read_text()
+        header, *lines = (tmp_path / option).read_text().splitlines()
+        assert lines
+        # The wall time varies, and with it the checksum that precedes each run.
+        saved.append((header, [json.loads(line[line.index("{") :]) | {"wall": 0} for line in lines]))
+    assert saved[0] == saved[1]
 
 
 def test_an_option_and_its_alias_count_as_a_repetition() -> None:

@@ -44,7 +44,7 @@ def test_built_in_scenarios_run_in_any_folder(tmp_path):
     there = elsewhere("run", Path(SMALL).stem)
     assert there.returncode == 0 and there.stdout == here.stdout.replace(SMALL, Path(SMALL).stem)
     assert elsewhere("run", SMALL).stderr == (
-        f"{SMALL}: error: there is no such file or built-in scenario (did you mean '{Path(SMALL).stem}'?)\n")
+        f"{SMALL}: error: no such file or built-in scenario (did you mean '{Path(SMALL).stem}'?)\n")
     (tmp_path / "profiles/lan.json").unlink()
     (tmp_path / Path(SMALL).stem).write_text(json.dumps(GOOD))  # a person's own file comes first
     assert "d" in elsewhere("run", Path(SMALL).stem).stdout.splitlines()
@@ -52,7 +52,7 @@ def test_built_in_scenarios_run_in_any_folder(tmp_path):
 
 def test_scenarios_are_grouped_by_area_with_the_validation_inputs_last():
     blocks = [block.splitlines() for block in kraftsim("list", "scenarios").stdout.split("\n\n")[1:]]
-    areas = {title: [line.split()[0] for line in lines] for title, *lines in blocks}
+    areas = {title: [line.split()[0] for line in lines if not line.startswith(" ")] for title, *lines in blocks}
     names = [row["name"] for row in json.loads(kraftsim("list", "scenarios", "--format", "json").stdout)]
     assert sorted(name for area in areas.values() for name in area) == names
     assert "Other:" not in areas and list(areas)[-1] == "Validation inputs:"
@@ -63,4 +63,4 @@ def test_scenarios_are_grouped_by_area_with_the_validation_inputs_last():
 def test_scenarios_of_no_known_area_are_listed_without_headings(write, tmp_path):
     write(GOOD, "mine.json")
     lines = kraftsim("list", "scenarios", tmp_path).stdout.splitlines()
-    assert [line.split()[0] for line in lines] == ["name", "mine"]
+    assert [line.split()[0] for line in lines] == ["name", "mine", GOOD["description"]]

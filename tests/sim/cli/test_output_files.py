@@ -183,7 +183,7 @@ def test_streams_are_written_in_place() -> None:
     with open("both", "w") as both:
         assert kraftsim("run s.json --html /dev/stdout", stdout=both).returncode == 0
     report, page = Path("both").read_text().lower().split("<!doctype html>")
-    assert "invariants" in report and "</html>" in page
+    assert "kraft: passed" in report and "digest" in report and "</html>" in page
     os.mkfifo("pipe")
     received: list[str] = []
     reader = threading.Thread(target=lambda: received.append(Path("pipe").read_text()), daemon=True)
@@ -259,7 +259,7 @@ def test_an_edited_result_of_shrink_is_backed_up() -> None:
 @pytest.mark.parametrize("command", ["run s.json --trace", "sweep s.json --seeds 1 --keep"])
 @pytest.mark.usefixtures("imported")
 def test_the_data_of_a_node_is_not_replaced(command: str, name: str) -> None:
-    assert_refused(f"{command} {name}", "Kafka's or ZooKeeper's data")
+    assert_refused(f"{command} {name}", "Kafka or ZooKeeper data file")
 
 
 @pytest.mark.parametrize("other_profile", [False, True])
@@ -271,7 +271,7 @@ def test_a_shrunk_scenario_finds_its_side_files_from_another_directory(other_pro
         shutil.copy(ROOT / "scenarios/profiles/wan.json", "sub/profiles/mine.json")
     before = contents()
     assert kraftsim("shrink bad.json --out sub/x.json").returncode == 1
-    assert "in the same run to the byte" in kraftsim("replay sub/x.json").stdout
+    assert "with the same digest" in kraftsim("replay sub/x.json").stdout
     assert before.items() <= contents().items()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 from cli_process import GOOD, kraftsim
 
@@ -11,16 +12,16 @@ def test_a_plan_says_what_does_not_hold_before_a_migration(write, tmp_path):
     settings = tmp_path / "server.properties"
     settings.write_text("broker.id=3001\nzookeeper.connect=zk:2181/kafka\ninter.broker.protocol.version=3.5\n")
     done = kraftsim("plan", "migration", settings, "--no-runs", "--format", "markdown")
-    assert done.returncode == 1 and "- [problem] inter.broker.protocol.version is 3.9 on every broker. It is 3.5" in done.stdout
+    assert done.returncode == 1 and "- [problem] inter.broker.protocol.version is 3.9 on every broker. Found 3.5" in done.stdout
     assert "node.id=4001" in done.stdout and "not simulated" in done.stdout  # 3001 is taken
     assert "bin/zookeeper-shell.sh zk:2181/kafka delete /controller" in done.stdout
     settings.write_text("broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9 # new\n")
     done = kraftsim("plan", "migration", settings, "--no-runs", "--controllers", "2", "--format", "markdown")
-    assert "a comment needs a line of its own" in done.stdout and "Of 2 controllers none may fail" in done.stdout
+    assert "a comment must be on its own line" in done.stdout and "2 controllers tolerates no failure" in done.stdout
     settings.write_text("process.roles=broker\nnode.id=1\n")
     for with_kraft in (settings, write(GOOD), write(GOOD | {"coordination": ["kraft"]})):
         done = kraftsim("plan", "migration", with_kraft)
-        assert done.returncode == 3 and "runs with KRaft already" in done.stderr
+        assert done.returncode == 3 and "already runs in KRaft mode" in done.stderr
 
 
 SECURED = """broker.id=1
@@ -58,21 +59,21 @@ def test_planned_controllers_are_secured_as_the_brokers_are_and_no_secret_is_sai
             "ssl.keystore.location=/etc/kafka/b1.jks", "ssl.keystore.password=...", "zookeeper.ssl.client.enable=true",
             "super.users=User:admin;User:kafka"} <= set(controllers)
     assert "[check] The controllers have the brokers' secrets." in checks
-    assert "[check] Controllers and brokers are super users" in checks  # one broker's file proves nothing about all
+    assert re.search(r"\[check\] .*principals are super users", checks)  # one broker's file proves nothing about all
     controllers, checks = plan(SECURED.replace("protocol=PLAIN", "protocol=SCRAM-SHA-512").replace("plain", "scram-sha-512"))
-    assert "sasl.mechanism.controller.protocol=PLAIN" in controllers and "[check] The controllers' listener has a login other" in checks
+    assert "sasl.mechanism.controller.protocol=PLAIN" in controllers and "[check] The controller listener uses a SASL mechanism other" in checks
     controllers, _ = plan(SECURED.replace("CLIENT", "CONTROLLER"))  # a broker's listener has that name already
     assert {"controller.listener.names=KRAFT_CONTROLLER", "listener.name.kraft_controller.plain.sasl.jaas.config=..."} <= set(controllers)
     controllers, checks = plan(SECURED.replace("INTERNAL:SASL_SSL", "INTERNAL:PLAINTEXT"))
-    assert "[problem] Controllers and brokers are super users" in checks  # User:ANONYMOUS is none
+    assert re.search(r"\[problem\] .*principals are super users", checks)  # User:ANONYMOUS is none
 
 
 def test_a_plan_makes_up_no_brokers_and_topics_that_nobody_told_it_of(tmp_path):
     settings = tmp_path / "server.properties"
     settings.write_text("broker.id=7\nzookeeper.connect=zk1:2181,zk2:2181\n")
     text = kraftsim("plan", "migration", settings).stdout
-    assert "2 ZooKeeper servers.\nNot known: how many brokers, topics and partitions there are." in text
-    assert "of these. Known are [7]." in " ".join(text.split())
+    assert "2 ZooKeeper servers.\nThe number of brokers, topics and partitions is unknown" in text
+    assert "Known broker ids: [7]." in " ".join(text.split())
     plan = json.loads(kraftsim("plan", "migration", settings, "--format", "json").stdout)
     assert [plan[key] for key in ("brokers", "topics", "partitions", "metadata_bytes")] == [None] * 4
     assert not any(step["length"] for step in plan["steps"])
@@ -82,10 +83,10 @@ def test_a_plan_uses_the_addresses_that_it_knows_and_names_its_stand_ins(tmp_pat
     settings = tmp_path / "server.properties"
     settings.write_text(SECURED.replace("listeners=", "advertised.listeners=", 1))
     known = " ".join(kraftsim("plan", "migration", settings, "--no-runs").stdout.split())
-    assert "These names stand for yours: controller-1 to controller-3, CLUSTER_ID." in known
+    assert "placeholders with your own values: controller-1 to controller-3, CLUSTER_ID." in known
     assert "--bootstrap-server b1:9094 --command-config" in known and "broker-1" not in known and "zookeeper-1" not in known
     settings.write_text("broker.id=1\nzookeeper.connect=zk:2181\nlisteners=PLAINTEXT://:9092\n")
-    assert "controller-3, broker-1, CLUSTER_ID." in kraftsim("plan", "migration", settings, "--no-runs").stdout
+    assert "controller-3, broker-1, CLUSTER_ID." in " ".join(kraftsim("plan", "migration", settings, "--no-runs").stdout.split())
 
 
 def test_a_way_back_names_the_old_settings_and_raises_the_epoch_before_a_broker_takes_control(tmp_path):
@@ -94,8 +95,8 @@ def test_a_way_back_names_the_old_settings_and_raises_the_epoch_before_a_broker_
     plan = json.loads(kraftsim("plan", "migration", settings, "--no-runs", "--format", "json").stdout)
     ways = {step["id"]: "\n".join(step["back"]) for step in plan["steps"]}
     for way in (ways["metadata"], ways["brokers_kraft"]):  # KAFKA-20488
-        assert way.startswith("See that ZooKeeper still gets") and "kraft_metadata_offset must rise" in way
-        assert 'before "Restart the brokers, ready to migrate": without controller.quorum.bootstrap.servers' in way
+        assert way.startswith("Verify that ZooKeeper still receives") and "kraft_metadata_offset does not increase, do not continue" in way
+        assert 'before "Enable migration on the brokers": remove controller.quorum.bootstrap.servers' in way
         assert 0 < way.index("Stop all controllers") < way.index("set /controller_epoch") < way.index("delete /controller")
 
 
@@ -124,7 +125,7 @@ def test_a_plan_names_what_is_wrong_with_brokers_and_passes_their_decisions_on(t
     files = [str(tmp_path / f"{number}.properties") for number in (1, 2)]
     plan = json.loads(kraftsim("plan", "migration", *files, "--no-runs", "--format", "json").stdout)
     problems = {check["what"]: check["how"] for check in plan["checks"] if check["state"] == "problem"}
-    assert "7" in problems["Every broker has an id of its own."]
+    assert "7" in problems["Broker ids are unique."]
     settings = next(step["files"]["controller.properties"] for step in plan["steps"] if step["id"] == "controllers")
     assert {"num.partitions=20", "default.replication.factor=3"} <= set(settings.splitlines())
 
@@ -156,4 +157,4 @@ def test_a_plan_takes_the_brokers_settings_beside_a_scenario(write, tmp_path):
     text = kraftsim("plan", "migration", settings, scenario, "--no-runs").stdout
     assert "2 brokers, 3 ZooKeeper servers, 3 topics, 3 partitions." in text and "num.partitions=20" in text
     two = kraftsim("plan", "migration", scenario, "migration_plain")
-    assert two.returncode == 2 and "are both scenarios" in two.stderr
+    assert two.returncode == 2 and f"at most one scenario, got {scenario} and migration_plain" in two.stderr

@@ -26,7 +26,7 @@ def test_kafkas_metrics_show_the_outage_and_change_nothing():
 def test_a_trace_for_perfetto_names_every_node_and_nests_what_they_were():
     trace = json.loads(kraftsim("run", "demo", "--format", "perfetto", "--quiet").stdout)["traceEvents"]
     groups = {event["args"]["name"]: event["pid"] for event in trace if event["name"] == "process_name"}
-    assert {"KRaft: controller 1", "KRaft: broker 1", "ZooKeeper: ZooKeeper server 1", "ZooKeeper: the cluster"} <= groups.keys()
+    assert {"KRaft: controller 1", "KRaft: broker 1", "ZooKeeper: ZooKeeper server 1", "ZooKeeper: cluster"} <= groups.keys()
     slices: dict[tuple[int, int], float] = {}
     for event in (event for event in trace if event["ph"] == "X"):
         track = event["pid"], event["tid"]
@@ -50,11 +50,11 @@ def test_log_dirs_are_written_whole_and_never_over_others(tmp_path):
     assert (tmp_path / "disks/controller-1/__cluster_metadata-0/quorum-state").exists()
     assert kraftsim("quorum", "describe", *(tmp_path / "disks").iterdir()).returncode == 0
     again = kraftsim("run", SMALL, "--log-dirs", tmp_path / "disks")
-    assert again.returncode == 2 and "is there already and not empty" in again.stderr
+    assert again.returncode == 2 and "already exists and is not empty" in again.stderr
     on_zookeeper = kraftsim("run", BOTH, "--coordination", "zookeeper", "--log-dirs", tmp_path / "none")
-    assert on_zookeeper.returncode == 2 and "only KRaft's nodes" in on_zookeeper.stderr and not (tmp_path / "none").exists()
+    assert on_zookeeper.returncode == 2 and "only KRaft nodes" in on_zookeeper.stderr and not (tmp_path / "none").exists()
     moving = kraftsim("run", "migration_plain", "--log-dirs", tmp_path / "none")
-    assert moving.returncode == 2 and "moves there from ZooKeeper" in moving.stderr and not (tmp_path / "none").exists()
+    assert moving.returncode == 2 and "migrates from ZooKeeper" in moving.stderr and not (tmp_path / "none").exists()
 
 
 def test_damage_on_a_disk_is_in_its_files(write, tmp_path):
@@ -63,7 +63,7 @@ def test_damage_on_a_disk_is_in_its_files(write, tmp_path):
     assert kraftsim("run", scenario, "--log-dirs", tmp_path / "disks").returncode == 0
     logs = [next((tmp_path / f"disks/controller-{node}").rglob("*.log")) for node in (1, 2)]
     damaged, whole = (kraftsim("log", "dump", log) for log in logs)
-    assert damaged.returncode == 3 and "the batch's checksum is wrong" in damaged.stderr
+    assert damaged.returncode == 3 and "batch checksum mismatch" in damaged.stderr
     assert damaged.stdout.count("isvalid: false") == 1 and "isvalid: false" not in whole.stdout
     assert whole.returncode == 0
 
@@ -145,7 +145,7 @@ def test_trace_and_diff(tmp_path):
     assert kraftsim("run", SMALL, "--trace", trace).returncode == 0
     assert trace.read_text().startswith("# kraft seed 1\n") and len(trace.read_text().splitlines()) > 100
     same = kraftsim("diff", SMALL, "--seed", "1")
-    assert same.returncode == 0 and same.stdout.startswith("the same: ")
+    assert same.returncode == 0 and same.stdout.startswith("identical: ")
     other = kraftsim("diff", SMALL, "--seed", "1", "--against-seed", "2")
     assert other.returncode == 1
     assert re.search(r"^- .*seed 1$", other.stdout, re.M) and re.search(r"^\+ .*seed 2$", other.stdout, re.M)
@@ -164,7 +164,7 @@ def test_interrupting_a_run_says_so(write):
 
 def test_what_brokers_said_to_producers_is_counted():
     done = kraftsim("run", "clients_broker_killed", "--coordination", "kraft")
-    assert re.search(r"errors after which clients tried again: NETWORK_EXCEPTION \d+", done.stdout)
+    assert re.search(r"errors retried by clients: NETWORK_EXCEPTION \d+", done.stdout)
 
 
 def test_every_process_plays_the_recorded_pauses_in_their_order_and_spacing(write):
@@ -195,7 +195,11 @@ def test_a_roll_back_says_which_topics_are_lost_with_it(write):
                        "workload": [{"create_topics": {"every": "200ms", "replication": 2, "keep": 50}}],
                        "migration": {"last_step": "migrating_brokers", "roll_back": "10s"}}
     def lost(what: dict) -> list[str]:
-        told = " ".join(kraftsim("run", write(what), "--quiet").stdout.split())
-        assert "the cluster is back with ZooKeeper alone" in told
-        return re.findall(r"(\d+) topics are lost that clients had created", told)
+        [run] = json.loads(kraftsim("run", write(what), "--quiet", "--format", "json").stdout)["runs"]
+        impact = {row["area"]: row for row in run["impact"]}
+        assert impact["migration"]["status"] == "ok" and "rollback is complete" in impact["migration"]["text"]
+        counts = re.findall(r"(\d+) client-created topics are lost", " ".join(entry["text"] for entry in run["story"]))
+        assert counts == re.findall(r"(\d+) topics? lost", impact["data_loss"]["text"])
+        assert (impact["data_loss"]["status"] == "affected") == bool(counts)
+        return counts
     assert lost(scenario) and not lost(scenario | {"faults": []})

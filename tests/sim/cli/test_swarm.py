@@ -36,11 +36,11 @@ def test_shrinking_and_replaying(write, tmp_path):
     done = kraftsim("shrink", path, "--out", small)
     assert done.returncode == 1 and "2 faults, 4 nodes -> 1 fault, " in done.stdout, done.stdout + done.stderr
     again = kraftsim("replay", small)
-    assert again.returncode == 1 and "breaks Expectation again, in the same run to the byte" in again.stdout
+    assert again.returncode == 1 and "violates Expectation again, with the same digest" in again.stdout
     document = json.loads(small.read_text())
     assert kraftsim("replay", write(document | {"expect": []}, "held.json")).returncode == 0
-    assert "it no longer breaks Expectation" in kraftsim("replay", tmp_path / "held.json").stdout
-    assert kraftsim("shrink", tmp_path / "held.json").stdout.endswith("held; there is nothing to shrink\n")
+    assert "it no longer violates Expectation" in kraftsim("replay", tmp_path / "held.json").stdout
+    assert kraftsim("shrink", tmp_path / "held.json").stdout.endswith("passed; nothing to shrink\n")
     # What is shrunk can be compared, in the run that it was written for.
     same = kraftsim("diff", small)
     assert same.returncode == 0 and document["replay"]["digest"] in same.stdout

@@ -11,11 +11,11 @@ from cli_process import GOOD, SMALL, interrupt, kraftsim
 def test_a_sweep_that_never_met_what_it_is_about_is_inconclusive(write):
     crash = {"faults": [{"at": "1s", "crash": {"node": "coordinator:leader", "restart_after": "1s"}}]}
     path = write(GOOD | crash | {"sometimes": ["restart_as_resigned"]})
-    met = kraftsim("sweep", path, "--seeds", "1-3")
-    assert met.returncode == 0 and "restart_as_resigned 3" in met.stdout, met.stdout
+    met = kraftsim("sweep", path, "--seeds", "1-3", "--verbose")
+    assert met.returncode == 0 and "restart_as_resigned 3" in " ".join(met.stdout.split()), met.stdout
     path = write(GOOD | crash | {"sometimes": ["restart_as_resigned", "truncation"]})
     unmet = kraftsim("sweep", path, "--seeds", "1-3")
-    assert unmet.returncode == 4 and "markers that the scenario asks for and no run met: truncation" in unmet.stdout
+    assert unmet.returncode == 4 and "required coverage markers that no run hit: truncation" in unmet.stdout
     assert json.loads(kraftsim("sweep", path, "--seeds", "1-3", "--format", "json").stdout)["sides"][0]["unmet"] == ["truncation"]
 
 
