@@ -33,8 +33,8 @@ def test_clients_of_a_lost_zone_wait_for_their_request_timeout(mode):
 
 def test_explain_confirms_a_default_timeout_by_changing_it():
     found = explain(THREE_ZONES)
-    assert "request.timeout.ms = 30000, the default (15 s less with 15000)" in found["answer"]
-    assert "only then does the client refresh its metadata" in steps(found)
+    assert "request.timeout.ms = 30000, the default (15 s shorter if set to 15000)" in found["answer"]
+    assert "refreshes its metadata and retries only after this timeout" in steps(found)
 
 
 def test_a_lasting_write_outage_names_the_error_that_persists():
@@ -77,7 +77,7 @@ def test_explain_names_the_slow_disk_of_one_controller():
     seed = next(str(seed) for seed in range(1, 50) if run(scenario, "--seed", str(seed))["failovers"])
     found = json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", "--seed", seed))
     assert found["answer"].startswith("the disk of controller:1")
-    assert "luck" not in found["answer"]
+    assert "timing adds" not in found["answer"]
 
 
 def test_explain_tries_links_and_the_settings_of_single_nodes():
@@ -110,8 +110,8 @@ def test_a_controlled_shutdown_without_controllers_is_placed_within_the_run():
     found = explain(small_cluster(faults) | {"duration": "400s", "workload": []}, "--what", "stopped")
     assert found["effect"]["at_ns"] == 20 * SECOND
     assert found["steps"][-1]["at_ns"] == pytest.approx(320 * SECOND, abs=SECOND)
-    assert "waiting for a controller to approve its shutdown" in found["effect"]["text"]
-    assert "controllers 1 to 3 are told to stop" in found["answer"]
+    assert "waiting for controller approval" in found["effect"]["text"]
+    assert "controllers 1 to 3 receive SIGTERM" in found["answer"]
 
 
 def test_a_roll_that_outruns_replication_names_the_last_in_sync_replica():
@@ -145,7 +145,7 @@ def test_a_migration_names_the_broker_that_cannot_reach_the_controllers():
     summary = run(scenario)["summary"]
     assert "broker 1 cannot register with the KRaft controllers" in summary
     assert "Fetch cannot connect to controller" in summary
-    assert "no new connection can be made from the brokers" in explain(scenario)["answer"]
+    assert "connections cannot be established from the brokers" in explain(scenario)["answer"]
 
 
 def test_fencing_counts_from_the_fault_that_let_the_session_expire():
@@ -196,7 +196,7 @@ ISOLATED_LEADER = small_cluster([{"at": "10s", "partition": {"isolate": "broker:
 
 def test_a_heartbeat_that_the_network_dropped_does_not_count_as_received():
     silence = re.search(
-        r"no heartbeat of broker 1 has reached controller \d for ([\d.]+) s", steps(explain(ISOLATED_LEADER))
+        r"no heartbeat from broker 1 has reached controller \d for ([\d.]+) s", steps(explain(ISOLATED_LEADER))
     )
     assert 9 <= float(silence[1]) <= 9 * 1.125 + 0.1  # Kafka checks sessions every eighth of the timeout
 

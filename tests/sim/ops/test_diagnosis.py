@@ -164,7 +164,7 @@ def test_edited_static_voters_are_compared_with_the_quorum_state_file(cli, tmp_p
     cli("run", "s.json", "--log-dirs", "disks")
     (tmp_path / "c.properties").write_text(CONTROLLER)
     printed = cli("quorum", "describe", "disks/controller-1", "c.properties").stderr
-    assert "names 1, and its quorum-state file 1, 2, 3" in printed and "fix:" not in printed
+    assert re.search("lists 1, .*quorum-state file lists 1, 2, 3", printed) and "fix:" not in printed
 
 
 @pytest.mark.parametrize(
@@ -253,6 +253,7 @@ def test_a_byte_order_mark_is_named_if_it_hides_a_key(cli, tmp_path, command, te
         return done.stdout + done.stderr
 
     hidden = printed(text, "utf-8-sig")
-    assert re.search(f"UTF-8 byte order mark.* {text.split('=')[0]} is not set", hidden) and "is missing" not in hidden
+    assert re.search(f"UTF-8 byte order mark.* {text.split('=')[0]} is not set", hidden)
+    assert not re.search(r"\w\.\w+ is missing", hidden)
     assert "byte order mark" not in printed("# a comment\n" + text, "utf-8-sig")
     assert "UTF-16 byte order mark" in printed(text, "utf-16")

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 AUTHORIZER = "authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n"
-LEFT_BEHIND, IN_SYNC = "No earlier migration", "Every replica is in sync"
+LEFT_BEHIND, IN_SYNC = "ZooKeeper contains no state from an earlier migration", "Every replica is in sync"
+DISTINCT_IDS = "Controller ids differ from broker ids"
 CREATE, DELETE, SET = 1, 2, 5
 
 
@@ -88,9 +89,9 @@ def test_snapshots_need_the_logs_of_data_log_dir(plan, cli, data, tmp_path):
     alone = plan(data)
     assert alone.check(LEFT_BEHIND)["state"] == alone.check(IN_SYNC)["state"] == "check"
     assert alone["partitions"] is None and "dataLogDir" in alone["unknown"]
-    assert "[unknown] No earlier migration" in cli("plan", "migration", data).stdout
+    assert f"[unknown] {LEFT_BEHIND}" in cli("plan", "migration", data).stdout
     assert "dataLogDir" in cli("import", data).stderr and "dataLogDir" not in cli("import", logs, data).stderr
-    assert "give the dataDir" in cli("plan", "migration", logs).stderr
+    assert "provide the dataDir" in cli("plan", "migration", logs).stderr
     for both in (plan(data, logs), plan(logs, data)):
         assert both["partitions"] == 15 and both.check(LEFT_BEHIND)["state"] == "problem"
 
@@ -102,9 +103,9 @@ def test_a_gap_in_the_transaction_logs_is_no_evidence(plan, data):
 
 def test_a_sample_of_the_brokers_proves_nothing_about_all(plan, data):
     settings = AUTHORIZER + "inter.broker.protocol.version=3.9\nsuper.users=User:ANONYMOUS\n"
-    about_all = ("inter.broker.protocol.version", "The authorizer", "Controllers and brokers are super")
+    about_all = ("inter.broker.protocol.version", "The authorizer", "The controller and broker principals are super")
     sample = plan(settings=settings, brokers=(101, 102, 103))
-    assert {sample.check(what)["state"] for what in (*about_all, "No controller has", "Every partition")} == {"check"}
+    assert {sample.check(what)["state"] for what in (*about_all, DISTINCT_IDS, "Every partition")} == {"check"}
     for brokers, state in (((101, 101, 102), "check"), ((101, 102, 103), "holds")):
         result = plan(data, settings=settings, brokers=brokers)
         assert {result.check(what)["state"] for what in about_all} == {state}
@@ -121,7 +122,7 @@ def test_the_data_of_a_stopped_cluster_proves_no_health(plan, data):
         commit(data, DELETE, f"/brokers/ids/{broker}")
     result = plan(data, brokers=())
     assert result["brokers"] == 3
-    assert result.check(IN_SYNC)["state"] == result.check("No controller has")["state"] == "check"
+    assert result.check(IN_SYNC)["state"] == result.check(DISTINCT_IDS)["state"] == "check"
 
 
 def test_a_controller_does_not_take_the_id_of_a_stopped_broker(plan, data):
@@ -174,7 +175,7 @@ def test_every_rollback_deprovisions_the_controllers(plan, name):
 
 
 def test_the_health_check_uses_a_command_that_zookeeper_enables(plan):
-    how = plan().check("ZooKeeper's servers")["how"]
+    how = plan().check("All ZooKeeper servers")["how"]
     assert "srvr" in how and "4lw.commands.whitelist" in how
 
 

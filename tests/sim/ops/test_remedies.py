@@ -111,7 +111,7 @@ def test_without_a_majority_a_voter_must_return_before_membership_changes(run):
     stuck = run(cluster=DYNAMIC, faults=faults, workload=[CREATE, *REPLACE])
     assert not has_controller(stuck) and "[replace-voter]" not in stuck["printed"]
     remedy = printed_remedy("restore-majority", stuck["printed"])
-    assert "bring back controller 2, or start controller 1 on its previous disk" in remedy
+    assert "restore controller 2, or start controller 1 on its previous disk" in remedy
     faults += [{"at": "15s", "start": {"node": "controller:2"}}, crash("40s", "controller:3")]
     assert recovered(run(cluster=DYNAMIC, faults=faults, workload=[CREATE, *REPLACE]))
 

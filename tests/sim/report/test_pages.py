@@ -122,7 +122,7 @@ def test_a_short_run_is_a_sequence_diagram():
     assert all(re.match(r"  (participant n\d+ as |Note over n\d+(,n\d+)?: |n\d+(->>|-x)n\d+: )[^;#]+$", line) for line in lines[1:])
     assert any("fault: crash" in line for line in lines) and any("Vote e2" in line for line in lines)
     whole = kraftsim("run", "scenarios/election_split_vote_r5.json", "--format", "mermaid")
-    assert whole.returncode == 2 and whole.stdout == "" and "400 at most" in whole.stderr and "/duration=" in whole.stderr
+    assert whole.returncode == 2 and whole.stdout == "" and "limit is 400" in whole.stderr and "/duration=" in whole.stderr
     assert "--coordination" in kraftsim("run", "scenarios/demo.json", "--format", "mermaid").stderr
 
 

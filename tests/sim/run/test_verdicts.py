@@ -37,10 +37,14 @@ def test_an_open_outage_is_a_lower_bound(mode, faults, metric):
     assert run(scenario | {"expect": [{"metric": metric, "max": {"above": "55s"}}]})["verdict"] == "inconclusive"
 
 
+def impact(result):
+    return {row["area"]: row["status"] for row in result["impact"]}
+
+
 def test_the_report_marks_a_lower_bound():
     text = " ".join(on_scenario("run", THREE_ZONES | {"faults": ALL_CONTROLLERS_DIE}).split())
-    assert "no controller could act until the end (at least 50 s)" in text
-    assert "active controller > 50.000 s > 50.000 s" in text
+    assert "no active controller until the end (at least 50 s)" in text
+    assert "outage longest total controller > 50.000 s > 50.000 s" in text
 
 
 def test_an_outage_that_ended_is_exact():
@@ -53,7 +57,8 @@ def test_a_fault_just_before_the_end_decides_nothing():
     late = [{"at": "59900ms", "crash": {"node": "broker:1"}}]
     result = run(THREE_ZONES | {"faults": late, "expect": below("unavailable_writing_longest", "1s")})
     assert result["verdict"] == "inconclusive"
-    assert "noticed nothing" not in result["summary"]
+    assert impact(result)["producers"] != "ok"
+    assert "no client-visible impact" not in result["summary"]
 
 
 def test_a_shutdown_that_has_not_finished_is_a_lower_bound():
@@ -97,7 +102,8 @@ def test_lost_metadata_leads_the_summary():
     scenario = small_cluster([{"at": "10s", "crash": {"node": "controller:1", "wipe": True, "restart_after": "10s"}}])
     result = run(scenario, "--set", "/cluster/controllers/count=1")
     assert result["summary"].startswith("the cluster lost the metadata of all topics (4 topics with 24 partitions)")
-    assert "as usual" not in result["summary"]
+    assert impact(result)["data_loss"] == "affected"
+    assert "unaffected" not in result["summary"]
     assert "later effects are unknown" in result["summary"]
 
 
@@ -105,7 +111,7 @@ def test_lost_records_lead_the_summary():
     scenario = small_cluster([{"at": "10s", "pause": {"node": "broker:1", "for": "12s"}}])
     result = run(scenario, "--set", "/workload/0/clients/acks=1")
     (lost,) = entries(result, "records_lost")
-    assert result["summary"].startswith(f"{lost['count']} records were lost although acknowledged; ")
+    assert result["summary"].startswith(f"{lost['count']} acknowledged records were lost; ")
 
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
@@ -113,6 +119,7 @@ def test_a_stalled_broker_disk_is_not_modelled(mode):
     scenario = small_cluster([{"at": "10s", "stall_disk": {"node": "broker:2", "for": "30s"}}])
     result = run(scenario | {"coordination": mode, "expect": below("unavailable_writing_longest", "1s")})
     assert result["summary"] == "the effect on producers and consumers is not modelled"
+    assert impact(result)["producers"] == impact(result)["consumers"] == "not_simulated"
     assert [gap["mechanism"] for gap in result["not_modelled"]] == ["data_disk"]
     assert result["verdict"] == "inconclusive"
     assert result["expect"][0]["observed"].startswith("not modelled")
@@ -131,7 +138,7 @@ def test_a_stalled_broker_disk_is_not_modelled(mode):
 def test_recovery_time_is_not_modelled(fault, mechanisms):
     result = run(small_cluster([{"at": "10s"} | fault]))
     assert [gap["mechanism"] for gap in result["not_modelled"]] == mechanisms
-    assert not mechanisms or "noticed nothing" not in result["summary"]
+    assert not mechanisms or "no client-visible impact" not in result["summary"]
 
 
 def at_most(metric, count):

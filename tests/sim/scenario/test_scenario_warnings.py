@@ -127,7 +127,7 @@ def test_a_delivery_timeout_below_the_request_timeout():
 def test_min_insync_replicas_comes_from_the_controllers_with_eligible_leader_replicas():
     key = "min.insync.replicas"
     one, two = ({"config": {key: value}} for value in (1, 2))
-    assert "takes that from the controllers" in warnings(with_clients(brokers=two))[BROKER_CONFIG + key]
+    assert "takes that value from the controllers" in warnings(with_clients(brokers=two))[BROKER_CONFIG + key]
     assert "has no effect" in warnings(with_clients(brokers=two, controllers=one))[BROKER_CONFIG + key]
     assert warnings(with_clients(brokers=two, controllers=two)) == {}
     assert warnings(with_clients(brokers=two) | {"kafka": "3.9"}) == {}
