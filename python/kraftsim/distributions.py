@@ -121,7 +121,7 @@ def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Lin
     sides = [name for name in sweep.runs if name != "seed" and all(name in other for other in sweep.timeline.values())]
     for name in where:
         if name not in sides:
-            raise KeyError(f"expected one of the filters {', '.join(sides)}, got '{name}'")
+            raise KeyError(f"expected a filter on {' or '.join(sides)}, got '{name}'")
     values: dict[tuple[Any, ...], list[float]] = {}
     seeds: dict[tuple[Any, ...], set[int]] = {}
     bounds: dict[tuple[Any, ...], list[float]] = {}

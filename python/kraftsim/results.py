@@ -4,7 +4,9 @@ from __future__ import annotations
 import html
 import json
 import os
+import textwrap
 from functools import cached_property
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core, deprecated
@@ -14,6 +16,21 @@ from .tables import Column, Table, Timeline
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
+
+_MODE_TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
+_REPORT_WIDTH = 100  # as in the command line's reports
+
+
+def _paragraph(text: str, prefix: str) -> list[str]:
+    """Wraps `text` into lines that follow `prefix` and are aligned with its end."""
+    return textwrap.wrap(text, _REPORT_WIDTH, initial_indent=prefix, subsequent_indent=" " * len(prefix),
+                         break_long_words=False, break_on_hyphens=False)
+
+
+def _html_table(rows: list[tuple[str, str]]) -> str:
+    cells = "".join(f"<tr><td>{html.escape(label)}</td><td style='text-align:left'>{html.escape(text)}</td></tr>"
+                    for label, text in rows)
+    return f"<table>{cells}</table>"
 
 
 class Interrupted(KeyboardInterrupt):
@@ -43,8 +60,9 @@ class Shown:
 class Run:
     """The result of one run. Except for `wall_ns`, it depends only on the scenario, the metadata mode and the seed.
 
-        run.summary                    the client-visible impact
-        print(run)                     the event narrative
+        print(run)                     the verdict, the impact table and the event narrative
+        run.summary                    the client-visible impact in one line
+        run.impact                     the rows of the impact table
         run.show()                     the HTML report, in a notebook
         run.timeline                   the events as tables
         run.samples("commit_latency")  every value of a metric
@@ -124,6 +142,20 @@ class Run:
     def summary(self) -> str:
         """A one-line summary of the client-visible impact."""
         return self._facts["summary"]
+
+    @property
+    def impact(self) -> list[dict[str, str]]:
+        """The impact table, with one row per area of the cluster. Each row is a dict with these keys:
+
+        - area: "controller", "metadata_operations", "brokers", "partitions", "producers", "consumers", "data_loss" or
+          "migration". Metadata operations and brokers have a row only if they were affected, and migration only if the
+          run has one.
+        - status: "ok", "affected" or "not_simulated". The last also covers an impact that the run could not rule out.
+        - label, text: the row as it is printed.
+
+        Empty for a run that an earlier release pickled.
+        """
+        return self._facts.get("impact", [])
 
     @property
     def lower_bounds(self) -> dict[str, int]:
@@ -236,8 +268,29 @@ class Run:
         return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{ties} <<'END'\n"
                 f"{self.scenario.text}END")
 
-    def __str__(self) -> str:
+    @property
+    def _headline(self) -> str:
+        invariant = f" ({self.invariant})" if self.invariant else ""
+        return f"{_MODE_TITLES[self.coordination]}: {'passed' if self.passed else self.verdict}{invariant}"
+
+    @property
+    def _impact_rows(self) -> list[tuple[str, str]]:
+        return [(row["label"], row["text"]) for row in self.impact] or [("Summary", self.summary)]
+
+    @property
+    def _brief(self) -> str:
+        """The summary, the caveats and the event narrative, for a message that already states the verdict."""
         return f"{self.summary}\n{self._told}".rstrip()
+
+    def __str__(self) -> str:
+        width = max(len(label) for label, _ in self._impact_rows)
+        impact = [line for label, text in self._impact_rows for line in _paragraph(text, f"  {label:{width}}  ")]
+        told = self._told.splitlines()  # the caveats, then the indented timeline
+        caveats = list(takewhile(lambda line: not line.startswith(" "), told))
+        timeline = told[len(caveats):]
+        sections = [[self._headline, *_paragraph(self.detail, "  ")], ["Impact", *impact], caveats,
+                    ["Timeline", *timeline] if timeline else []]
+        return "\n\n".join("\n".join(section) for section in sections if section)
 
     def __repr__(self) -> str:
         verdict = f"{self.verdict} {self.invariant}" if self.invariant else "passed" if self.passed else self.verdict
@@ -245,6 +298,12 @@ class Run:
                 f"failover{'s' * (len(self.failovers) != 1)}, {self.events} events, digest {self.digest}>")
 
     def _repr_html_(self) -> str:
-        rows = "".join(f"<tr><td>{entry['at_ns'] / 1e9:.1f} s</td><td style='text-align:left'>"
-                       f"{html.escape(entry['text'])}</td></tr>" for entry in self.story)
-        return f"<p>{html.escape(self.summary)}.</p><table>{rows}</table><p>{html.escape(repr(self)[1:-1])}</p>"
+        parts = [f"<p><b>{html.escape(self._headline)}</b></p>"]
+        if self.detail:
+            parts.append(f"<p>{html.escape(self.detail)}</p>")
+        parts += ["<p><b>Impact</b></p>", _html_table(self._impact_rows)]
+        parts += [f"<p>Not modelled: {html.escape(gap['text'])}</p>" for gap in self.not_modelled]
+        if self.story:
+            parts += ["<p><b>Timeline</b></p>",
+                      _html_table([(f"{entry['at_ns'] / 1e9:.1f} s", entry["text"]) for entry in self.story])]
+        return "".join([*parts, f"<p>{html.escape(repr(self)[1:-1])}</p>"])

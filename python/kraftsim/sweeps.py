@@ -225,7 +225,7 @@ class Sweep:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
         for name in where:
             if name not in names[:-1]:
-                raise KeyError(f"expected one of the filters {', '.join(names[:-1])}, got '{name}'")
+                raise KeyError(f"expected a filter on {' or '.join(names[:-1])}, got '{name}'")
             if where[name] not in (there := list(dict.fromkeys(self.runs[name]))):
                 raise ValueError(f"{name}: expected {' or '.join(map(repr, there))}, got {where[name]!r}")
         runs: dict[tuple[Any, ...], list[Any]] = {key: [] for key in zip(*(self.runs[name] for name in names))}

@@ -34,7 +34,7 @@ class NotHeld(AssertionError):
         run = self.run
         lines = [_what_broke(run), f"in {run.scenario.name}, {run.coordination}, seed {run.seed}{self.others}"]
         lines += run.scenario.warnings
-        lines += ["", f"Impact and timeline: {run}"]
+        lines += ["", f"Impact and timeline: {run._brief}"]
         if self.shrunk:
             lines += ["", self.shrunk]
         return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
@@ -54,8 +54,8 @@ class _SweepNotHeld(NotHeld):
     def __str__(self) -> str:
         verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
         return "\n".join([f"{verdict}: {self.expectation.text}", f"in {self.run.scenario.name}", "",
-                          f"Impact and timeline of seed {self.run.seed}: {self.run}", "", "To reproduce:",
-                          *(f"  {command}" for command in self.commands)])
+                          f"Impact and timeline of seed {self.run.seed}: {self.run._brief}", "",
+                          "To reproduce:", *(f"  {command}" for command in self.commands)])
 
 
 def check(result: Result) -> Result:

@@ -26,7 +26,7 @@ def test_a_run_tells_what_came_of_it(leader_killed, coordination):
     reached = [ns for ns in failover["phases"].values() if ns is not None]
     assert len(reached) >= 3 and all(type(ns) is int and ns >= 0 for ns in reached)
     assert run.unavailable_ns["controller"] > 0
-    assert "no controller could act for" in run.summary
+    assert "no active controller for" in run.summary
     kinds = [entry["kind"] for entry in run.story]
     lost = run.story[kinds.index("controller_lost")]
     assert run.story[lost["cause"]]["kind"] == "fault"
@@ -71,8 +71,36 @@ def test_of_clients_that_ask_for_the_same_one_is_served():
 def test_a_run_prints_as_one_line(leader_killed):
     run = kraftsim.run(leader_killed, seed=7)
     assert "\n" not in repr(run)
-    for part in ("kraft", "7", "held", run.digest):
+    for part in ("kraft", "7", "passed", run.digest):
         assert part in repr(run)
+
+
+@pytest.mark.parametrize(("coordination", "limit"), [("kraft", "1ms"), ("zookeeper", "1000s")])
+def test_a_run_prints_the_verdict_impact_and_timeline_of_the_command_line(leader_killed, tmp_path, command,
+                                                                          coordination, limit):
+    path = tmp_path / "leader_killed.json"
+    expect = [{"metric": "unavailable_controller", "max": {"below": limit}}]
+    path.write_text(json.dumps(leader_killed | {"coordination": [coordination], "expect": expect}))
+    run = kraftsim.run(path, seed=7)
+    assert run.passed == (coordination == "zookeeper")
+    statuses = {row["area"]: row["status"] for row in run.impact}
+    assert (statuses["controller"], statuses["producers"]) == ("affected", "not_simulated")
+    report = subprocess.run([command, "run", path, "--seed", "7"], capture_output=True, text=True).stdout
+    assert f"\n\n{run}\n\nDetails\n" in report
+    headline = {"kraft": "KRaft: violated (Expectation)", "zookeeper": "ZooKeeper: passed"}[coordination]
+    assert str(run).startswith(f"{headline}\n")
+    cell = run._repr_html_()
+    assert cell.startswith(f"<p><b>{headline}</b></p>")
+    position = 0
+    for text in [run.detail, *(row["text"] for row in [*run.impact, *run.not_modelled, *run.story])]:
+        position = cell.index(html.escape(text), position)
+
+
+def test_a_run_without_an_impact_table_prints_its_summary(leader_killed):
+    """Runs that an earlier release pickled have none."""
+    run = kraftsim.run(leader_killed | {"duration": "1s", "faults": []})
+    del run._facts["impact"]
+    assert run.impact == [] and run.summary in " ".join(str(run).split())
 
 
 def test_samples(leader_killed):
@@ -135,7 +163,7 @@ def test_the_command_that_makes_it_again(leader_killed, command):
 
 
 def test_an_unknown_coordination(leader_killed):
-    with pytest.raises(ValueError, match="'raft': this scenario is for kraft"):
+    with pytest.raises(ValueError, match="'raft'; it supports kraft"):
         kraftsim.run(leader_killed | {"coordination": ["kraft"]}, coordination="raft")
 
 
