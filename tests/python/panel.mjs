@@ -20,7 +20,7 @@ try {
   await page.getByRole("button", {name: "1 s", exact: true}).click();
   const {do: what, to_s} = await asked();
   expect(what === "go" && to_s === 6, "a button asks to go on by a second");
-  await page.getByLabel("A click on a node").selectOption("pause");
+  await page.getByLabel("Clicking a node").selectOption("pause");
   await page.getByRole("button", {name: /^controller 2/}).click();
   const deed = await asked();
   expect(deed.do === "pause" && deed.node === "controller 2" && deed.number === 2, "a click on a node asks to pause it");

@@ -41,7 +41,7 @@ def test_a_plot_warns_of_a_setting_without_effect() -> None:
     assert len(caught) == 1
     chosen = sweep.samples("controller_failover", coordination="kraft", count=5)
     assert list(chosen) == [sweep.failovers["controller_failover"][2]] and chosen.unit == "ns"
-    with pytest.raises(ValueError, match="never 4"):
+    with pytest.raises(ValueError, match="count: .*3 or 5, got 4"):
         sweep.samples("controller_failover", count=4)
 
 
@@ -126,7 +126,7 @@ def test_a_grid_accepts_whole_floats_from_numpy() -> None:
     ("call", "error", "text"),
     [
         (lambda: kraftsim.sweep(SMALL, "1", grid={COUNT: numpy.int64(3)}), ValueError, "expected a list"),
-        (lambda: kraftsim.sweep(SMALL, "1").samples("commit_latency", count=3), KeyError, "has coordination"),
+        (lambda: kraftsim.sweep(SMALL, "1").samples("commit_latency", count=3), KeyError, "coordination, got 'count'"),
         (lambda: kraftsim.sweep(SMALL, "1").plot("latency"), KeyError, "did you mean"),
         (lambda: kraftsim.explain_sweep(SMALL, "1", metric="absent"), KeyError, "unknown metric"),
         (lambda: kraftsim.Simulation(SMALL).nodes["broker 9"], KeyError, "broker 2"),

@@ -45,7 +45,7 @@ def cli(command: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cli:
 def test_diff(cli: Cli) -> None:
     assert kraftsim.diff("small.json") == (True, None, cli("diff", "small.json"))
     found = kraftsim.diff("small.json", seed=3, against_seed=4)
-    assert not found.same and f"The first {found.first_difference} entries" in found.text
+    assert not found.same and f"after {found.first_difference} identical entr" in found.text
     assert found.text == cli("diff", "small.json", "--seed", "3", "--against-seed", "4")
 
 
@@ -67,7 +67,7 @@ def test_explain_sweep(cli: Cli) -> None:
     assert str(kraftsim.explain_sweep("small.json", "1-8")) == cli(*options)
     found = kraftsim.explain_sweep("small.json", range(1, 9), metric="elected")
     assert found.to_dict() == json.loads(cli(*options, "--metric", "elected", "--format", "json"))
-    with pytest.raises(ValueError, match="no seeds"):
+    with pytest.raises(ValueError, match="at least one seed"):
         kraftsim.explain_sweep("small.json", [])
 
 
@@ -103,9 +103,9 @@ def test_plan_migration_without_runs(cli: Cli) -> None:
     plan = kraftsim.plan_migration("zk.json", controllers=5, static_quorum=True, seeds=None)
     options = ["plan", "migration", "zk.json", "--controllers", "5", "--static-quorum", "--no-runs"]
     assert (str(plan), plan.to_markdown()) == (cli(*options), cli(*options, "--format", "markdown"))
-    with pytest.raises(OSError, match="KRaft already"):
+    with pytest.raises(OSError, match="already runs in KRaft mode"):
         kraftsim.plan_migration("small.json")
-    with pytest.raises(ValueError, match="both scenarios"):
+    with pytest.raises(ValueError, match="one scenario, got zk.json and small.json"):
         kraftsim.plan_migration("zk.json", "small.json")
 
 

@@ -66,9 +66,9 @@ def test_shards_give_the_whole(scenario, whole):
     part = kraftsim.merge(shards[1:])
     assert part.missing and "seeds" in part.missing_text() and " of 24 runs" in repr(part)
     assert same(kraftsim.sweep(scenario, "1-6", grid=GRID, resume=part), whole)
-    with pytest.raises(ValueError, match="twice"):
+    with pytest.raises(ValueError, match="contain the same run"):
         kraftsim.merge([shards[0], shards[0]])
-    with pytest.raises(ValueError, match="no part of the same sweep"):
+    with pytest.raises(ValueError, match="expected parts of one sweep"):
         kraftsim.merge([shards[0], kraftsim.sweep(scenario, "1-5", grid=GRID)])
 
 
@@ -92,7 +92,7 @@ def test_a_broken_executor_is_named_and_what_is_done_is_kept(scenario):
             os.kill(process.pid, signal.SIGKILL)
 
     with ProcessPoolExecutor(1, mp_context=get_context("spawn")) as workers:
-        with pytest.raises(kraftsim.Unfinished, match="not seeds ") as failed:
+        with pytest.raises(kraftsim.Unfinished, match="of 400 runs completed; missing seeds ") as failed:
             kraftsim.sweep(scenario, "1-400", executor=workers, progress=kill)
     assert isinstance(failed.value.__cause__.__cause__, BrokenProcessPool)
     part = failed.value.result
@@ -118,7 +118,7 @@ def test_dask_does_a_killed_workers_seeds_again(scenario):
 
 def test_an_interrupted_sweep_goes_on(scenario):
     stopped = interrupt_until_partial_result(lambda: kraftsim.sweep(scenario, "1-100000"), accept=len)
-    assert "runs are done" in str(stopped)
+    assert f"{len(stopped.result):,} of 100,000 runs" in str(stopped)
     part = stopped.result
     assert 0 < len(part) < 100000 and part.missing
     seeds = f"1-{len(part)}"
@@ -138,9 +138,9 @@ def test_until_it_is_known_well_enough(scenario):
     assert sweep.reached and len(sweep) < 10000
     assert sweep.interval("controller_failover").within(0.02)
     assert sweep.digest == kraftsim.sweep(scenario, f"1-{len(sweep)}").digest
-    with pytest.warns(UserWarning, match="after all 10 seeds not known so well"):
+    with pytest.warns(UserWarning, match="not reached after 10 seeds: controller_failover p99"):
         assert kraftsim.sweep(scenario, "1-10", until={"controller_failover p99": 0.01}).reached is False
-    with pytest.raises(ValueError, match="write a metric"):
+    with pytest.raises(ValueError, match="expected a metric.*controller_failover 99"):
         kraftsim.sweep(scenario, until={"controller_failover 99": 0.01})
 
 

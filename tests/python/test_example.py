@@ -78,4 +78,5 @@ def test_it_holds_and_one_changed_line_breaks_it(project, repository):
 
 def without_versions(text: str) -> str:
     """Without what another machine, or another day, prints differently."""
+    text = re.sub(r"(?m)^=+(?= .* in [0-9.]+s)", "", text)  # the padding depends on the length of the duration
     return re.sub(r"(?m)^platform .*|^plugins: .*|^hypothesis profile .*|(?<= in )[0-9.]+s\b.*", "", text)

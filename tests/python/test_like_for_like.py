@@ -11,9 +11,9 @@ import kraftsim
 import pytest
 
 DEMO = (
-    "Not like for like: 'crash active_controller restart after 30s' hits different roles. {}: a dedicated controller, "
-    "which leads no partitions (the active controller). {}: a broker, with the partitions that it leads (the active "
-    "controller)."
+    "Not like for like: 'crash active_controller restart after 30s' affects different roles. {}: a dedicated "
+    "controller, which leads no partitions (the active controller). {}: a broker and its partition leaders (the "
+    "active controller)."
 )
 
 
@@ -51,13 +51,20 @@ def test_the_same_broker_differs_where_it_is_the_zookeeper_controller() -> None:
 
 def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     arguments = output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo").split()
-    demo = output(command, arguments[0], repository / arguments[1], "--seeds", "1-20")
-    assert "Not like for like" not in demo
-    for text in (demo, (repository / "README.md").read_text()):
-        medians = re.search(
-            r"^a partition without a leader\n  KRaft +([\d.]+) s.*\n  ZooKeeper +([\d.]+) s", text, re.MULTILINE
-        )
-        assert medians and [float(median) for median in medians.groups()] == pytest.approx([12, 19], abs=1)
+    demo = json.loads(output(command, arguments[0], repository / arguments[1], "--seeds", "1-20", "--format", "json"))
+    assert demo["comparison"]["different_roles"] == []
+    assert [side["coordination"] for side in demo["sides"]] == ["kraft", "zookeeper"]
+    results = (repository / "README.md").read_text().split("\n## Results\n")[1].split("\n## ")[0]
+    assert "| Median | KRaft | ZooKeeper |" in results
+    rows = re.findall(r"^\| (.+) \| ([\d.]+) s \| ([\d.]+) s \|$", results, re.MULTILINE)
+    metrics = {
+        "No active controller": "unavailable_controller_longest",
+        "The broker's partitions are offline": "unavailable_partitions_longest",
+    }
+    assert [label for label, *_ in rows] == list(metrics)
+    for label, *stated in rows:
+        medians = [side["metrics"][metrics[label]]["p50"] / 1e9 for side in demo["sides"]]
+        assert [float(seconds) for seconds in stated] == pytest.approx(medians, rel=0.04), label
     same_timeout = kraftsim.load("demo_like_for_like").with_(
         {"/cluster/brokers/config/zookeeper.session.timeout.ms": 9000}
     )

@@ -79,15 +79,17 @@ def test_xarray_has_the_lower_bounds() -> None:
 def test_a_grid_shows_clients_and_labels_its_markers(cli: Cli) -> None:
     grid = ["--seeds", "1", "--grid", f"{NODES}={FOR_GOOD},{RECOVERS}"]
     text = cli("sweep", *grid).stdout
-    assert re.search(r"records lost.*not writable.*not readable", text)
+    assert re.search(r"records lost.*unwritable.*unreadable", text)
     lost, recovered = (
         next(row for row in text.splitlines() if row.startswith(nodes)) for nodes in (FOR_GOOD, RECOVERS)
     )
     assert re.search(r"> 3[78]\.", lost) and ">" not in recovered
     chosen = cli("sweep", *grid, "--metric", "brokers_fenced").stdout
-    assert "not writable" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
-    markers = cli("sweep", *grid, "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}').stdout
-    assert re.findall(r"^(.*)markers met", markers, re.MULTILINE) == [
+    assert "unwritable" not in chosen and re.search(rf"^{re.escape(RECOVERS)} +\| +2 +2 ", chosen, re.MULTILINE)
+    markers = cli(
+        "sweep", *grid, "--verbose", "--set", '/faults/1={"at": "1s", "restart": {"node": "active_controller"}}'
+    ).stdout
+    assert re.findall(r"^(.*)coverage markers hit", markers, re.MULTILINE) == [
         f"KRaft, {NODES} {nodes}, " for nodes in (FOR_GOOD, RECOVERS)
     ]
 
@@ -146,22 +148,24 @@ def test_the_text_of_a_comparison_shows_the_bound(cli: Cli) -> None:
     done = cli(
         "compare", "--seeds", "1-2", "--set", "/duration=20s", "--metric", "unavailable_controller", scenario=NO_QUORUM
     )
-    assert re.search(r"^  duration=20s +> 18\.000 s +> 18\.000 s +unknown +- +open$", done.stdout, re.MULTILINE)
-    assert "--set defines the second design" in done.stderr
+    assert re.search(r"^  duration=20s +> 18\.000 s +> 18\.000 s +unknown +- +inconclusive$", done.stdout, re.MULTILINE)
+    assert "--set defines the variant" in done.stderr
     assert (
-        "--set applies to every design"
+        "--set applies to every configuration"
         in cli("compare", "--seeds", "1", "--set", "/duration=3s", "--design", "/jmx=1s").stderr
     )
 
 
-@pytest.mark.parametrize(("seeds", "conclusion", "finding"), [("1-4", "too few", "open"), ("1-20", "depends", "alike")])
+@pytest.mark.parametrize(
+    ("seeds", "conclusion", "finding"), [("1-4", "too few", "inconclusive"), ("1-20", "no effect", "equivalent")]
+)
 def test_identical_designs_have_one_conclusion(cli: Cli, seeds: str, conclusion: str, finding: str) -> None:
     scenario = NO_QUORUM | {"faults": [{"at": "2s", "crash": {"node": "active_controller"}}], "workload": []}
     text = " ".join(
         cli("compare", "--seeds", seeds, "--set", "/cluster/brokers/count=6", scenario=scenario).stdout.split()
     )
-    assert [words for words in ("too few", "depends") if words in text] == [conclusion]
-    assert set(re.findall(r"% (open|alike)", text)) == {finding}
+    assert [words for words in ("too few", "no effect") if words in text] == [conclusion]
+    assert set(re.findall(r"% (inconclusive|equivalent)", text)) == {finding}
 
 
 def test_losses_lead_the_reports(cli: Cli, tmp_path: Path) -> None:

@@ -43,11 +43,12 @@ def test_a_killed_leader(leader_killed):
     missed = {row["what"]: row["to_ns"] / 1e9 for row in run.timeline.unavailable.to_dicts()}
 
     axes = run.plot(0, 25)
-    assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "no controller acts", "no changes"]
+    assert lanes(axes) == ["controller 1", "controller 2", "controller 3", "controller unavailable",
+                           "no metadata writes"]
     assert bars(axes, f"{first}: down") == [(4, 19)]
     assert bars(axes, f"{first}: active") == [(0, 4)]
     assert bars(axes, f"{second}: active") == [(missed["controller"], 25)]
-    assert bars(axes, "no changes: missing") == [(pytest.approx(4, abs=0.5), missed["changes"])]
+    assert bars(axes, "no metadata writes: missing") == [(pytest.approx(4, abs=0.5), missed["changes"])]
     assert {"down", "active controller, epoch 2"} < set(texts(axes))
     assert any(text.startswith("crash controller:") for text in texts(axes))
     assert "leader_killed, KRaft, seed 1" in axes.get_title(loc="left")
@@ -63,9 +64,9 @@ def test_it_shows_the_time_in_which_something_happened(leader_killed):
     start, end = run.plot().get_xlim()
     assert 2 < start < 4 and back < end < 10  # not the quiet time until the restart
     assert run.plot(from_s=18).get_xlim() == (18, 30)
-    with pytest.raises(ValueError, match="nothing to plot from 20 s to 20 s"):
+    with pytest.raises(ValueError, match="30 s, got 20 s to 20 s"):
         run.plot(20, 20)
-    with pytest.raises(ValueError, match="the run lasted until 30 s"):
+    with pytest.raises(ValueError, match="within the run.s 30 s, got 40 s"):
         run.plot(from_s=40)
 
 
@@ -126,7 +127,7 @@ def test_every_text_can_be_read(repository, name, coordination, width):
 def test_a_sweep(leader_killed):
     sweep = kraftsim.sweep(leader_killed, seeds="1-12")
     axes = sweep.plot("controller_failover")
-    assert axes.get_ylabel() == "share of failovers in 12 runs"
+    assert axes.get_ylabel() == "fraction of failovers in 12 runs"
     for name, coordination in (("KRaft", "kraft"), ("ZooKeeper", "zookeeper")):
         values = sorted(row["controller_failover"] / 1e9 for row in sweep.failovers.to_dicts()
                         if row["coordination"] == coordination)
@@ -142,9 +143,9 @@ def test_a_sweep(leader_killed):
     assert all(text.startswith("median ") for text in texts(ours))  # one line needs no name
     with pytest.raises(KeyError, match="no_metric"):
         sweep.plot("no_metric")
-    with pytest.raises(KeyError, match="this sweep has coordination"):
+    with pytest.raises(KeyError, match="coordination, got 'colour'"):
         sweep.plot("elected", colour="red")
-    with pytest.raises(ValueError, match="no session_expired"):
+    with pytest.raises(ValueError, match="no values of session_expired"):
         sweep.plot("session_expired", coordination="kraft")
 
 
@@ -156,7 +157,7 @@ def test_a_line_ends_where_the_others_never_got(leader_killed):
     assert 0 < there < 20
     axes = sweep.plot("controller_failover")
     assert max(axes.lines[0].get_ydata()) == there / 20
-    assert any(f"{20 - there} not ended" in text for text in texts(axes))
+    assert any(f"{20 - there} unfinished" in text for text in texts(axes))
 
 
 def test_lines_of_a_grid_are_named_by_its_values():
@@ -169,8 +170,8 @@ def test_lines_of_a_grid_are_named_by_its_values():
     axes = plot_sweep(sweep(4), "elected", None, {})
     assert axes.get_title(loc="left") == "by time.out"
     assert texts(axes) == ["0\n2 s", "1\n5 s", "2\n8 s", "3\n11 s"]
-    assert texts(plot_sweep(sweep(4), "elected", None, {"time.out": 2})) == ["median 8 s\nmost 9 s"]
-    with pytest.raises(ValueError, match="20 lines cannot be told apart; choose some"):
+    assert texts(plot_sweep(sweep(4), "elected", None, {"time.out": 2})) == ["median 8 s\nmax 9 s"]
+    with pytest.raises(ValueError, match="lines, got 20; select fewer"):
         plot_sweep(sweep(20), "elected", None, {})
 
 

@@ -53,26 +53,26 @@ def test_a_failure_shows_what_broke_the_story_and_how_to_see_it_again(project):
     result = project.run_pytest("--junitxml", "report.xml")
     result.assert_outcomes(failed=1)
     result.stdout.fnmatch_lines([
-        "Expectation missed: unavailable_controller p100 below 1ms; observed *s",
+        "Expectation failed: unavailable_controller p100 below 1ms; observed *s",
         "in cluster.kraftsim, kraft, seed 1; 3 of 3 runs failed",
-        "What happened: no controller could act for *",
-        "* 2.0 s  fault: controller *, the active controller, is killed; it starts again after 2 s",
-        "See it again:",
+        "Impact and timeline: no active controller for *",
+        "* 2.0 s  fault: controller *, the active controller, is killed and restarts after 2 s",
+        "To reproduce:",
         "  kraftsim run cluster.kraftsim.json --coordination kraft --seed 1",
-        "FAILED cluster.kraftsim.json::kraft - Expectation missed: *"])
+        "FAILED cluster.kraftsim.json::kraft - Expectation failed: *"])
     assert "Traceback" not in result.stdout.str() and "testing.py" not in result.stdout.str()
     report = (project.path / "report.xml").read_text()
-    assert 'name="seeds" value="1-3"' in report and "What happened: no controller could act" in report
+    assert 'name="seeds" value="1-3"' in report and "Impact and timeline: no active controller" in report
 
 
 def test_a_failure_shows_a_smaller_scenario_and_how_to_replay_it(project):
     project.write("cluster", MISSED)
     result = project.run_pytest()
     result.stdout.fnmatch_lines([
-        "What happened: no controller could act for *",
-        "It also happens with 1 fault, 4 nodes, where there were 1 fault, 4 nodes.",
+        "Impact and timeline: no active controller for *",
+        "The shrunk scenario has 1 fault, 4 nodes (originally 1 fault, 4 nodes).",
         '  "faults": [[]{"at": "*", "crash": *',
-        "See it again:",
+        "To reproduce:",
         "  kraftsim replay .kraftsim/cluster.kraftsim.json-kraft/shrunk.json",
         "  kraftsim run cluster.kraftsim.json --coordination kraft --seed 1"])
     assert kraftsim.run(project.path / ".kraftsim/cluster.kraftsim.json-kraft/shrunk.json").verdict == "violated"
@@ -92,7 +92,7 @@ def test_a_failure_leaves_files(project):
     by_file, by_test = "cluster.kraftsim.json-kraft", "test_a_failure_leaves_files.py-test_function"
     assert {f"{by_file}/story.txt", f"{by_file}/run.html", f"{by_file}/result.json", f"{by_test}/failed.json"} <= left.keys()
     assert 'id="events">[{"count":' in left[f"{by_file}/run.html"].read_text()
-    assert "What happened: no controller" in left[f"{by_file}/story.txt"].read_text()
+    assert "Impact and timeline: no active controller" in left[f"{by_file}/story.txt"].read_text()
     assert kraftsim.run(left[f"{by_test}/failed.json"], seed=7).verdict == "violated"
     result.stdout.fnmatch_lines([f"E*kraftsim run left/{by_test}/failed.json --coordination kraft --seed 7"])
 
@@ -106,7 +106,7 @@ def test_files_of_the_user_are_not_replaced(project):
     shrunk.write_text(edited := shrunk.read_text() + "\n")
     project.makeconftest(f"import kraftsim\nkraftsim.load({str(shrunk)!r})")
     result = project.run_pytest("--kraftsim-out", ".")
-    result.stdout.fnmatch_lines(["  # nothing was kept: *would overwrite the input*"])
+    result.stdout.fnmatch_lines(["  # no files were saved: *would overwrite the input*"])
     assert shrunk.read_text() == edited
 
 
@@ -115,7 +115,7 @@ def test_a_folder_that_cannot_be_written_spoils_nothing(project):
     (project.path / "left").write_text("a file")
     result = project.run_pytest("--kraftsim-out", "left")
     result.assert_outcomes(failed=1)
-    result.stdout.fnmatch_lines(["Expectation missed: *", "  # nothing was kept: *"])
+    result.stdout.fnmatch_lines(["Expectation failed: *", "  # no files were saved: *"])
 
 
 def test_mistakes_in_a_scenario_are_shown_with_their_places(project):
@@ -131,14 +131,14 @@ def test_an_inconclusive_run_is_no_success(project):
     project.write("cluster", HOLDS | {"faults": [], "expect": [{"metric": "controller_failover", "max": {"below": "5s"}}]})
     result = project.run_pytest()
     result.assert_outcomes(failed=1)
-    result.stdout.fnmatch_lines(["Not decided: no sample for the expectation: controller_failover p100 below 5s"])
+    result.stdout.fnmatch_lines(["Inconclusive: no sample for the expectation: controller_failover p100 below 5s"])
 
 
 def test_a_marker_that_no_run_meets_is_no_success(project):
     project.write("cluster", HOLDS | {"sometimes": ["restart_as_resigned", "voters_changed"]})
     result = project.run_pytest()
     result.assert_outcomes(failed=1)
-    result.stdout.fnmatch_lines(["Not decided: with seeds 1-3 no run met voters_changed, which the scenario names *"])
+    result.stdout.fnmatch_lines(['Inconclusive: no run with seeds 1-3 hit *"sometimes": voters_changed'])
 
 
 def test_the_fixture_is_the_module_with_the_seeds_of_this_run(project):
@@ -185,11 +185,11 @@ def test_in_ci_each_commit_has_its_own_seeds(project, monkeypatch):
 
 
 @pytest.mark.parametrize("options, said", [
-    (["--kraftsim-seeds", "5-1x"], "--kraftsim-seeds 5-1x: write a range, 1-100, or 'commit'"),
-    (["--kraftsim-seeds", "5-1"], "--kraftsim-seeds 5-1: write a range"),
-    (["--kraftsim-seeds", "commit"], "--kraftsim-seeds commit: there is no commit here; write a range, 1-100"),
-    (["--kraftsim-shard", "5/4"], "--kraftsim-shard 5/4: write 3/16 for the third of sixteen parts"),
-    (["--kraftsim-per-test", "-1"], "--kraftsim-per-test -1: it must be at least 1"),
+    (["--kraftsim-seeds", "5-1x"], "--kraftsim-seeds: expected a range such as 1-100 or 'commit', got '5-1x'"),
+    (["--kraftsim-seeds", "5-1"], "--kraftsim-seeds: expected a range such as 1-100 or 'commit', got '5-1'"),
+    (["--kraftsim-seeds", "commit"], "--kraftsim-seeds commit: cannot determine the Git commit; use a range"),
+    (["--kraftsim-shard", "5/4"], "--kraftsim-shard: expected I/N with I from 1 to N, such as 3/16, got '5/4'"),
+    (["--kraftsim-per-test", "-1"], "--kraftsim-per-test: expected at least 1, got -1"),
 ])
 def test_options_that_make_no_sense_are_named(project, options, said):
     result = project.run_pytest(*options)

@@ -42,12 +42,12 @@ def test_the_small_scenario_fails_again(shrunk):
 
 
 def test_what_holds_cannot_be_shrunk():
-    with pytest.raises(ValueError, match="seed 1: the run does not fail"):
+    with pytest.raises(ValueError, match="seed 1: nothing to shrink.*passed"):
         kraftsim.shrink(SPLIT, seed=1)
 
 
 def test_too_little_time_for_one_run(endless):
-    with pytest.raises(TimeoutError, match="not decided within 0.2 s"):
+    with pytest.raises(TimeoutError, match="did not finish within 0.2 s"):
         kraftsim.shrink(endless, seconds=0.2)
 
 

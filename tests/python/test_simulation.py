@@ -33,7 +33,7 @@ def test_driven_by_hand(leader_killed, coordination):
     assert sim.time_ns == 12 * SECOND
     leader = sim.active_controller
     assert sim.nodes[leader].process == "up"
-    assert sim.inject(CRASH) == f"{leader} is killed; it starts again after 5 s"
+    assert sim.inject(CRASH) == f"{leader} is killed and restarts after 5 s"
     assert sim.active_controller is None
     assert sim.nodes[leader].process == "down"
     assert f"no active controller, {leader} down" in repr(sim)
@@ -117,7 +117,7 @@ def test_mistakes(leader_killed):
     with pytest.raises(kraftsim.ScenarioError) as mistake:
         sim.inject({"crash": {"node": "controller:9"}})
     assert mistake.value.errors[0].pointer == "/crash/node"
-    assert "the controllers are 1 to 3" in str(mistake.value)
+    assert "the controllers are numbered 1 to 3" in str(mistake.value)
     for end, most in [("12", None), ("soon", None), ("5s", "1s")]:
         with pytest.raises(ValueError):
             sim.run_until(end, most=most)
@@ -156,4 +156,4 @@ def test_another_thread_may_not_touch_it_while_it_runs(endless):
     threading.Thread(target=look).start()
     with pytest.raises(KeyboardInterrupt):
         sim.run_until("9000h")
-    assert seen == ["this simulation is running, in another thread"]
+    assert seen == ["this simulation is already running in another thread"]

@@ -41,7 +41,7 @@ def test_rows_stand_by_seed_and_coordination(sweep):
     assert list(sweep.runs["seed"]) == [seed for seed in range(1, 9) for _ in range(2)]
     assert list(sweep.runs["coordination"]) == ["kraft", "zookeeper"] * 8
     assert set(sweep.runs["verdict"]) == {"held"}
-    assert repr(sweep).startswith("<sweep of leader_killed: 16 runs, 16 held, ")
+    assert repr(sweep).startswith("<sweep of leader_killed: 16 runs, 16 passed, ")
 
 
 def test_rows_are_those_of_single_runs(sweep):
@@ -194,13 +194,13 @@ def test_a_page_has_every_run(leader_killed):
 
 
 def test_what_is_no_sweep(leader_killed):
-    with pytest.raises(ValueError, match="no seeds"):
+    with pytest.raises(ValueError, match="at least one seed"):
         kraftsim.sweep(leader_killed, [])
     with pytest.raises(ValueError, match="jobs"):
         kraftsim.sweep(leader_killed, "1-2", jobs=0)
-    with pytest.raises(ValueError, match="this scenario is for"):
+    with pytest.raises(ValueError, match="expected kraft or zookeeper, got 'raft'"):
         kraftsim.sweep(leader_killed, "1-2", coordination="raft")
-    with pytest.raises(ValueError, match="seed -1: it must be from 0"):
+    with pytest.raises(ValueError, match="seed: expected 0 to .*, got -1"):
         kraftsim.sweep(leader_killed, [-1])
 
 

@@ -63,13 +63,13 @@ def test_the_limit_applies_to_the_quantile_of_all_seeds(
     assert merged.returncode == code and expectation.text in " ".join(merged.stdout.split())
     tested = plugin(path, "--kraftsim-per-test", "1")
     assert tested.returncode == code and ("1 failed" if code else "1 passed") in tested.stdout
-    assert (f"Expectation missed: {expectation.text}" in tested.stdout) == bool(code)
+    assert (f"Expectation failed: {expectation.text}" in tested.stdout) == bool(code)
 
 
 def test_a_shard_cannot_pass(tmp_path: Path) -> None:
     path = expecting(tmp_path, "p99", 10**10)
     kraftsim.check(kraftsim.sweep(path, SEEDS))
-    with pytest.raises(kraftsim.NotHeld, match="Not decided.*the sweep is incomplete"):
+    with pytest.raises(kraftsim.NotHeld, match="Inconclusive.*the sweep is incomplete"):
         kraftsim.check(kraftsim.sweep(path, SEEDS, shard=(1, 2)))
     tested = plugin(path, "--kraftsim-shard", "1/2")
     assert tested.returncode == 1 and "the sweep is incomplete" in tested.stdout

@@ -27,8 +27,9 @@ def test_what_did_not_hold_tells_its_story(missed):
     with pytest.raises(AssertionError) as caught:
         kraftsim.check(run)
     told = str(caught.value)
-    parts = ["Expectation missed: unavailable_controller p100 below 1ms; observed ",
-             "in leader_killed, kraft, seed 5", "What happened: ", "the active controller, is killed", run.reproduce]
+    parts = ["Expectation failed: unavailable_controller p100 below 1ms; observed ",
+             "in leader_killed, kraft, seed 5", "Impact and timeline: ", "the active controller, is killed",
+             run.reproduce]
     assert sorted(parts, key=told.index) == parts
     assert str(pickle.loads(pickle.dumps(caught.value))) == told
 
@@ -41,5 +42,5 @@ def test_a_sweep_fails_with_its_first_run_that_broke_something(missed):
 
 def test_an_inconclusive_run_has_not_held(leader_killed):
     undecided = leader_killed | {"faults": [], "expect": [{"metric": "controller_failover", "max": {"below": "5s"}}]}
-    with pytest.raises(kraftsim.NotHeld, match="^Not decided: no sample"):
+    with pytest.raises(kraftsim.NotHeld, match="^Inconclusive: no sample"):
         kraftsim.check(kraftsim.run(undecided))
