@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import pytest
-
 import kraftsim
+import pytest
 from kraftsim.sides import Expectation
 
 SCENARIO = {

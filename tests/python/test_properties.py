@@ -51,7 +51,7 @@ def test_disks_keep_their_word_unless_asked():
 
 
 def test_a_fault_that_there_is_not_is_named():
-    with pytest.raises(ValueError, match="no fault is called crush; there are pause, crash"):
+    with pytest.raises(ValueError, match="unknown fault type crush; expected one of pause, crash"):
         find(sim.faults(TWO_BROKERS, acts=["crush"]), bool, settings=FEW)
 
 
