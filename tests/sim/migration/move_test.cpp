@@ -91,8 +91,10 @@ TEST_CASE("topics that ZooKeeper never got are lost on the way back") {
     "faults": [{"at": "0ms", "when": {"migration": "DUAL_WRITE"}, "slow_disk": {"node": ["zookeeper:1", "zookeeper:2",
     "zookeeper:3"], "fsync": "800ms", "for": "60s"}}])");
   CHECK(result.measures.topics_lost > 0);
-  CHECK(result.measures.summary.starts_with(std::to_string(result.measures.topics_lost) + " topic"));
-  CHECK(result.measures.summary.find("created by clients") != std::string::npos);
+  CAPTURE(result.measures.summary);
+  const std::int64_t lost = result.measures.topics_lost;
+  const std::string topics = std::to_string(lost) + (lost == 1 ? " topic" : " topics");
+  CHECK(result.measures.summary.find(topics + " created by clients") != std::string::npos);
   CHECK(result.measures.summary.find("lost in the rollback") != std::string::npos);
 }
 
