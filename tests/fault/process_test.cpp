@@ -114,7 +114,7 @@ TEST_CASE("a process does not start while one of its disks cannot be read") {
   CHECK(story.process(broker_id(1)) == ProcessState::kUp);
   const auto told = story.end().result().measures.story;
   CHECK(std::ranges::any_of(told, [](const auto& entry) {
-    return entry.text == "the disk of broker 1 works again; controller 1 and broker 1 start again";
+    return entry.text == "the disk of broker 1 recovers; controller 1 and broker 1 restart";
   }));
 }
 

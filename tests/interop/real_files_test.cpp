@@ -314,10 +314,10 @@ TEST_CASE("a broken file is read as far as it goes, and what is wrong is said") 
   // The second batch begins at byte 174 and ends before 605.
   const std::string cut = dump(whole.substr(0, 300));
   CHECK(cut.find("Found 126 invalid bytes at the end of 00000000000000000000.log\n") != std::string::npos);
-  CHECK(cut.ends_with(": byte 174: the last batch is cut short\n"));
+  CHECK(cut.ends_with(": byte 174: the last batch is truncated\n"));
   std::string flipped = whole;
   flipped[400] ^= 1;
-  CHECK(dump(flipped).find(": byte 174: the batch's checksum is wrong") != std::string::npos);
+  CHECK(dump(flipped).find(": byte 174: batch checksum mismatch") != std::string::npos);
   // Whatever byte is wrong, of the first batches: something is said, or printed differently.
   for (std::size_t byte = 0; byte < 900; ++byte) {
     std::string text = whole.substr(0, 2000);

@@ -105,8 +105,8 @@ TEST_CASE("a shell keeps its place, takes patterns, and says what it cannot find
   }
   CHECK(ask(shell, "cat ../features") == "cat: /image/features: is a directory\n");
   CHECK(ask(shell, "ls byName/nobody") == "ls: byName/nobody: no such file or directory\n");
-  CHECK(ask(shell, "tree") == "tree: of what? For example: tree /image/features\n");
-  CHECK(ask(shell, "dir").starts_with("there is no command 'dir'"));
+  CHECK(ask(shell, "tree") == "tree: expected a path, for example: tree /image/features\n");
+  CHECK(ask(shell, "dir").starts_with("unknown command 'dir'"));
   CHECK(ask(shell, "cat /image/clientQuotas/clientId(<default>)_user(bob)/controller_mutation_rate") == "0.25\n");
 }
 

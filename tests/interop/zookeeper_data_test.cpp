@@ -185,7 +185,7 @@ TEST_CASE("damage is named with its file and byte; what was being written at the
   CHECK(read_zookeeper_data({copy.path()}).last_zxid < all);
 
   std::ofstream(log, std::ios::binary) << "no log at all, but long enough for one";
-  CHECK(said_of(copy.path()).find("it does not begin with \"ZKLG\"") != std::string::npos);
+  CHECK(said_of(copy.path()).find("expected the magic number \"ZKLG\"") != std::string::npos);
 }
 
 TEST_CASE("a folder that holds something else") {

@@ -101,7 +101,7 @@ TEST_CASE("the voters of the log count: who was removed, or came back on another
   nodes[1].sound = false;
   Rng rng(7);
   CHECK(choose_core(CorePolicy::kAll, nodes, {}, rng).unrecoverable ==
-        "only 1 of 3 voters have a sound disk, and 2 are needed");
+        "only 1 of 3 voters have an intact disk, and 2 are needed");
 }
 
 TEST_CASE("while a change is in flight each is elected by the voters that its own log tells") {
@@ -124,7 +124,7 @@ TEST_CASE("who has removed itself stands no more, and denies its vote to whoever
   nodes[0].end = kChangeAppended;
   CHECK(smallest(nodes) == std::set{ids({2, 3, 4})});
   CHECK(why_stuck(ids({1, 2, 3}), nodes) ==
-        "nobody who holds every committed record would be elected by a majority of the voters in its log");
+        "no node that has every committed record can win a majority of the voter set in its log");
 }
 
 TEST_CASE("nobody is blamed when a majority of disks is lost, or the committed records are") {
@@ -132,9 +132,9 @@ TEST_CASE("nobody is blamed when a majority of disks is lost, or the committed r
   auto lost = voters(3);
   lost[0].sound = lost[2].sound = false;
   CHECK(choose_core(CorePolicy::kAuto, lost, {}, rng).unrecoverable ==
-        "only 1 of 3 voters have a sound disk, and 2 are needed");
+        "only 1 of 3 voters have an intact disk, and 2 are needed");
   auto empty = voters(3);
   for (Candidate& each : empty) each.holds_committed = false;
   CHECK(choose_core(CorePolicy::kAuto, empty, {}, rng).unrecoverable ==
-        "no voter's sound disk holds every committed record");
+        "no voter with an intact disk has every committed record");
 }

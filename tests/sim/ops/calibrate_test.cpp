@@ -120,11 +120,11 @@ TEST_CASE("ping, of several systems, and numbers") {
   CHECK(times("# fast\n0.25ms\n\n3 us\n").times == std::vector<Duration>{microseconds(250), microseconds(3)});
   CHECK(times("1.2e-3\n", "s").times == std::vector<Duration>{microseconds(1'200)});
   const auto read = [](const fs::path& path) { return read_round_trips(path, ""); };
-  CHECK(refusal("1ms\n0.25\n", read) == ":2: '0.25' has no unit; say --unit ms if all of them are milliseconds");
-  CHECK(refusal("1ms\nfast\n", read) == ":2: 'fast' is no time; write one a line, like 0.25ms");
+  CHECK(refusal("1ms\n0.25\n", read) == ":2: '0.25' has no unit; use --unit ms if all values are in milliseconds");
+  CHECK(refusal("1ms\nfast\n", read) == ":2: 'fast' is not a duration; expected one per line, such as 0.25ms");
   CHECK(refusal("64 bytes: time=0.2 ms\n64 bytes: time=?\n", read) ==
-        ":2: no time such as 'time=0.25 ms' can be read here");
-  CHECK(refusal("PING b1\n--- b1 ping statistics ---\n", read).starts_with(": no reply in it tells its time"));
+        ":2: expected a round-trip time such as 'time=0.25 ms'");
+  CHECK(refusal("PING b1\n--- b1 ping statistics ---\n", read).starts_with(": no round-trip times found"));
 }
 
 TEST_CASE("fio tells percentiles, and of few samples only those that they know") {
@@ -140,8 +140,8 @@ TEST_CASE("fio tells percentiles, and of few samples only those that they know")
   CHECK(samples.summary[3].millionths == 990'000);
   CHECK(samples.summary[4] == engine::Quantiles::Point{1'000'000, Duration(19'532'864)});
   const auto read = [](const fs::path& path) { return read_syncs(path, ""); };
-  CHECK(refusal("{\"jobs\": [", read) == ":1: this JSON is cut short, or is none");
-  CHECK(refusal("{\"jobs\": []}", read).starts_with(":1: there are no times of fsync in it"));
+  CHECK(refusal("{\"jobs\": [", read) == ":1: expected a JSON object; the file is truncated or invalid");
+  CHECK(refusal("{\"jobs\": []}", read).starts_with(":1: no fsync latencies found"));
 }
 
 TEST_CASE("logs of garbage collectors, of Java 8 and later") {
@@ -181,10 +181,10 @@ TEST_CASE("logs of garbage collectors, of Java 8 and later") {
   CHECK(java8[2].begins == milliseconds(9'274));
 
   CHECK(refusal("[info][gc] GC(0) Pause Young 6M->6M(96M) 15.650ms\n", read_pauses)
-            .starts_with(":1: this pause has no time"));
+            .starts_with(":1: this pause has no timestamp"));
   CHECK(refusal("[9.0s][gc] GC(0) Pause Full 6M->6M(96M) 1.0ms\n[0.1s][gc] GC(0) Pause Full 6M->6M(96M) 1.0ms\n",
-                read_pauses).starts_with(":2: the time goes back here"));
-  CHECK(refusal("hello\n", read_pauses).starts_with(": there are no pauses"));
+                read_pauses).starts_with(":2: the timestamp decreases"));
+  CHECK(refusal("hello\n", read_pauses).starts_with(": no GC pauses found"));
 }
 
 TEST_CASE("a calibrated profile can be read, keeps the pauses in order, and says where it ends") {
@@ -201,7 +201,7 @@ TEST_CASE("a calibrated profile can be read, keeps the pauses in order, and says
   CHECK(profile["pauses"]["for"][0] == "11ms");
   CHECK(profile["pauses"]["after"][0] == "239ms");
   CHECK(profile["pauses"]["after"][2] == "5.99s");
-  CHECK(profile["disk"]["source"].get<std::string>().starts_with("fsync: device of etcd"));
+  CHECK(profile["disk"]["source"].get<std::string>().starts_with("fsync: p50 0.685 ms from the device in etcd"));
   REQUIRE(calibrated.warnings.size() == 1);
 
   const fs::path folder = fs::temp_directory_path() / "kraftsim_calibrate_test";

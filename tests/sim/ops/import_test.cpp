@@ -149,7 +149,7 @@ TEST_CASE("what kafka-metadata-quorum printed, old and new") {
   CHECK(combined.cluster.combined);  // nobody observes, so the voters are the brokers
   CHECK(combined.cluster.brokers.size() == 2);
   CHECK(combined.cluster.kraft_version == 1);
-  CHECK(combined.all.find("problem: there are two voters") != std::string::npos);
+  CHECK(combined.all.find("problem: the quorum has two voters") != std::string::npos);
 }
 
 TEST_CASE("our own words are read back") {
@@ -189,14 +189,14 @@ TEST_CASE("the addresses of the controllers say how many there are, where settin
   for (const std::vector<fs::path>& paths : {std::vector{broker}, std::vector{broker, controller}}) {
     const Result result = import(paths);
     CHECK(result.cluster.coordinators.size() == 5);
-    CHECK(result.all.find("names 5 controllers") != std::string::npos);
+    CHECK(result.all.find("lists 5 controllers") != std::string::npos);
   }
   const fs::path both = folder.write("a.properties", "process.roles=broker,controller\nnode.id=1\n" + address);
   CHECK(import({both}).cluster.brokers.size() == 5);
   // A name that stands for all of them says nothing.
   const fs::path one = folder.write("d.properties", "process.roles=broker\nnode.id=1\n"
                                                     "controller.quorum.bootstrap.servers=controllers:9093\n");
-  CHECK(import({one}).all.find("three are assumed") != std::string::npos);
+  CHECK(import({one}).all.find("controllers is not specified; assuming three") != std::string::npos);
 }
 
 TEST_CASE("brokers with zookeeper.connect and no role run with ZooKeeper; their settings are its") {
@@ -270,17 +270,18 @@ TEST_CASE("mistakes have a place") {
   };
   const Folder folder;
   for (const Row& row : std::vector<Row>{
-           {"services: {a: {environment: 7}}", "x.yaml:1:29: environment is a map"},
-           {"services:\n  a: 1\n  a: 2", "x.yaml:3:3: \"a\" is there twice"},
-           {"services:\n  a: [1\n", "x.yaml:3:1: this is no YAML"},
-           {"a: &a\n  b: *a\n", "does an alias contain itself?"},
+           {"services: {a: {environment: 7}}", "x.yaml:1:29: expected environment to be a map"},
+           {"services:\n  a: 1\n  a: 2", "x.yaml:3:3: duplicate key \"a\""},
+           {"services:\n  a: [1\n", "x.yaml:3:1: invalid YAML"},
+           {"a: &a\n  b: *a\n", "x.yaml:1:4: nested more than 100 levels deep; check for a recursive alias"},
            {"services: {a: {<<: 1}}", "x.yaml:1:20: only maps can be merged"},
            {"services:\n  a:\n    env_file: gone.env", "x.yaml:3:15: "},
-           {"services: {db: {image: postgres}}", "x.yaml: no service has KAFKA_PROCESS_ROLES"},
+           {"services: {db: {image: postgres}}",
+            "x.yaml: no KRaft node found; expected a service with KAFKA_PROCESS_ROLES"},
            {"services: {a: {environment: {KAFKA_PROCESS_ROLES: z}}}", "x.yaml: a: process.roles is neither"},
-           {"hello: 1", "x.yaml:1:1: this is neither a docker-compose file"},
-           {"kind: Kafka", "x.yaml:1:1: how many nodes there are"},
-           {"kind: KafkaNodePool\nspec: {roles: [broker], replicas: many}", "x.yaml:2:35: replicas is a number"},
+           {"hello: 1", "x.yaml:1:1: expected a Docker Compose file"},
+           {"kind: Kafka", "x.yaml:1:1: the node count is defined in the KafkaNodePool"},
+           {"kind: KafkaNodePool\nspec: {roles: [broker], replicas: many}", "x.yaml:2:35: replicas: expected a number"},
            {"kind: KafkaNodePool", "x.yaml:1:1: a KafkaNodePool needs spec.roles"},
        }) {
     CAPTURE(row.text);

@@ -63,7 +63,7 @@ TEST_CASE("each problem is found, and no other") {
     std::function<void(Quorum&)> spoil;
   };
   const std::vector<Row> rows{
-      {"both are node 2", [](Quorum& q) { q.nodes[2].id = NodeId(2); }},
+      {"disk-2 and disk-3 both have node id 2", [](Quorum& q) { q.nodes[2].id = NodeId(2); }},
       {"different clusters (c: node 1 (disk-1), node 3 (disk-3); x: node 2 (disk-2))",
        [](Quorum& q) { q.nodes[1].meta["cluster.id"] = "x"; }},
       {"disk-3 is not formatted",
@@ -71,56 +71,58 @@ TEST_CASE("each problem is found, and no other") {
          q.nodes[2].meta.clear();
          q.nodes[2].metadata.reset();
        }},
-      {"disk-3 has a metadata log and no meta.properties", [](Quorum& q) { q.nodes[2].meta.clear(); }},
+      {"disk-3 has a metadata log but no meta.properties", [](Quorum& q) { q.nodes[2].meta.clear(); }},
       {"cannot be read: checksum", [](Quorum& q) { q.nodes[0].unreadable = "checksum"; }},
       {"controller.quorum.voters differs",
        [](Quorum& q) { q.nodes[1].settings["controller.quorum.voters"] = "1@a:9093,2@b:9093,4@c:9093"; }},
       {"voters 1, 2 share the address CONTROLLER://a:9093",
        [](Quorum& q) { q.voters[1].endpoints = q.voters[0].endpoints; }},
-      {"name no controller", [](Quorum& q) { q.nodes[1].settings.erase("controller.quorum.voters"); }},
-      {"it knows of no voter and never votes",
+      {"node 2 (disk-2) specifies no controller",
+       [](Quorum& q) { q.nodes[1].settings.erase("controller.quorum.voters"); }},
+      {"has an empty voter set and never votes",
        [](Quorum& q) {
          q.nodes[1].settings.erase("controller.quorum.voters");
          q.nodes[1].settings["controller.quorum.bootstrap.servers"] = "a:9093,b:9093";
        }},
       {"controller-2.properties: broker.session.timeout.ms: expected an integer without a unit or comment, got '9s'",
        [](Quorum& q) { q.nodes[1].settings["broker.session.timeout.ms"] = "9s"; }},
-      {"looks for the controllers' listener CTL, and in the log that of node 1 is CONTROLLER",
+      {"listener name CTL, but the metadata log registers node 1 with CONTROLLER",
        [](Quorum& q) {
          make_dynamic(q);
          q.nodes[1].settings["listeners"] = "CTL://:9093";
          q.nodes[1].settings["controller.listener.names"] = "CTL";
          q.nodes[1].settings["listener.security.protocol.map"] = "CTL:PLAINTEXT";
        }},
-      {"has node 2 at localhost, where every node finds itself, and controller-2.properties listens for controllers",
+      {"node 2 at localhost, which every node resolves to itself, but controller-2.properties binds the controller",
        [](Quorum& q) {
          q.voters[1].endpoints = {"CONTROLLER://localhost:9093"};
          q.nodes[1].settings["listeners"] = "CONTROLLER://b:9093";
        }},
-      {"have no controller.listener.names",
+      {"node 2 (disk-2) lacks controller.listener.names",
        [](Quorum& q) {
          q.nodes[1].settings_are_whole = false;
          q.nodes[1].settings.erase("controller.listener.names");
        }},
-      {"nobody can reach this controller",
+      {"this controller is unreachable",
        [](Quorum& q) {
          q.nodes[1].settings_are_whole = false;
          q.nodes[1].settings["listeners"] = "PLAINTEXT://:9092";
        }},
-      {"controller-2.properties says node.id=1, and its disk, disk-2, is node 2's",
+      {"controller-2.properties sets node.id=1, but its log directory disk-2 belongs to node 2",
        [](Quorum& q) { q.nodes[1].settings["node.id"] = "1"; }},
       {"controller-2.properties has no node.id", [](Quorum& q) { q.nodes[1].settings.erase("node.id"); }},
-      {"Kafka does not start on controller-2.properties: process.roles: there is no role 'controler'",
+      {"Kafka does not start with controller-2.properties: process.roles: expected broker or controller, "
+       "got 'controler'",
        [](Quorum& q) { q.nodes[1].settings["process.roles"] = "controler"; }},
       {"process.roles is missing", [](Quorum& q) { q.nodes[1].settings.erase("process.roles"); }},
-      {"'2@b' is no ID@HOST:PORT",
+      {"expected ID@HOST:PORT, got '2@b'",
        [](Quorum& q) {
          for (QuorumNode& node : q.nodes) {
            node.settings["controller.quorum.voters"] = "1@a:9093,2@b,3@c:9093";
            node.settings_are_whole = node.id == NodeId(1);
          }
        }},
-      {"controller.listener.names is CONTROLER, of which listener.security.protocol.map knows nothing",
+      {"listener CONTROLER is not in listener.security.protocol.map",
        [](Quorum& q) {
          QuorumNode& broker = q.nodes.emplace_back(controller(4));
          broker.settings["process.roles"] = "broker";
@@ -128,16 +130,16 @@ TEST_CASE("each problem is found, and no other") {
          broker.settings["controller.listener.names"] = "CONTROLER";
          broker.settings["listener.security.protocol.map"] = "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT";
        }},
-      {"has node 2 at port 9093, and controller-2.properties listens for controllers on 9193",
+      {"node 2 at port 9093, but controller-2.properties binds the controller listener to port 9193",
        [](Quorum& q) { q.nodes[1].settings["listeners"] = "CONTROLLER://:9193"; }},
       {"(PLAINTEXT: node 1 (disk-1), node 3 (disk-3); SSL: node 2 (disk-2))",
        [](Quorum& q) { q.nodes[1].settings["listener.security.protocol.map"] = "CONTROLLER:SSL"; }},
-      {"names 1, 2, 4, but the log says that 1, 2, 3 vote",
+      {"lists 1, 2, 4, but the voter set in the log is 1, 2, 3, and",
        [](Quorum& q) {
          make_dynamic(q);
          q.nodes[1].settings["controller.quorum.voters"] = "1@a:9093,2@b:9093,4@c:9093";
        }},
-      {"names 1, 2, 3, but the log says that 1, 2, 3, 4 vote",
+      {"lists 1, 2, 3, but the voter set in the log is 1, 2, 3, 4, and",
        [](Quorum& q) {
          make_dynamic(q);
          q.voters.push_back({NodeId(4), "d4", {"CONTROLLER://d:9093"}});
@@ -147,16 +149,16 @@ TEST_CASE("each problem is found, and no other") {
          make_dynamic(q);
          q.nodes[1].meta["directory.id"] = "other";
        }},
-      {"there are two voters", [](Quorum& q) { q.voters.pop_back(); }},
-      {"becomes a batch of 12000 records and 2400000 bytes, and the metadata log takes 10000 records",
+      {"two voters", [](Quorum& q) { q.voters.pop_back(); }},
+      {"a batch of 12000 records and 2400000 bytes, but the limit for the metadata log is 10000 records",
        [](Quorum& q) { q.nodes[0].bootstrap = BootstrapFile{.records = 12'000, .bytes = 2'400'000}; }},
-      {"no leader was elected in epoch 9: node 1 for 1, node 2 for 2",
+      {"no leader was elected in epoch 9: node 1 voted for 1, node 2 voted for 2",
        [](Quorum& q) {
          for (const int id : {1, 2}) {
            q.nodes[static_cast<std::size_t>(id - 1)].quorum_state = QuorumStateFile{.leader_epoch = 9, .voted_id = id};
          }
        }},
-      {"node 3 (disk-3) is in epoch 9, and node 1 (disk-1), which leads, in epoch 4",
+      {"node 3 (disk-3) is in epoch 9, but the leader, node 1 (disk-1), is still in epoch 4",
        [](Quorum& q) { q.nodes[2].quorum_state = QuorumStateFile{.leader_epoch = 9, .voted_id = 3}; }},
   };
   for (const Row& row : rows) {

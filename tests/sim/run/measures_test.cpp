@@ -43,7 +43,7 @@ TEST_CASE("a cluster without topics is ready when its brokers are served: its st
   CHECK(done.measures.failovers.empty());
   CHECK(done.measures.story.empty());
   CHECK(done.measures.unavailable.controller == 0s);
-  CHECK(done.measures.summary == "no client asked for anything");
+  CHECK(done.measures.summary == "no outage; no client requests were simulated");
 }
 
 TEST_CASE("a leader that nobody hears is no controller from the moment of the cut") {
@@ -128,7 +128,7 @@ TEST_CASE("a cluster lives again when every voter that could has caught up, not 
   const RunResult done =
       run_faults(R"({"at": "5s", "pause": {"node": "broker:1", "for": "1s"}})", Coordination::kKraft, far);
   CHECK(done.verdict == Verdict::kViolated);
-  CHECK(done.detail.ends_with("observed never"));
+  CHECK(done.detail.ends_with("never observed"));
   CHECK(done.measures.voters_behind == 1);
   REQUIRE(find(done, Kind::kVoterBehind) != nullptr);
   CHECK(find(done, Kind::kVoterBehind)->nodes == std::vector{cluster::coordinator_id(3)});

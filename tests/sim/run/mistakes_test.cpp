@@ -31,18 +31,18 @@ TEST_CASE("the story says why no controller can act, and what would be right") {
   };
   const std::vector<Row> rows{
       {"mistake_voters_at_localhost",
-       {"no controller can act, from the start to the end (at least 30 s): ",
-        "has the other voters at localhost: each asks only itself", "[correct-voter-addresses]"}},
+       {"no active controller for the whole run (at least 30 s): ",
+        "the other voters at localhost, so each contacts only itself", "[correct-voter-addresses]"}},
       {"mistake_another_cluster_id",
-       {"no controller can act for 30.5 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
+       {"no active controller for 30.5 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
       {"mistake_no_voters_after_upgrade",
-       {"from the start to the end (at least 30 s): controllers 2 and 3 are down; ",
-        "the settings of controllers 2 and 3 name no", "[restore-voters]"}},
-      {"mistake_two_controllers", {"for 30.2 s: controller 2 is down; ", "there are two voters", "#kraft_reconfig"}},
+       {"for the whole run (at least 30 s): controllers 2 and 3 are down; ",
+        "of controllers 2 and 3 specifies no controller", "[restore-voters]"}},
+      {"mistake_two_controllers", {"for 30.2 s: controller 2 is down; ", "two voters", "#kraft_reconfig"}},
       {"mistake_disk_replaced",
-       {"controller 1 is down; ", "controller 3 has a new disk", "first bring back controller 1"}},
+       {"controller 1 is down; ", "controller 3 has a new disk", "first restore controller 1"}},
       {"mistake_request_too_large",
-       {"controller 3 gives up its leadership: 100 records of one request take", "controller 1 gives up its leadership",
+       {"controller 3 resigns as leader: one request generates 100 records", "controller 1 resigns as leader",
         "move fewer partitions at once"}},
   };
   for (const Row& row : rows) {

@@ -68,5 +68,5 @@ TEST_CASE("an alert that would have fired fails the run, which says when and for
   const RunResult done = run(scenario, Coordination::kKraft, 1, {});
   CHECK(done.verdict == Verdict::kViolated);
   CHECK(done.detail ==
-        "no alert ActiveControllerCount != 1 for 1s; it fires at 11 s and stands for 1 s; the value is 0");
+        "no alert ActiveControllerCount != 1 for 1s; fired at 11 s and stayed active for 1 s; the value was 0");
 }

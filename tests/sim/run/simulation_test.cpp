@@ -122,7 +122,7 @@ TEST_CASE("a fault strikes at the time that the simulation has come to, and is t
   simulation.run_until(4 * kSecond);
   const std::string leader = *simulation.active_controller();
   CHECK(simulation.inject(R"({"crash": {"node": "active_controller", "restart_after": "10s"}})") ==
-        leader + " is killed; it starts again after 10 s");
+        leader + " is killed and restarts after 10 s");
   CHECK_FALSE(simulation.active_controller());
   CHECK(simulation.inject(R"({"at": "20s", "pause": {"node": "broker:1", "for": "1s"}})") ==
         "at 20s: pause broker:1 for 1s");
@@ -155,18 +155,19 @@ TEST_CASE("what cannot strike is a mistake in the fault, and changes nothing") {
     return "none";
   };
   CHECK(mistake(R"({"crash": {"nodes": "active_controller"}})") ==
-        "<fault>: error: /crash: the key 'node' is missing here: The nodes it hits.\n"
-        "<fault>: error: /crash/nodes: unknown key 'nodes'; the keys here are node, restart_after, machine, wipe, "
+        "<fault>: error: /crash: missing required key 'node': The target nodes.\n"
+        "<fault>: error: /crash/nodes: unknown key 'nodes'; expected one of node, restart_after, machine, wipe, "
         "unsynced, subset, torn_at (did you mean 'node'?)");
-  CHECK(mistake(R"({"at": "1s", "crash": {"node": "broker:1"}})") == "<fault>: error: /at: 1s is over: it is 2s");
+  CHECK(mistake(R"({"at": "1s", "crash": {"node": "broker:1"}})") ==
+        "<fault>: error: /at: 1s is in the past; the current time is 2s");
   CHECK(mistake(R"({"at": "31s", "crash": {"node": "broker:1"}})") ==
-        "<fault>: error: /at: 31s is past the end: the run lasts 30s");
+        "<fault>: error: /at: expected a time before the end of the run, got 31s; the run lasts 30s");
   CHECK(mistake(R"({"between": ["3s", "4s"], "start": {"node": "broker:1"}})").starts_with("<fault>: error: /between"));
-  CHECK(mistake("{") == "<fault>: error: this is no JSON");
-  CHECK(mistake("7") == "<fault>: error: this must be an object {…}, not the number 7");
+  CHECK(mistake("{") == "<fault>: error: expected a fault in JSON, got invalid JSON");
+  CHECK(mistake("7") == "<fault>: error: expected an object {…}, got the number 7");
   CHECK(simulation.time_ns() == 2 * kSecond);
   CHECK(simulation.source().overrides.empty());
   CHECK(simulation.finish().digest == run(read_text(source().text, "x.json"), Coordination::kKraft, 1, {}).digest);
   CHECK(mistake(R"({"crash": {"node": "broker:1"}})") ==
-        "<fault>: error: the run is over: nothing strikes any more");
+        "<fault>: error: cannot inject a fault: the run has ended");
 }

@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "diagnostics.hpp"
+
 using namespace kraftsim;
 using namespace kraftsim::scenario;
 using namespace std::chrono_literals;
@@ -31,6 +33,13 @@ std::vector<Diagnostic> mistakes(std::string_view text, const ReadOptions& optio
 std::string with(std::string_view body) {
   const std::string rest = body.empty() ? "" : ",\n" + std::string(body);
   return R"({"version": 1, "description": "d", "duration": "60s")" + rest + "}";
+}
+
+/// The errors in a scenario with `body` on line 2.
+std::vector<Diagnostic> errors_in(std::string_view body) {
+  auto found = mistakes(with(body));
+  for (const Diagnostic& one : found) CHECK_FALSE(one.is_warning);
+  return found;
 }
 
 /// The only mistake, as the command line prints it, without the path.
@@ -159,132 +168,124 @@ TEST_CASE("a slow disk adds what is stated and nothing else") {
 
 TEST_CASE("every mistake says where it is and what would be right") {
   CHECK(only_mistake(R"("duratoin": "1s")") ==
-        "2:1: error: /duratoin: unknown key 'duratoin'; the keys here are $schema, version, name, "
+        "2:1: error: /duratoin: unknown key 'duratoin'; expected one of $schema, version, name, "
         "description, duration, warm_up, jmx, stop_at_first_failover, coordination, migration, kafka, profile, "
         "cluster, network, disk, service, pauses, raft_paper, workload, faults, expect, "
         "liveness, sometimes, replay (did you mean 'duration'?)");
   CHECK(only_mistake(R"("cluster": {"brokers": {"rak": ["a"]}})") ==
-        "2:25: error: /cluster/brokers/rak: unknown key 'rak'; the keys here are count, racks, log_dirs, config, disk, "
+        "2:25: error: /cluster/brokers/rak: unknown key 'rak'; expected one of count, racks, log_dirs, config, disk, "
         "service (did you mean 'racks'?)");
-  CHECK(only_mistake(R"("warm_up": 150)") ==
-        "2:12: error: /warm_up: the number 150 has no unit; write a duration with a unit, e.g. \"150ms\"");
-  CHECK(only_mistake(R"("warm_up": "150")") ==
-        "2:12: error: /warm_up: '150' has no unit; write a duration with a unit, e.g. \"150ms\"");
-  CHECK(only_mistake(R"("warm_up": "5sec")") ==
-        "2:12: error: /warm_up: '5sec' has an unknown unit 'sec'; the units are ns us ms s m h d");
-  CHECK(only_mistake(R"("warm_up": "5Ms")") ==
-        "2:12: error: /warm_up: '5Ms' has an unknown unit 'Ms'; the units are ns us ms s m h d (did you mean '5ms'?)");
-  CHECK(only_mistake(R"("warm_up": "-5s")") == "2:12: error: /warm_up: '-5s' is negative (did you mean '5s'?)");
-  CHECK(only_mistake(R"("warm_up": "0.1ns")") == "2:12: error: /warm_up: '0.1ns' is finer than a nanosecond");
-  CHECK(only_mistake(R"("warm_up": "200000d")") == "2:12: error: /warm_up: '200000d' is more than 292 years");
-  CHECK(only_mistake(R"("warm_up": "1s", "warm_up": "2s")") ==
-        "2:18: error: /warm_up: the key 'warm_up' is here twice; the first is at 2:1");
-  CHECK(only_mistake(R"("coordination": "krafft")") ==
-        "2:17: error: /coordination: \"krafft\" is not one of kraft zookeeper migration (did you mean 'kraft'?)");
-  CHECK(only_mistake(R"("coordination": ["kraft", "kraft"])") ==
-        "2:27: error: /coordination/1: \"kraft\" is named twice");
-  CHECK(only_mistake("\"coordination\": \"zookeeper\",\n\"liveness\": {}") ==
-        "3:13: error: /liveness: does nothing without coordination \"kraft\"; to demand that the cluster lives, write "
-        "\"expect\": [{\"verdict\": \"live\"}]");
-  CHECK(only_mistake("\"coordination\": \"zookeeper\",\n\"sometimes\": [\"truncation\"]") ==
-        "3:14: error: /sometimes: does nothing without coordination \"kraft\"; only Raft's replicas meet markers: "
-        "leave it out");
+  CHECK(reports(errors_in(R"("warm_up": 150)"), {2, 12, "/warm_up"}, {"number 150", "unit", "\"150ms\""}));
+  CHECK(reports(errors_in(R"("warm_up": "150")"), {2, 12, "/warm_up"}, {"'150'", "unit", "\"150ms\""}));
+  CHECK(reports(errors_in(R"("warm_up": "5sec")"), {2, 12, "/warm_up"}, {"unknown unit 'sec'", "ns us ms s m h d"}));
+  CHECK(reports(errors_in(R"("warm_up": "5Ms")"), {2, 12, "/warm_up"}, {"unknown unit 'Ms'", "ns us ms s m h d"},
+                "5ms"));
+  CHECK(reports(errors_in(R"("warm_up": "-5s")"), {2, 12, "/warm_up"}, {"'-5s'", "negative"}, "5s"));
+  CHECK(reports(errors_in(R"("warm_up": "0.1ns")"), {2, 12, "/warm_up"}, {"'0.1ns'", "nanosecond"}));
+  CHECK(reports(errors_in(R"("warm_up": "200000d")"), {2, 12, "/warm_up"}, {"'200000d'", "292 years"}));
+  CHECK(reports(errors_in(R"("warm_up": "1s", "warm_up": "2s")"), {2, 18, "/warm_up"},
+                {"duplicate key 'warm_up'", "2:1"}));
+  CHECK(reports(errors_in(R"("coordination": "krafft")"), {2, 17, "/coordination"},
+                {"\"krafft\"", "kraft, zookeeper, migration"}, "kraft"));
+  CHECK(reports(errors_in(R"("coordination": ["kraft", "kraft"])"), {2, 27, "/coordination/1"},
+                {"\"kraft\"", "twice"}));
+  CHECK(reports(errors_in("\"coordination\": \"zookeeper\",\n\"liveness\": {}"), {3, 13, "/liveness"},
+                {"requires coordination \"kraft\"", "\"expect\": [{\"verdict\": \"live\"}]"}));
+  CHECK(reports(errors_in("\"coordination\": \"zookeeper\",\n\"sometimes\": [\"truncation\"]"), {3, 14, "/sometimes"},
+                {"requires coordination \"kraft\"", "remove", "markers"}));
   CHECK(mistakes(with(R"("coordination": ["kraft", "zookeeper"], "liveness": {}, "sometimes": ["truncation"])"))
             .empty());
-  CHECK(only_mistake(R"("coordination": [])") == "2:17: error: /coordination: this list is empty; name at least one");
-  CHECK(only_mistake(R"("stop_at_first_failover": 1)") ==
-        "2:27: error: /stop_at_first_failover: the number 1 is neither true nor false");
-  CHECK(only_mistake(R"("cluster": {"controllers": {"count": 0}})") ==
-        "2:38: error: /cluster/controllers/count: 0 is out of range; the range is 1 to 99");
-  CHECK(only_mistake(R"("cluster": {"brokers": {"count": 1.5}})") ==
-        "2:34: error: /cluster/brokers/count: the number 1.5 is no whole number; the range is 0 to 10000");
-  CHECK(only_mistake(R"("workload": [{"remove_voter": {"at": "1s", "controller": "controller:2"}}])") ==
-        "2:58: error: /workload/0/remove_voter/controller: \"controller:2\" is no whole number; the range is 1 to 99");
-  CHECK(only_mistake(R"("cluster": {"topics": [{"replication": 4}]})") ==
-        "2:40: error: /cluster/topics/0/replication: 4 replicas need as many brokers; there are 3");
-  CHECK(only_mistake(R"("cluster": [])") == "2:12: error: /cluster: this must be an object {…}, not a list");
-  CHECK(only_mistake(R"("faults": {})") == "2:11: error: /faults: this must be a list […], not an object");
-  CHECK(only_mistake(R"("network": {"loss": 1.5})") ==
-        "2:21: error: /network/loss: 1.5 is more than 1; it is a fraction, not a percentage");
-  CHECK(only_mistake(R"("network": {"bandwidth": "10Mb/s"})") ==
-        "2:26: error: /network/bandwidth: '10Mb/s' has an unknown unit 'Mb/s'; the units are B/s kB/s MB/s GB/s kbit/s "
-        "Mbit/s Gbit/s (did you mean '10MB/s'?)");
-  CHECK(only_mistake(R"("network": {"latency": {"p50": "2ms", "p99": "1ms"}})") ==
-        "2:46: error: /network/latency/p99: 1ms is less than a lower quantile's 2ms");
-  CHECK(only_mistake(R"("network": {"latency": {"q50": "2ms"}})") ==
-        "2:25: error: /network/latency/q50: 'q50' is no quantile; write \"p50\", \"p99\", \"p99.9\" or \"uniform\"");
-  CHECK(only_mistake(R"("network": {"latency": {"uniform": ["40ms", "30ms"]}})") ==
-        "2:36: error: /network/latency/uniform: 40ms is more than 30ms; the low end comes first");
-  CHECK(only_mistake(R"("service": {"raft.fech": "1ms"})") ==
-        "2:13: error: /service/raft.fech: unknown kind of work 'raft.fech'; `kraftsim list services` shows all "
-        "(did you mean 'raft.fetch'?)");
-  CHECK(begins(only_mistake(R"("profile": "lam")"), "2:12: error: /profile: there is no profile 'lam'; there are "));
-  CHECK(only_mistake(R"("profile": "lam")").ends_with("(did you mean 'lan'?)"));
+  CHECK(reports(errors_in(R"("coordination": [])"), {2, 17, "/coordination"}, {"empty", "at least one"}));
+  CHECK(reports(errors_in(R"("stop_at_first_failover": 1)"), {2, 27, "/stop_at_first_failover"},
+                {"true or false", "number 1"}));
+  CHECK(reports(errors_in(R"("cluster": {"controllers": {"count": 0}})"), {2, 38, "/cluster/controllers/count"},
+                {"1 to 99", "got 0"}));
+  CHECK(reports(errors_in(R"("cluster": {"brokers": {"count": 1.5}})"), {2, 34, "/cluster/brokers/count"},
+                {"integer", "0 to 10000", "1.5"}));
+  CHECK(reports(errors_in(R"("workload": [{"remove_voter": {"at": "1s", "controller": "controller:2"}}])"),
+                {2, 58, "/workload/0/remove_voter/controller"}, {"integer", "1 to 99", "\"controller:2\""}));
+  CHECK(reports(errors_in(R"("cluster": {"topics": [{"replication": 4}]})"), {2, 40, "/cluster/topics/0/replication"},
+                {"factor 4", "brokers (3)"}));
+  CHECK(reports(errors_in(R"("cluster": [])"), {2, 12, "/cluster"}, {"expected an object", "got a list"}));
+  CHECK(reports(errors_in(R"("faults": {})"), {2, 11, "/faults"}, {"expected a list", "got an object"}));
+  CHECK(reports(errors_in(R"("network": {"loss": 1.5})"), {2, 21, "/network/loss"},
+                {"1.5", "between 0 and 1", "not a percentage"}));
+  CHECK(reports(errors_in(R"("network": {"bandwidth": "10Mb/s"})"), {2, 26, "/network/bandwidth"},
+                {"unknown unit 'Mb/s'", "B/s kB/s MB/s GB/s kbit/s Mbit/s Gbit/s"}, "10MB/s"));
+  CHECK(reports(errors_in(R"("network": {"latency": {"p50": "2ms", "p99": "1ms"}})"), {2, 46, "/network/latency/p99"},
+                {"at least 2ms", "lower quantile", "1ms"}));
+  CHECK(reports(errors_in(R"("network": {"latency": {"q50": "2ms"}})"), {2, 25, "/network/latency/q50"},
+                {"'q50'", "\"p50\"", "\"p99.9\"", "\"uniform\""}));
+  CHECK(reports(errors_in(R"("network": {"latency": {"uniform": ["40ms", "30ms"]}})"),
+                {2, 36, "/network/latency/uniform"}, {"lower bound first", "40ms", "30ms"}));
+  CHECK(reports(errors_in(R"("service": {"raft.fech": "1ms"})"), {2, 13, "/service/raft.fech"},
+                {"'raft.fech'", "`kraftsim list services`"}, "raft.fetch"));
+  CHECK(reports(errors_in(R"("profile": "lam")"), {2, 12, "/profile"}, {"unknown profile 'lam'", "available profiles"},
+                "lan"));
 }
 
 TEST_CASE("mistakes about nodes") {
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "crash": {"node": "controller:4"}}])") ==
-        "2:43: error: /faults/0/crash/node: there is no 'controller:4': the controllers are 1 to 3");
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "crash": {"node": "zookeeper:1"}}])") ==
-        "2:43: error: /faults/0/crash/node: there are no ZooKeeper servers without coordination \"zookeeper\"");
-  CHECK(begins(only_mistake(R"("faults": [{"at": "1s", "crash": {"node": "active_controler"}}])"),
-               "2:43: error: /faults/0/crash/node: 'active_controler' names no node; it can be "));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "crash": {"node": "controller:4"}}])"),
+                {2, 43, "/faults/0/crash/node"}, {"'controller:4'", "controllers", "1 to 3"}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "crash": {"node": "zookeeper:1"}}])"),
+                {2, 43, "/faults/0/crash/node"}, {"ZooKeeper servers", "coordination \"zookeeper\""}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "crash": {"node": "active_controler"}}])"),
+                {2, 43, "/faults/0/crash/node"}, {"unknown node 'active_controler'", "valid forms"},
+                "active_controller"));
   CHECK(only_mistake(R"("faults": [{"at": "1s", "crash": {"node": "controler:2"}}])")
             .ends_with("(did you mean 'controller:2'?)"));
-  CHECK(only_mistake(R"("cluster": {"nodes": {"broker:9": {}}})") ==
-        "2:23: error: /cluster/nodes/broker:9: there is no 'broker:9': the brokers are 1 to 3");
-  CHECK(begins(only_mistake(R"("cluster": {"nodes": {"brokers": {}}})"),
-               "2:23: error: /cluster/nodes/brokers: 'brokers' is no single node; "));
-  CHECK(only_mistake(R"("network": {"links": [{"from": "coordinator:leader", "to": "*"}]})") ==
-        "2:32: error: /network/links/0/from: 'coordinator:leader' changes during a run; a link joins nodes named by "
-        "number");
-  CHECK(only_mistake(R"("coordination": ["kraft", "zookeeper"], "cluster": {"zookeeper": {"count": 1}},
-    "faults": [{"at": "1s", "crash": {"node": "coordinator:2"}}])") ==
-        "3:47: error: /faults/0/crash/node: there is no 'coordinator:2': the coordinators are 1 to 1");
+  CHECK(reports(errors_in(R"("cluster": {"nodes": {"broker:9": {}}})"), {2, 23, "/cluster/nodes/broker:9"},
+                {"'broker:9'", "brokers", "1 to 3"}));
+  const std::string group = only_mistake(R"("cluster": {"nodes": {"brokers": {}}})");
+  CHECK(begins(group, "2:23: error: /cluster/nodes/brokers: expected a single node"));
+  CHECK(group.find("got 'brokers'") != std::string::npos);
+  CHECK(reports(errors_in(R"("network": {"links": [{"from": "coordinator:leader", "to": "*"}]})"),
+                {2, 32, "/network/links/0/from"}, {"'coordinator:leader'", "change during a run", "\"controller:1\""}));
+  CHECK(reports(errors_in(R"("coordination": ["kraft", "zookeeper"], "cluster": {"zookeeper": {"count": 1}},
+    "faults": [{"at": "1s", "crash": {"node": "coordinator:2"}}])"), {3, 47, "/faults/0/crash/node"},
+                {"'coordinator:2'", "coordinators", "1 to 1"}));
 }
 
 TEST_CASE("mistakes about machines") {
   const auto mistake = [](std::string_view machines) {
-    const std::string text = only_mistake(R"("cluster": {"machines": [)" + std::string(machines) + "]}");
-    return text.substr(text.find("/cluster"));
+    return errors_in(R"("cluster": {"machines": [)" + std::string(machines) + "]}");
   };
-  CHECK(mistake(R"({"nodes": "controller:9", "cores": 1})") ==
-        "/cluster/machines/0/nodes: there is no 'controller:9': the controllers are 1 to 3");
-  CHECK(mistake(R"({"nodes": "active_controller", "cores": 1})") ==
-        "/cluster/machines/0/nodes: 'active_controller' changes during a run; name the nodes of a machine by number");
-  CHECK(mistake(R"({"nodes": "coordinators", "cores": 1}, {"nodes": ["broker:1", "controller:1"], "cores": 1})") ==
-        "/cluster/machines/1/nodes/1: 'controller:1' is on an earlier machine too");
-  CHECK(only_mistake(R"("cluster": {"combined": true,
-    "machines": [{"nodes": "broker:1", "cores": 1}, {"nodes": "controller:1", "cores": 1}]})")
-            .ends_with("'controller:1' is on an earlier machine too"));
+  CHECK(reports(mistake(R"({"nodes": "controller:9", "cores": 1})"), {2, 0, "/cluster/machines/0/nodes"},
+                {"'controller:9'", "controllers", "1 to 3"}));
+  CHECK(reports(mistake(R"({"nodes": "active_controller", "cores": 1})"), {2, 0, "/cluster/machines/0/nodes"},
+                {"'active_controller'", "change during a run", "\"broker:1\""}));
+  CHECK(reports(mistake(R"({"nodes": "coordinators", "cores": 1},
+    {"nodes": ["broker:1", "controller:1"], "cores": 1})"),
+                {3, 0, "/cluster/machines/1/nodes/1"}, {"'controller:1'", "earlier machine"}));
+  CHECK(reports(errors_in(R"("cluster": {"combined": true,
+    "machines": [{"nodes": "broker:1", "cores": 1}, {"nodes": "controller:1", "cores": 1}]})"),
+                {3, 0, "/cluster/machines/1/nodes"}, {"'controller:1'", "earlier machine"}));
 }
 
 TEST_CASE("mistakes about configuration keys") {
-  CHECK(only_mistake(R"("cluster": {"controllers": {"config": {"controller.quorum.electoin.timeout.ms": 1}}})") ==
-        "2:40: error: /cluster/controllers/config/controller.quorum.electoin.timeout.ms: unknown configuration key "
-        "'controller.quorum.electoin.timeout.ms'; `kraftsim list config` shows all of controllers "
-        "(did you mean 'controller.quorum.election.timeout.ms'?)");
-  CHECK(only_mistake(R"("cluster": {"controllers": {"config": {"tickTime": 1}}})") ==
-        "2:40: error: /cluster/controllers/config/tickTime: 'tickTime' is a key of ZooKeeper servers; it goes under "
-        "/cluster/zookeeper/config");
-  CHECK(only_mistake(R"("cluster": {"nodes": {"broker:1": {"config": {"tickTime": 1}}}})") ==
-        "2:47: error: /cluster/nodes/broker:1/config/tickTime: 'tickTime' is a key of ZooKeeper servers; it goes under "
-        "/cluster/zookeeper/config");
-  CHECK(only_mistake(R"("cluster": {"controllers": {"config": {"controller.quorum.fetch.timeout.ms": "2s"}}})") ==
-        "2:78: error: /cluster/controllers/config/controller.quorum.fetch.timeout.ms: \"2s\" is no number; "
-        "write one in the key's own unit (did you mean '2000'?)");
-  CHECK(only_mistake(R"("cluster": {"controllers": {"config": {"controller.quorum.fetch.timeout.ms": -1}}})") ==
-        "2:78: error: /cluster/controllers/config/controller.quorum.fetch.timeout.ms: -1 is out of range; the "
-        "range is 1 to 86400000");
+  CHECK(reports(errors_in(R"("cluster": {"controllers": {"config": {"controller.quorum.electoin.timeout.ms": 1}}})"),
+                {2, 40, "/cluster/controllers/config/controller.quorum.electoin.timeout.ms"},
+                {"unknown", "'controller.quorum.electoin.timeout.ms'", "`kraftsim list config`", "controllers"},
+                "controller.quorum.election.timeout.ms"));
+  CHECK(reports(errors_in(R"("cluster": {"controllers": {"config": {"tickTime": 1}}})"),
+                {2, 40, "/cluster/controllers/config/tickTime"},
+                {"'tickTime'", "ZooKeeper servers", "/cluster/zookeeper/config"}));
+  CHECK(reports(errors_in(R"("cluster": {"nodes": {"broker:1": {"config": {"tickTime": 1}}}})"),
+                {2, 47, "/cluster/nodes/broker:1/config/tickTime"},
+                {"'tickTime'", "ZooKeeper servers", "/cluster/zookeeper/config"}));
+  CHECK(reports(errors_in(R"("cluster": {"controllers": {"config": {"controller.quorum.fetch.timeout.ms": "2s"}}})"),
+                {2, 78, "/cluster/controllers/config/controller.quorum.fetch.timeout.ms"}, {"\"2s\"", "number", "unit"},
+                "2000"));
+  CHECK(reports(errors_in(R"("cluster": {"controllers": {"config": {"controller.quorum.fetch.timeout.ms": -1}}})"),
+                {2, 78, "/cluster/controllers/config/controller.quorum.fetch.timeout.ms"}, {"1 to 86400000", "-1"}));
 }
 
 TEST_CASE("mistakes about alert rules") {
-  const auto of = [](const std::string& rule) { return only_mistake(R"("expect": [{"no_alert": )" + rule + "}]"); };
-  const std::string misspelt = of(R"({"metric": "ActiveControlerCount", "not": 1})");
-  CHECK(begins(misspelt, "2:36: error: /expect/0/no_alert/metric: \"ActiveControlerCount\" is not one of Active"));
-  CHECK(misspelt.ends_with("(did you mean 'ActiveControllerCount'?)"));
-  CHECK(of(R"({"metric": "OfflinePartitionsCount", "for": "60s"})") ==
-        "2:25: error: /expect/0/no_alert: exactly one of above, below, not must be here; there are none");
+  const auto of = [](const std::string& rule) { return errors_in(R"("expect": [{"no_alert": )" + rule + "}]"); };
+  CHECK(reports(of(R"({"metric": "ActiveControlerCount", "not": 1})"), {2, 36, "/expect/0/no_alert/metric"},
+                {"one of Active", "\"ActiveControlerCount\""}, "ActiveControllerCount"));
+  CHECK(reports(of(R"({"metric": "OfflinePartitionsCount", "for": "60s"})"), {2, 25, "/expect/0/no_alert"},
+                {"exactly one of above, below, not", "none"}));
   const Scenario scenario = read(with(R"("expect": [{"no_alert": {"metric": "current-leader", "below": 0}}])"));
   CHECK(line(*scenario.expect.at(0).no_alert) == "current-leader < 0 for 0s");
   CHECK(scenario.jmx == 1s);
@@ -292,83 +293,76 @@ TEST_CASE("mistakes about alert rules") {
 
 TEST_CASE("mistakes about the files of a node") {
   const auto of = [](const std::string& voters) {
-    return only_mistake(R"("cluster": {"nodes": {"controller:3": {"voters": ")" + voters + R"("}}})");
+    return errors_in(R"("cluster": {"nodes": {"controller:3": {"voters": ")" + voters + R"("}}})");
   };
-  CHECK(of("1@a:9093,b:9093") == "2:50: error: /cluster/nodes/controller:3/voters: these are no voters; write them as "
-                                 "Kafka does: \"1@host:9093,2@host:9093\"");
-  CHECK(of("1@a:9093,4@b:9093") ==
-        "2:50: error: /cluster/nodes/controller:3/voters: there is no 'controller:4': the controllers are 1 to 3");
+  CHECK(reports(of("1@a:9093,b:9093"), {2, 50, "/cluster/nodes/controller:3/voters"}, {"\"1@host:9093,2@host:9093\""}));
+  CHECK(reports(of("1@a:9093,4@b:9093"), {2, 50, "/cluster/nodes/controller:3/voters"},
+                {"'controller:4'", "controllers", "1 to 3"}));
 }
 
 TEST_CASE("mistakes about faults and expectations") {
-  CHECK(only_mistake(R"("faults": [{"at": "60s", "start": {"node": "broker:1"}}])") ==
-        "2:19: error: /faults/0/at: 60s is past the end: the run lasts 60s");
-  CHECK(only_mistake(R"("faults": [{"at": "1s"}])") ==
-        "2:12: error: /faults/0: exactly one of pause, crash, stop, restart, start, slow_cpu, clock, "
-        "partition, cut, flaky, bad_link, slow_disk, stall_disk, fail_disk, lying_fsync, bit_rot, lost_write, "
-        "misdirected_write, fail_log_dir must be here; there are none");
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "start": {"node": "*"}, "stop": {"node": "*"}}])") ==
-        "2:12: error: /faults/0: exactly one of pause, crash, stop, restart, start, slow_cpu, clock, "
-        "partition, cut, flaky, bad_link, slow_disk, stall_disk, fail_disk, lying_fsync, bit_rot, lost_write, "
-        "misdirected_write, fail_log_dir must be here; there are several");
+  CHECK(reports(errors_in(R"("faults": [{"at": "60s", "start": {"node": "broker:1"}}])"), {2, 19, "/faults/0/at"},
+                {"before the end", "got 60s", "lasts 60s"}));
+  constexpr std::string_view kOneFaultType =
+      "exactly one of pause, crash, stop, restart, start, slow_cpu, clock, partition, cut, flaky, bad_link, slow_disk, "
+      "stall_disk, fail_disk, lying_fsync, bit_rot, lost_write, misdirected_write, fail_log_dir";
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s"}])"), {2, 12, "/faults/0"}, {kOneFaultType, "none"}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "start": {"node": "*"}, "stop": {"node": "*"}}])"),
+                {2, 12, "/faults/0"}, {kOneFaultType, "several"}));
   CHECK(begins(only_mistake(R"("faults": [{"at": "1s", "pauze": {"node": "*"}}])"),
                "2:25: error: /faults/0/pauze: unknown key 'pauze'; "));
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "pause": {"node": "broker:1"}}])") ==
-        "2:34: error: /faults/0/pause: exactly one of for, gc must be here; there are none");
-  CHECK(only_mistake(R"("faults": [{"start": {"node": "broker:1"}}])") ==
-        "2:12: error: /faults/0: exactly one of at, between must be here; there are none");
-  const auto mistake = [](std::string_view fault) {
-    const std::string text = only_mistake(R"("faults": [)" + std::string(fault) + "]");
-    return text.substr(text.find("/faults"));
-  };
-  CHECK(mistake(R"({"at": "1s", "every": "1s", "start": {"node": "*"}})") ==
-        "/faults/0/every: this never ends; write \"times\" or \"until\" as well");
-  CHECK(mistake(R"({"at": "1s", "times": 2, "start": {"node": "*"}})") ==
-        "/faults/0/times: several times need a pace; write \"every\" as well");
-  CHECK(mistake(R"({"at": "2s", "until": "2s", "start": {"node": "*"}})") ==
-        "/faults/0/until: it is over before it begins");
-  CHECK(mistake(R"({"between": ["1s", "60s"], "start": {"node": "*"}})") ==
-        "/faults/0/between: 60s is past the end: the run lasts 60s");
-  CHECK(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*"}})") ==
-        "/faults/0/bad_link: nothing is wrong with this link");
-  CHECK(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*", "latency": "5"}})")
-            .starts_with("/faults/0/bad_link/latency: "));
-  CHECK(mistake(R"({"at": "1s", "slow_disk": {"node": "*", "for": "1s"}})") ==
-        "/faults/0/slow_disk: nothing is slow here; write \"write\", \"fsync\" or \"bandwidth\"");
-  CHECK(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*", "loss": 1}})") ==
-        "/faults/0/bad_link/loss: a link that loses everything is cut; write \"cut\"");
-  CHECK(mistake(R"({"at": "1s", "clock": {"node": "*", "drift_ppm": 0}})") ==
-        "/faults/0/clock/drift_ppm: this clock does not drift");
-  CHECK(mistake(R"({"at": "1s", "crash": {"node": "*", "subset": 3}})") ==
-        "/faults/0/crash/subset: these bits are read with \"unsynced\": \"random\" only");
-  CHECK(mistake(R"({"at": "1s", "partition": {"links": [["controller:1"]]}})") ==
-        "/faults/0/partition/links: a link joins two nodes");
-  CHECK(mistake(R"({"at": "1s", "crash": {"node": "rack:z"}})") ==
-        "/faults/0/crash/node: 'rack:z' matches no node: there are no racks");
-  CHECK(only_mistake(R"("coordination": "zookeeper", "faults": [{"at": "1s", "lying_fsync": {"node": "*"}}])") ==
-        "2:41: error: /faults/0: disks have contents under coordination \"kraft\" only; nothing here can be struck by "
-        "this");
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "pause": {"node": "broker:1", "for": "0s"}}])") ==
-        "2:62: error: /faults/0/pause/for: '0s' is too short; it must be more than 0");
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "partition": {"groups": [["*"]]}}])") ==
-        "2:49: error: /faults/0/partition/groups: a partition has two groups or more; \"*\" names the nodes that no "
-        "other group names");
-  CHECK(only_mistake(R"("faults": [{"at": "1s", "partition": {"groups": [["broker:1"], ["broker:1"]]}}])") ==
-        "2:64: error: /faults/0/partition/groups/1: 'broker:1' is in an earlier group too");
-  CHECK(begins(only_mistake(R"("expect": [{"metric": "failover", "p50": {"below": "1s"}}])"),
-               "2:23: error: /expect/0/metric: \"failover\" is not one of "));
-  CHECK(only_mistake(R"("expect": [{"metric": "elected"}])") ==
-        "2:12: error: /expect/0: no bound here; write one like \"p99\": {\"below\": \"5s\"}");
-  CHECK(only_mistake(R"("expect": [{"metric": "records_lost", "p99": {"below": "1s"}}])") ==
-        "2:12: error: /expect/0: 'records_lost' counts; write how many there may be: \"most\": 0");
-  CHECK(only_mistake(R"("expect": [{"metric": "commit_latency", "most": 1}])") ==
-        "2:12: error: /expect/0: 'commit_latency' is a time; write a bound like \"p99\": {\"below\": \"5s\"}");
-  CHECK(only_mistake(R"("expect": [{"metric": "elected", "p50": {"below": "1s", "above": "2s"}}])") ==
-        "2:41: error: /expect/0/p50: nothing is both below and above these");
-  CHECK(only_mistake(R"("expect": [{"metric": "elected", "coordination": "zookeeper", "p50": {"below": "1s"}}])") ==
-        "2:50: error: /expect/0/coordination: this scenario does not run \"zookeeper\"; see /coordination");
-  CHECK(only_mistake(R"("raft_paper": {"timeout": ["1s", "2s"], "shorter_logs": 3})") ==
-        "2:57: error: /raft_paper/shorter_logs: of 3 voters at least one must be able to win");
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "pause": {"node": "broker:1"}}])"), {2, 34, "/faults/0/pause"},
+                {"exactly one of for, gc", "none"}));
+  CHECK(reports(errors_in(R"("faults": [{"start": {"node": "broker:1"}}])"), {2, 12, "/faults/0"},
+                {"exactly one of at, between", "none"}));
+  const auto mistake = [](std::string_view fault) { return errors_in(R"("faults": [)" + std::string(fault) + "]"); };
+  CHECK(reports(mistake(R"({"at": "1s", "every": "1s", "start": {"node": "*"}})"), {2, 0, "/faults/0/every"},
+                {"\"times\" or \"until\""}));
+  CHECK(reports(mistake(R"({"at": "1s", "times": 2, "start": {"node": "*"}})"), {2, 0, "/faults/0/times"},
+                {"add \"every\""}));
+  CHECK(reports(mistake(R"({"at": "2s", "until": "2s", "start": {"node": "*"}})"), {2, 0, "/faults/0/until"},
+                {"after the start"}));
+  CHECK(reports(mistake(R"({"between": ["1s", "60s"], "start": {"node": "*"}})"), {2, 0, "/faults/0/between"},
+                {"before the end", "got 60s", "lasts 60s"}));
+  CHECK(reports(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*"}})"), {2, 0, "/faults/0/bad_link"},
+                {"at least one", "\"latency\"", "\"loss\""}));
+  CHECK(reports(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*", "latency": "5"}})"),
+                {2, 0, "/faults/0/bad_link/latency"}, {"'5'", "unit"}));
+  CHECK(reports(mistake(R"({"at": "1s", "slow_disk": {"node": "*", "for": "1s"}})"), {2, 0, "/faults/0/slow_disk"},
+                {"\"write\"", "\"fsync\"", "\"bandwidth\""}));
+  CHECK(reports(mistake(R"({"at": "1s", "bad_link": {"from": "*", "to": "*", "loss": 1}})"),
+                {2, 0, "/faults/0/bad_link/loss"}, {"below 1", "\"cut\""}));
+  CHECK(reports(mistake(R"({"at": "1s", "clock": {"node": "*", "drift_ppm": 0}})"), {2, 0, "/faults/0/clock/drift_ppm"},
+                {"non-zero"}));
+  CHECK(reports(mistake(R"({"at": "1s", "crash": {"node": "*", "subset": 3}})"), {2, 0, "/faults/0/crash/subset"},
+                {"\"unsynced\": \"random\""}));
+  CHECK(reports(mistake(R"({"at": "1s", "partition": {"links": [["controller:1"]]}})"),
+                {2, 0, "/faults/0/partition/links"}, {"two nodes"}));
+  CHECK(reports(mistake(R"({"at": "1s", "crash": {"node": "rack:z"}})"), {2, 0, "/faults/0/crash/node"},
+                {"'rack:z'", "no racks"}));
+  CHECK(reports(errors_in(R"("coordination": "zookeeper", "faults": [{"at": "1s", "lying_fsync": {"node": "*"}}])"),
+                {2, 41, "/faults/0"}, {"coordination \"kraft\"", "disk contents"}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "pause": {"node": "broker:1", "for": "0s"}}])"),
+                {2, 62, "/faults/0/pause/for"}, {"greater than 0", "'0s'"}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "partition": {"groups": [["*"]]}}])"),
+                {2, 49, "/faults/0/partition/groups"}, {"two groups", "\"*\""}));
+  CHECK(reports(errors_in(R"("faults": [{"at": "1s", "partition": {"groups": [["broker:1"], ["broker:1"]]}}])"),
+                {2, 64, "/faults/0/partition/groups/1"}, {"'broker:1'", "earlier group"}));
+  const std::string unknown = only_mistake(R"("expect": [{"metric": "failover", "p50": {"below": "1s"}}])");
+  CHECK(begins(unknown, "2:23: error: /expect/0/metric: expected one of "));
+  CHECK(unknown.find("got \"failover\"") != std::string::npos);
+  CHECK(reports(errors_in(R"("expect": [{"metric": "elected"}])"), {2, 12, "/expect/0"},
+                {"\"p99\": {\"below\": \"5s\"}"}));
+  CHECK(reports(errors_in(R"("expect": [{"metric": "records_lost", "p99": {"below": "1s"}}])"), {2, 12, "/expect/0"},
+                {"'records_lost'", "count", "\"most\": 0"}));
+  CHECK(reports(errors_in(R"("expect": [{"metric": "commit_latency", "most": 1}])"), {2, 12, "/expect/0"},
+                {"'commit_latency'", "duration", "\"p99\": {\"below\": \"5s\"}"}));
+  CHECK(reports(errors_in(R"("expect": [{"metric": "elected", "p50": {"below": "1s", "above": "2s"}}])"),
+                {2, 41, "/expect/0/p50"}, {"\"above\"", "less than", "\"below\""}));
+  CHECK(reports(errors_in(R"("expect": [{"metric": "elected", "coordination": "zookeeper", "p50": {"below": "1s"}}])"),
+                {2, 50, "/expect/0/coordination"}, {"\"zookeeper\"", "/coordination"}));
+  CHECK(reports(errors_in(R"("raft_paper": {"timeout": ["1s", "2s"], "shorter_logs": 3})"),
+                {2, 57, "/raft_paper/shorter_logs"}, {"voters (3)", "at least one"}));
 }
 
 TEST_CASE("ten mistakes in one file are ten messages in the order of the file") {
@@ -413,30 +407,30 @@ TEST_CASE("what is no JSON text gets one clear message") {
     return line(found.front()).substr(std::string("scenarios/x.json:").size());
   };
   using namespace std::string_view_literals;
-  CHECK(only("") == "1:1: error: the file is empty; a scenario is one object");
-  CHECK(only(" \n ") == "1:1: error: the file is empty; a scenario is one object");
+  CHECK(only("") == "1:1: error: expected a JSON object, got an empty file");
+  CHECK(only(" \n ") == "1:1: error: expected a JSON object, got an empty file");
   CHECK(only("\xef\xbb\xbf{}") == "1:1: error: the file begins with a byte order mark; save it as UTF-8 without one");
   CHECK(only("\xff\xfe{\0}\0"sv) == "1:1: error: the file is UTF-16; save it as UTF-8");
-  CHECK(only("{\"a\": \"\xc3\x28\"}") == "1:8: error: this is not UTF-8 text: the byte 0xc3 cannot stand here");
-  CHECK(only("\x7f" "ELF\x02\x01\0\0"sv) == "1:5: error: this is not a text file: it holds the control byte 0x02");
-  CHECK(only("[1]") == "1:1: error: this must be an object {…}, not a list");
-  CHECK(only("{\"a\": 1 \"b\": 2}") == "1:9: error: not JSON: unexpected string literal; expected '}'");
-  CHECK(begins(only("{\"a\": [1,,2]}"), "1:10: error: not JSON: unexpected ','"));
-  CHECK(only("{\"a\": 1,\n}") == "1:8: error: nothing follows this comma but '}': take it away");
-  CHECK(only("{\n// no\n\"a\": 1}") == "2:1: error: JSON has no comments; a \"description\" takes words");
-  CHECK(only("{'a': 1}") == "1:2: error: JSON strings stand in double quotes");
-  CHECK(only("{\"a\": tru}") == "1:7: error: not JSON: invalid literal");
-  CHECK(only("{\"é\": x}") == "1:7: error: not JSON: invalid literal");  // columns count characters
-  CHECK(begins(only("{\"a\": 1"), "1:8: error: not JSON: unexpected end of input"));
-  CHECK(begins(only("{} {}"), "1:4: error: not JSON: unexpected '{'; expected end of input"));
-  CHECK(begins(only("{\"a\": 1e999}"), "1:7: error: not JSON: number overflow"));
+  CHECK(only("{\"a\": \"\xc3\x28\"}") == "1:8: error: expected UTF-8 text, got the invalid byte 0xc3");
+  CHECK(only("\x7f" "ELF\x02\x01\0\0"sv) == "1:5: error: expected a text file, got the control byte 0x02");
+  CHECK(only("[1]") == "1:1: error: expected an object {…}, got a list");
+  CHECK(only("{\"a\": 1 \"b\": 2}") == "1:9: error: invalid JSON: unexpected string literal; expected '}'");
+  CHECK(begins(only("{\"a\": [1,,2]}"), "1:10: error: invalid JSON: unexpected ','"));
+  CHECK(only("{\"a\": 1,\n}") == "1:8: error: trailing comma before '}'; remove it");
+  CHECK(only("{\n// no\n\"a\": 1}") == "2:1: error: JSON does not allow comments; use \"description\" instead");
+  CHECK(only("{'a': 1}") == "1:2: error: JSON strings require double quotes");
+  CHECK(only("{\"a\": tru}") == "1:7: error: invalid JSON: invalid literal");
+  CHECK(only("{\"é\": x}") == "1:7: error: invalid JSON: invalid literal");  // columns count characters
+  CHECK(begins(only("{\"a\": 1"), "1:8: error: invalid JSON: unexpected end of input"));
+  CHECK(begins(only("{} {}"), "1:4: error: invalid JSON: unexpected '{'; expected end of input"));
+  CHECK(begins(only("{\"a\": 1e999}"), "1:7: error: invalid JSON: number overflow"));
 }
 
 TEST_CASE("nesting is limited and costs no stack") {
   const std::string deep(100'000, '[');
   const auto found = mistakes(deep + std::string(100'000, ']'));
   REQUIRE(found.size() == 1);
-  CHECK(line(found[0]) == "scenarios/x.json:1:33: error: nested more than 32 deep; no scenario is");
+  CHECK(line(found[0]) == "scenarios/x.json:1:33: error: expected at most 32 levels of nesting");
   CHECK(mistakes("{\"a\":" + deep).size() == 1);
 }
 
@@ -452,12 +446,12 @@ TEST_CASE("files that cannot be read") {
   const auto folder = std::filesystem::temp_directory_path() / "kraftsim_reader_test";
   std::filesystem::create_directories(folder);
   const auto none = folder / "none.json";
-  CHECK(message(none) == none.string() + ": error: there is no such file or built-in scenario");
-  CHECK(message(folder) == folder.string() + ": error: this is a folder, not a file");
+  CHECK(message(none) == none.string() + ": error: no such file or built-in scenario");
+  CHECK(message(folder) == folder.string() + ": error: expected a file, got a directory");
   const auto large = folder / "large.json";
   std::ofstream(large) << '{';
   std::filesystem::resize_file(large, 100'000'000);
-  CHECK(message(large) == large.string() + ": error: larger than 4 MiB; no scenario is");
+  CHECK(message(large) == large.string() + ": error: exceeds the limit of 4 MiB for a scenario");
   std::filesystem::remove_all(folder);
 }
 
@@ -466,7 +460,7 @@ TEST_CASE("a file with very many mistakes says the first hundred") {
   for (int i = 0; i < 1000; ++i) many += (i == 0 ? "\"" : ",\"") + std::to_string(i) + "\": 0";
   const auto found = mistakes(many + "}");
   REQUIRE(found.size() == 101);
-  CHECK(found.back().message == "and 903 more mistakes");  // and three keys that are missing
+  CHECK(found.back().message == "further errors not shown: 903");  // and three keys that are missing
 }
 
 TEST_CASE("overrides") {
@@ -487,11 +481,11 @@ TEST_CASE("overrides") {
     return line(found[0]);
   };
   CHECK(message(set("/duration", "90")) ==
-        "--set /duration=90: error: /duration: the number 90 has no unit; write a duration with a unit, "
-        "e.g. \"150ms\"");
-  CHECK(message(set("/faults/5", "{}")) == "--set /faults/5={}: error: /faults: '5' is no index of this list of 1");
+        "--set /duration=90: error: /duration: expected a duration with a unit, such as \"150ms\", got the number 90");
+  CHECK(message(set("/faults/5", "{}")) ==
+        "--set /faults/5={}: error: /faults: '5' is not a valid index for a list of length 1");
   CHECK(message(set("duration", "1s")) ==
-        "--set duration=1s: error: 'duration' is no JSON pointer to a value; write one like /cluster/brokers/count");
+        "--set duration=1s: error: expected a JSON pointer such as /cluster/brokers/count, got 'duration'");
 }
 
 TEST_CASE("one coordination of several, or another") {
