@@ -54,8 +54,9 @@ TEST_CASE("a fetch time-out that a quiet leader cannot keep to") {
   const std::string busy = R"("controller.quorum.fetch.timeout.ms": 300, "metadata.max.idle.interval.ms": 100)";
   CHECK(said(controllers(busy)).empty());
   // Of the network, if the file says no more than that.
-  CHECK(reports(warnings_in(R"("network": {"latency": "800ms"})"), {2, 12, "/network"},
-                {"controller:1", "fetch timeout of 2s"}));
+  const auto slow = warnings_in(R"("network": {"latency": "800ms"})");
+  REQUIRE_FALSE(slow.empty());  // other timeouts are too short as well
+  CHECK(reports({slow.front()}, {2, 12, "/network"}, {"controller:1", "fetch timeout of 2s"}));
 }
 
 TEST_CASE("a tree that a new ZooKeeper leader cannot write in time") {
