@@ -193,6 +193,12 @@ Failovers::Origin Failovers::origin_of(Time until, const FaultsSeen& faults, std
   }
   if (found) return origin;
 
+  // The end of a fault can take the controller away too: a process that has not shut down by its restart is killed.
+  if (lost_since && *lost_since >= won_at_ && *lost_since <= first) {
+    const auto ended = std::ranges::find(faults, lost_since, &FaultSeen::ended);
+    if (ended != faults.end()) return {std::string(kEndOf) + ended->text, *lost_since};
+  }
+
   Time latest = std::max(won_at_, first - reach_);
   for (const FaultSeen& fault : faults) {
     if (fault.at >= latest && fault.at <= first) {

@@ -136,6 +136,36 @@ Clauses broker_effects(const Measures& measures) {
                       times > std::ssize(brokers) ? fmt::format(", {} times in total", grouped(times)) : "")};
 }
 
+Clauses broker_exits(const Measures& measures) {
+  std::vector<NodeId> brokers;
+  for (const Entry& entry : measures.story) {
+    if (entry.kind != Kind::kProcessEnded) continue;
+    std::ranges::copy_if(entry.nodes, std::back_inserter(brokers),
+                         [](NodeId node) { return cluster::is_broker(node); });
+  }
+  if (brokers.empty()) return {};
+  return {cluster::names(ascending(std::move(brokers)), measures.coordination) + " exited"};
+}
+
+/// The number of partitions in the cluster when `peak` of them were unavailable; 0 if the timeline does not show it.
+std::int64_t total_at_peak(const Measures& measures, std::int64_t peak) {
+  std::optional<std::int64_t> common;
+  for (const Entry& entry : measures.story) {
+    if (entry.kind != Kind::kPartitionsUnserved) continue;
+    const std::int64_t total = entry.total.value_or(0);
+    if (entry.count == peak) return total;
+    common = common.value_or(total) == total ? total : 0;
+  }
+  return common.value_or(0);
+}
+
+std::string peak_text(std::int64_t peak, std::int64_t total) {
+  if (peak > 1 && peak == total) return "all " + plural(total, "partition", "partitions");
+  const std::string up_to = peak > 1 ? "up to " : "";
+  if (total < peak) return up_to + plural(peak, "partition", "partitions");
+  return up_to + grouped(peak) + " of " + plural(total, "partition", "partitions");
+}
+
 Clauses partition_effects(const Measures& measures) {
   const Duration longest = measures.unavailable.partitions_longest;
   if (longest < kNoticed) return {};
@@ -146,17 +176,16 @@ Clauses partition_effects(const Measures& measures) {
     if (outage.longest == Duration{} || outage.longest >= kNoticed)
       peak = std::max(peak, outage.partitions.value_or(0));
   }
-  const Entry* largest = nullptr;
+  // The timeline omits waits shorter than kNoticed, but the peak includes them.
+  std::int64_t listed = 0;
   for (const Entry& entry : measures.story) {
-    if (entry.kind != Kind::kPartitionsUnserved) continue;
-    if (largest == nullptr || entry.count > largest->count) largest = &entry;
+    if (entry.kind == Kind::kPartitionsUnserved) listed += entry.count.value_or(0);
   }
-  const std::int64_t total = largest != nullptr ? largest->total.value_or(0) : 0;
-  const std::string partitions = total >= peak ? grouped(peak) + " of " + plural(total, "partition", "partitions")
-                                               : plural(peak, "partition", "partitions");
+  const std::string brief = listed > 0 && listed < peak ? ", some shorter than " + about(kNoticed) : "";
   const bool open = measures.is_open(Missed::What::kPartitions);
-  return {fmt::format("{}{} had no available leader (longest outage {}{}{})", peak > 1 ? "up to " : "", partitions,
-                      open ? "at least " : "", about(longest), open ? "; not recovered by the end of the run" : "")};
+  return {fmt::format("{} had no available leader (longest outage {}{}{}{})",
+                      peak_text(peak, total_at_peak(measures, peak)), open ? "at least " : "", about(longest), brief,
+                      open ? "; not recovered by the end of the run" : "")};
 }
 
 /// In a row of the table, the label is the subject.
@@ -185,13 +214,15 @@ std::optional<std::string> client_outage_clause(const Measures& measures, std::i
   }
   if (waves == 0) return std::nullopt;
   const cluster::DataClients& clients = measures.data.clients[static_cast<std::size_t>(client)];
-  const bool repeated = !open && waves > 1;
-  const std::string duration = open ? until_the_end(measures.cut_short, longest)
-                                    : (partitions > 1 || repeated ? "for up to " : "for ") + about(longest);
-  return fmt::format("{}could not {} {}{} of {}{} {}", client_subject(measures, client, subject),
-                     clients.reads ? "read" : "write to", repeated && partitions > 1 ? "up to " : "",
-                     grouped(partitions), plural(clients.partitions, "partition", "partitions"),
-                     repeated ? " at a time," : "", duration);
+  const std::string prefix = client_subject(measures, client, subject);
+  const std::string affected = grouped(partitions) + " of " + plural(clients.partitions, "partition", "partitions");
+  if (!open && waves > 1) {
+    return fmt::format("{}repeatedly could not {} (at most {} at a time, longest outage {})", prefix,
+                       clients.reads ? "read" : "write", affected, about(longest));
+  }
+  const std::string duration =
+      open ? until_the_end(measures.cut_short, longest) : (partitions > 1 ? "for up to " : "for ") + about(longest);
+  return fmt::format("{}could not {} {} {}", prefix, clients.reads ? "read" : "write to", affected, duration);
 }
 
 Clauses client_effects(const Measures& measures, bool readers, Subject subject = Subject::kNamed) {
@@ -216,9 +247,11 @@ std::string why_unknown(const Measures& measures, std::string_view metric) {
   const auto sample = find_metric(metric)->sample(measures, 0);
   if (!sample) return "not measured: the release that saved this result did not record it";
   if (!sample->open) return {};
-  if (measures.cut_short) return "unknown: none observed, but the run ended early";
-  if (measures.unfinished.pending_fault) return "unknown: none observed, but a fault was never injected";
-  return "unknown: none observed, but the run ended too soon to rule it out";
+  const std::string so_far =
+      metric == "records_lost" ? "unknown: no loss observed" : "unknown: no significant outage observed";
+  if (measures.cut_short) return so_far + ", but the run ended early";
+  if (measures.unfinished.pending_fault) return so_far + ", but a fault was never injected";
+  return so_far + ", but the run ended too soon to rule one out";
 }
 
 ImpactRow availability_row(const Measures& measures, ImpactArea area, const Clauses& effects, std::string_view metric,
@@ -257,9 +290,23 @@ ImpactRow clients_row(const Measures& measures, bool readers) {
   }
   const bool had_offline_partitions = measures.unavailable.partitions_longest >= kNoticed;
   return availability_row(measures, area, effects, metric,
-                          had_offline_partitions ? " (they use other partitions, or reached the previous leaders)"
+                          had_offline_partitions          ? ", although some partitions had no available leader"
                           : measures.not_modelled.empty() ? ""
                                                           : " in the simulation; part of the scenario is not modelled");
+}
+
+/// Producers whose acknowledged records were lost are affected even if they could always write.
+ImpactRow producers_row(const Measures& measures) {
+  ImpactRow row = clients_row(measures, /*readers=*/false);
+  if (measures.data.lost == 0 || row.status == ImpactStatus::kAffected) return row;
+  if (row.status == ImpactStatus::kOk) {
+    const bool interrupted = find_metric("unavailable_writing_longest")->value(measures, 0).value_or(0) > 0;
+    row.text = fmt::format("no {}write outage, but acknowledged records were lost", interrupted ? "significant " : "");
+  } else {
+    row.text = "acknowledged records were lost; write availability is " + row.text;
+  }
+  row.status = ImpactStatus::kAffected;
+  return row;
 }
 
 ImpactRow data_loss_row(const Measures& measures) {
@@ -300,7 +347,16 @@ ImpactRow data_loss_row(const Measures& measures) {
   return {kArea, ImpactStatus::kOk, "no acknowledged records or committed metadata lost"};
 }
 
-std::optional<ImpactRow> migration_row(const Measures& measures) {
+Clauses skipped_rollback_steps(const cluster::MigrationPlan& plan) {
+  // Until brokers take part in the migration, a rollback has nothing to undo in ZooKeeper.
+  if (!plan.roll_back || plan.last == cluster::MigrationPlan::Step::kControllers) return {};
+  Clauses clauses;
+  if (plan.forget_migration) clauses.emplace_back("the rollback skipped deleting /migration");
+  if (plan.forget_epoch) clauses.emplace_back("the rollback skipped raising /controller_epoch");
+  return clauses;
+}
+
+std::optional<ImpactRow> migration_row(const Measures& measures, const cluster::MigrationPlan& plan) {
   const Entry* last_step = nullptr;
   Clauses problems;
   for (const Entry& entry : measures.story) {
@@ -314,6 +370,7 @@ std::optional<ImpactRow> migration_row(const Measures& measures) {
     if (entry.kind == Kind::kMoveEnded) problems.emplace_back("finalised while brokers still needed ZooKeeper");
   }
   if (last_step == nullptr) return std::nullopt;
+  if (!last_step->open) append_clauses(problems, skipped_rollback_steps(plan));
   const bool affected = last_step->open || !problems.empty();
   if (last_step->open) {
     const std::string state =
@@ -373,12 +430,14 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   rows.push_back(availability_row(measures, ImpactArea::kController, controller_effects(measures),
                                   "unavailable_controller_longest"));
   add_if_affected(ImpactArea::kMetadataOperations, operation_effects(measures));
-  add_if_affected(ImpactArea::kBrokers, broker_effects(measures));
+  Clauses brokers = broker_exits(measures);
+  append_clauses(brokers, broker_effects(measures));
+  add_if_affected(ImpactArea::kBrokers, brokers);
   rows.push_back(partitions_row(measures, spec));
-  rows.push_back(clients_row(measures, /*readers=*/false));
+  rows.push_back(producers_row(measures));
   rows.push_back(clients_row(measures, /*readers=*/true));
   rows.push_back(data_loss_row(measures));
-  if (auto row = migration_row(measures)) rows.push_back(*std::move(row));
+  if (auto row = migration_row(measures, spec.migration)) rows.push_back(*std::move(row));
   return rows;
 }
 

@@ -74,7 +74,7 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   if (pending != seen.waiting.end()) {
     gaps.push_back({.mechanism = "pending_fault",
-                    .text = "the effect of " + pending->fault + ". The run ended before this fault was injected."});
+                    .text = "the effect of '" + pending->fault + "'. The run ended before this fault was injected."});
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,

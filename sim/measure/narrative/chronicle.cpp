@@ -93,7 +93,7 @@ void NarrativeBuilder::tell_never_struck() {
     add({.at = facts_.end,
          .kind = Kind::kNeverStruck,
          .nodes = {},
-         .text = fmt::format("{} is never injected: {}", fault.fault,
+         .text = fmt::format("'{}' is never injected: {}", fault.fault,
                              fault.since ? "the run ends before it is due"
                                          : "the migration does not reach " + fault.state),
          .cause = {},

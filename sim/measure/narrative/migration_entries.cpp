@@ -49,7 +49,7 @@ std::string NarrativeBuilder::headline() const {
     }
   }
   for (const FaultWaiting& fault : seen_.waiting) {
-    if (fault.is_pending(facts_.end)) add(fault.fault + " was never injected");
+    if (fault.is_pending(facts_.end)) add("'" + fault.fault + "' was never injected");
   }
   return text;
 }
@@ -82,8 +82,10 @@ void NarrativeBuilder::tell_drivers() {
   for (const Moving& moving : measures_.migration) {
     std::string text = name(moving.controller) + " is in migration state " + moving.state;
     if (moving.to && *moving.to > moving.from) text += " for " + about(*moving.to - moving.from);
-    if (moving.records > 0) text += fmt::format(", {} records", grouped(moving.records));
-    if (moving.znodes > 0) text += fmt::format(", {} znodes", grouped(moving.znodes));
+    if (moving.records > 0) text += " and writes " + plural(moving.records, "record", "records");
+    if (moving.znodes > 0) {
+      text += (moving.records > 0 ? " and " : " and writes ") + plural(moving.znodes, "znode", "znodes");
+    }
     add({.at = moving.from,
          .kind = Kind::kMoveState,
          .nodes = {moving.controller},
@@ -98,7 +100,7 @@ void NarrativeBuilder::tell_drivers() {
     std::string text;
     if (const auto& partitions = stuck.what.left_out) {
       text = fmt::format(
-          "{} drops {}: {}; ZooKeeper-mode brokers do not receive it, including any new leaders, {}",
+          "{} drops {}: {}; ZooKeeper-mode brokers do not receive the update, or the new leaders in it, {}",
           name(stuck.controller), left_out_text(*partitions), stuck.what.why, how_long);
     } else {
       text =

@@ -116,7 +116,7 @@ std::string durations_text(const Chronicle& seen, const Wave& wave) {
   const bool one = wave.peak().partitions == 1;
   if (open == 0) {
     if (one) return "for " + about(longest_over);
-    if (!is_uneven(wave, longest_over)) return "most of them for up to " + about(longest_over);
+    if (!is_uneven(wave, longest_over)) return "for up to " + about(longest_over);
     return fmt::format("half of them for up to {}, some for {}", about(wave.median()), about(longest_over));
   }
   if (longest_over == Duration{}) return (one ? "" : "all of them ") + until_the_end(seen, longest_open);
@@ -133,14 +133,17 @@ void add_partition_outages(Narrative& narrative) {
       const std::int64_t total = stretch.total_at(peak_at);
       const PartitionWait& longest = wave.longest();
       const bool is_additional = wave.from() < recovered && earlier + count <= total;
+      const std::string partitions =
+          is_additional ? fmt::format("{} (of {})", plural(count, "more partition", "more partitions"), grouped(total))
+                        : grouped(count) + " of " + plural(total, "partition", "partitions");
+      const std::string durations = durations_text(narrative.seen(), wave);
       narrative.add(
           {.at = wave.from(),
            .kind = Kind::kPartitionsUnserved,
            .nodes = {},
-           .text = fmt::format("{}{}{} of {} {} no available leader{}{}", onset_text(wave), grouped(count),
-                               is_additional ? " more" : "", plural(total, "partition", "partitions"),
-                               count == 1 ? "has" : "have", count == 1 ? " " : ", ",
-                               durations_text(narrative.seen(), wave)),
+           .text =
+               fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions, count == 1 ? "has" : "have",
+                           count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
            .cause = narrative.cause(wave.from(), narrative.partitions_at(wave.from()),
                                     {Kind::kFault, Kind::kSessionsExpired, Kind::kBrokersFenced}),
            .duration = longest.length(),

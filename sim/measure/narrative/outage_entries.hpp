@@ -14,7 +14,7 @@ namespace kraftsim::measure {
 void add_partition_outages(Narrative& narrative);
 void add_client_outages(Narrative& narrative);
 
-/// "most of them for up to 9 s"; "half of them for up to 9 s, some until the end (at least 50 s)".
+/// "for up to 9 s"; "half of them for up to 9 s, some until the end (at least 50 s)".
 [[nodiscard]] std::string durations_text(const Chronicle& seen, const Wave& wave);
 
 }  // namespace kraftsim::measure

@@ -50,7 +50,10 @@ void NarrativeBuilder::tell_clean_stop(const CleanStop& stop) {
   } else {
     text += took > Duration{} ? " completes its shutdown after " + about(took) : " shuts down";
   }
-  if (cluster::is_broker(stop.node) && !reasons.empty()) text += ", waiting for controller approval";
+  if (cluster::is_broker(stop.node) && !reasons.empty()) {
+    text += stop.ended && !stop.killed ? " of" : " while";
+    text += " waiting for controller approval";
+  }
   add({.at = end,
        .kind = Kind::kStopped,
        .nodes = {stop.node},
@@ -102,7 +105,7 @@ void NarrativeBuilder::tell_sessions() {
       text += (brokers.size() == 1 ? "the session of " : "the sessions of ") + names(brokers);
     } else {
       text += fmt::format("{} of {} sessions", grouped(what.expired), grouped(what.open));
-      if (!brokers.empty()) text += fmt::format(", including those of {}", names(brokers));
+      if (!brokers.empty()) text += fmt::format(", including those of {},", names(brokers));
     }
     text += fmt::format(" after {} without a heartbeat", about(what.timeout));
     const std::vector<Reason> reasons = expired_sessions(brokers, expiry.at);

@@ -185,11 +185,19 @@ void add_failed_registrations(Narrative& narrative) {
   for (const FailedRegistration& failure : failed_registrations(narrative)) {
     const Duration length = failure.to - failure.from;
     std::vector<Reason> reasons = registration_reasons(facts, {failure.broker}, failure.from, failure.to);
+    // A KRaft broker registers once, when it starts. Attempts before time 0 are not recorded.
+    const bool since_warm_up =
+        narrative.seen().coordination == cluster::Coordination::kKraft && cluster::is_broker(failure.broker) &&
+        std::ranges::none_of(narrative.measures().processes, [&](const Stretch& stretch) {
+          return stretch.node == failure.broker && stretch.what == "down" && stretch.from < failure.from;
+        });
+    const std::string closed =
+        since_warm_up ? "for at least " + about(length) + " (it started before time 0)" : "for " + about(length);
     narrative.add({.at = failure.from,
                    .kind = Kind::kRegistrationFailed,
                    .nodes = {failure.broker},
                    .text = fmt::format("{} cannot register {}{}", narrative.name(failure.broker),
-                                       failure.open ? until_the_end(narrative.seen(), length) : "for " + about(length),
+                                       failure.open ? until_the_end(narrative.seen(), length) : closed,
                                        because(reasons, narrative.seen().coordination)),
                    .cause = narrative.cause(failure.from, narrative.with_controller({failure.broker}, failure.from),
                                             {Kind::kFault, Kind::kControllerLost}),

@@ -64,7 +64,7 @@ std::string absence_of_impact(const Chronicle& seen, const Measures& measures, b
   if (seen.clients.empty() && (!quiet || !asked)) return quiet ? "no outage; no client requests were simulated" : "";
   if (measures.unfinished.records_at_risk) return "acknowledged records may still be lost after the end of the run";
   if (!seen.clients.empty() && measures.unavailable.partitions_longest >= kNoticed) {
-    return kinds_of(seen.clients) + " had no outage: they use other partitions, or reached the previous leaders";
+    return kinds_of(seen.clients) + " had no outage";
   }
   if (!gaps.empty()) {
     return fmt::format("{} had no outage in the simulation, but part of the scenario is not modelled",

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <functional>
 #include <numeric>
 
@@ -17,6 +18,7 @@ using measure::Entry;
 using measure::kKinds;
 
 constexpr std::size_t kMostLines = 14;  // beside the one for the rest
+constexpr kraft::Duration kLossPause = std::chrono::seconds(5);  // a longer pause ends a series of lost records
 
 /// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
 /// ends something, come last.
@@ -116,6 +118,37 @@ std::string rest(const std::vector<Entry>& story, const std::vector<bool>& shown
   return fmt::format("not shown, between {} and {}: {}", moment(*from), moment(to), text);
 }
 
+/// Folds each series of lost records into its first entry, so that it does not crowd out other entries.
+std::vector<Entry> merge_losses(const std::vector<Entry>& story) {
+  std::vector<Entry> merged;
+  std::vector<std::size_t> place;  // in `merged`, of each entry
+  std::optional<std::size_t> first;
+  std::string first_text;
+  kraft::Time last{};
+  std::int64_t more = 0;
+  for (const Entry& entry : story) {
+    const bool is_loss = entry.kind == measure::Kind::kRecordsLost && entry.count.has_value();
+    if (is_loss && first && entry.at - last <= kLossPause) {
+      more += *entry.count;
+      merged[*first].text = fmt::format("{}, and {} more by {}", first_text, measure::grouped(more), moment(entry.at));
+      place.push_back(*first);
+    } else {
+      if (is_loss) {
+        first = merged.size();
+        first_text = entry.text;
+        more = 0;
+      }
+      place.push_back(merged.size());
+      merged.push_back(entry);
+    }
+    if (is_loss) last = entry.at;
+  }
+  for (Entry& entry : merged) {
+    if (entry.cause) entry.cause = place.at(*entry.cause);
+  }
+  return merged;
+}
+
 }  // namespace
 
 std::string moment(kraft::Time at) {
@@ -124,7 +157,8 @@ std::string moment(kraft::Time at) {
   return fmt::format("{}{}.{} s", ns < 0 && tenths > 0 ? "-" : "", tenths / 10, tenths % 10);
 }
 
-std::string story_text(const std::vector<Entry>& story, bool complete) {
+std::string story_text(const std::vector<Entry>& entries, bool complete) {
+  const std::vector<Entry> story = complete ? entries : merge_losses(entries);
   const std::vector<bool> shown = complete ? std::vector<bool>(story.size(), true) : choose(story);
   std::size_t width = 0;
   for (const Entry& entry : story) width = std::max(width, moment(entry.at).size());

@@ -14,7 +14,7 @@ namespace kraftsim::report {
 /// At most fourteen entries, in the order of time: of each kind the longest, then what matters most to clients, and
 /// what set it off. The rest is counted by kind in one more line. Empty for an empty story.
 /// `complete` lists every entry.
-[[nodiscard]] std::string story_text(const std::vector<measure::Entry>& story, bool complete = false);
+[[nodiscard]] std::string story_text(const std::vector<measure::Entry>& entries, bool complete = false);
 
 /// A paragraph for each mechanism that the run depends on and the model lacks.
 [[nodiscard]] std::string not_modelled_text(const measure::Measures& measures);

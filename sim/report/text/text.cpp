@@ -138,7 +138,7 @@ std::string unavailable_text(const measure::Measures& measures) {
   return any ? table.text(2) : "";
 }
 
-/// "active controllers: controller 2 for 11.0 s, controller 1 for 49.0 s".
+/// "controller role held by: controller 2 for 11.0 s, controller 1 for 49.0 s".
 std::string terms_text(const RunResult& run) {
   std::vector<std::pair<cluster::NodeId, kraft::Duration>> led;
   const kraft::Time end(run.simulated - run.began.value_or(kraft::Time{}).time_since_epoch());
@@ -149,7 +149,7 @@ std::string terms_text(const RunResult& run) {
   }
   std::string text;
   for (const auto& [node, length] : led) {
-    text += fmt::format("{}{} for {}", text.empty() ? "active controllers: " : ", ",
+    text += fmt::format("{}{} for {}", text.empty() ? "controller role held by: " : ", ",
                         cluster::name(node, run.coordination), duration_text(length.count()));
   }
   return text.empty() ? text : paragraph(text, 2);
@@ -174,7 +174,7 @@ std::string observed_text(const scenario::ExpectationResult& expectation) {
 std::string expectations_text(const RunResult& run, const Paint& paint) {
   std::string text;
   for (const scenario::ExpectationResult& expectation : run.expect) {
-    const char* const unknown = expectation.observed.empty() ? "no sample" : "undecided";
+    const char* const unknown = expectation.observed.empty() ? "no sample" : "inconclusive";
     const std::string mark = !expectation.held  ? paint.doubtful(unknown)
                              : *expectation.held ? paint.good("ok")
                                                  : paint.bad("not met");
@@ -194,7 +194,9 @@ std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Coo
 }
 
 std::string verdict_section(const RunResult& run, const Paint& paint) {
-  const std::string text = paint.bold(title(run.coordination)) + ": " + verdict_text(run.verdict, paint) +
+  const std::string mode =
+      run.coordination == cluster::Coordination::kMigration ? "Migration" : std::string(title(run.coordination));
+  const std::string text = paint.bold(mode) + ": " + verdict_text(run.verdict, paint) +
                            (run.invariant ? " (" + *run.invariant + ")" : "") + '\n';
   return text + paragraph(run.detail, 2);
 }

@@ -133,6 +133,40 @@ TEST_CASE("impact: every kind of loss is reported") {
   CHECK(run.status(ImpactArea::kDataLoss) == "affected");
 }
 
+TEST_CASE("impact: producers are affected by lost records even without an outage") {
+  ImpactRun run;
+  run.measures.data.lost = 3;
+  CHECK(run.status(ImpactArea::kProducers) == "affected");
+  CHECK(run.status(ImpactArea::kConsumers) == "ok");
+}
+
+TEST_CASE("impact: the exit of a broker is reported, that of a controller is not a broker's") {
+  ImpactRun run;
+  run.add(Kind::kProcessEnded).nodes = {NodeId(1)};
+  CHECK(run.status(ImpactArea::kBrokers) == "absent");
+  run.add(Kind::kProcessEnded).nodes = {cluster::broker_id(1)};
+  CHECK(run.status(ImpactArea::kBrokers) == "affected");
+}
+
+TEST_CASE("impact: the peak of unavailable partitions has a total only if that is known") {
+  ImpactRun run;
+  run.measures.unavailable.partitions_longest = 5s;
+  run.measures.missed.push_back(
+      {.what = Missed::What::kPartitions, .from = Time(5s), .to = Time(10s), .partitions = 6, .longest = 5s});
+  const auto add_wave = [&](std::int64_t count, std::int64_t total) {
+    Entry& entry = run.add(Kind::kPartitionsUnserved);
+    entry.count = count;
+    entry.total = total;
+  };
+  const auto text = [&] { return run.row(ImpactArea::kPartitions).value().text; };
+  add_wave(5, 15);
+  CHECK(text() == "up to 6 of 15 partitions had no available leader (longest outage 5 s, some shorter than 200 ms)");
+  add_wave(1, 17);
+  CHECK(text() == "up to 6 partitions had no available leader (longest outage 5 s)");
+  add_wave(6, 6);
+  CHECK(text() == "all 6 partitions had no available leader (longest outage 5 s)");
+}
+
 TEST_CASE("impact: records at risk make the loss unknown or a lower bound") {
   ImpactRun run;
   run.measures.unfinished.records_at_risk = true;
@@ -146,6 +180,10 @@ TEST_CASE("impact: a migration is affected if it stalls or is incomplete") {
   run.add(Kind::kMove);
   CHECK(run.status(ImpactArea::kMigration) == "ok");
   SUBCASE("incomplete") { run.measures.story.back().open = true; }
+  SUBCASE("a skipped rollback step") {
+    run.cluster_spec.migration.roll_back = 5s;
+    run.cluster_spec.migration.forget_migration = true;
+  }
   SUBCASE("stalled") { run.add(Kind::kMoveStood).duration = 40s; }
   CHECK(run.status(ImpactArea::kMigration) == "affected");
 }

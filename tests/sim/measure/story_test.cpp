@@ -74,7 +74,7 @@ TEST_CASE("a broker dies and comes back: who was without what, for how long, and
   }
   CHECK(told ==
         "5 fault: broker 1 is killed and restarts after 25 s\n"
-        "5 10 of 30 partitions have no available leader, most of them for up to 9 s\n"
+        "5 10 of 30 partitions have no available leader for up to 9 s\n"
         "14 broker 1 is fenced, 9 s after the fault\n"
         "30 broker 1 restarts\n"
         "31 broker 1 is unfenced, 17 s after it was fenced\n");
@@ -125,6 +125,21 @@ TEST_CASE("a broker that was told to stop is not thrown out, and the length of i
   run.recorder.process(NodeId(102), ProcessState::kDown, run.now);
   run.at(99s).tell(102, cluster::BrokerFenceChanged{true});
   CHECK(run.recorder.finish(Time(120s)).brokers_fenced() == 1);  // that it once was told to stop is long over
+}
+
+TEST_CASE("a failover counts from the end of the fault that killed the controller, not from a later fault") {
+  Telling run(cluster::Coordination::kKraft);
+  const std::size_t stop = run.at(15s).strike(cluster::StopFault{.restart_after = 5s}, {NodeId(2)});
+  run.at(16s).tell(2, cluster::PhaseReached{Phase::kElected, 2, {}});
+  run.tell(2, cluster::ActiveControllerChanged{NodeId(2)});
+  run.at(20s).recorder.fault_ended(stop, run.now);
+  run.recorder.process(NodeId(2), ProcessState::kDown, run.now);
+  run.at(25s).strike(cluster::CrashFault{}, {NodeId(101)});
+  run.at(30s).tell(3, cluster::PhaseReached{Phase::kElected, 3, {}});
+  run.tell(3, cluster::ActiveControllerChanged{NodeId(3)});
+  const Measures measures = run.recorder.finish(Time(70s));
+  REQUIRE(measures.failovers.size() == 2);
+  CHECK(measures.failovers.back().at(Phase::kActive) == 10s);
 }
 
 TEST_CASE("sessions that expire together are one thing, brokers' among them; a storm's connects are counted") {
@@ -495,11 +510,11 @@ TEST_CASE("a fault whose moment never came is told at the end") {
   const cluster::Target active{cluster::Target::Kind::kActiveController};
   run.recorder.planned({{.at = Time(5s), .action = cluster::CrashFault{.node = active}, .when = "DUAL_WRITE"}});
   const auto last = [&] { return run.recorder.finish(Time(70s)).story.back().text; };
-  CHECK(last() == "crash active_controller is never injected: the migration does not reach DUAL_WRITE");
-  CHECK(contains(run.recorder.finish(Time(70s)).summary, "crash active_controller was never injected"));
+  CHECK(last() == "'crash active_controller' is never injected: the migration does not reach DUAL_WRITE");
+  CHECK(contains(run.recorder.finish(Time(70s)).summary, "'crash active_controller' was never injected"));
   SUBCASE("or came too late") {
     run.at(68s).tell(1, cluster::MigrationEntered{"DUAL_WRITE"});
-    CHECK(last() == "crash active_controller is never injected: the run ends before it is due");
+    CHECK(last() == "'crash active_controller' is never injected: the run ends before it is due");
   }
   SUBCASE("but not of one that struck") {
     run.at(50s).tell(1, cluster::MigrationEntered{"DUAL_WRITE"});

@@ -51,6 +51,16 @@ TEST_CASE("why a move does not go on is not lost among its steps") {
   }
 }
 
+TEST_CASE("a series of lost records takes one line, unless the timeline is complete") {
+  std::vector<Entry> story;
+  for (const auto at : {10s, 12s, 14s, 30s}) {
+    story.push_back(entry(at, Kind::kRecordsLost, "5 are lost"));
+    story.back().count = 5;
+  }
+  CHECK(report::story_text(story) == "  10.0 s  5 are lost, and 10 more by 14.0 s\n  30.0 s  5 are lost\n");
+  CHECK(std::ranges::count(report::story_text(story, /*complete=*/true), '\n') == 4);
+}
+
 TEST_CASE("faults that had an effect do not crowd the effects out") {
   std::vector<Entry> story;
   for (std::size_t i = 0; i < 10; ++i) {
