@@ -108,7 +108,7 @@ RunsHeader parse_header(std::string_view text) {
 /// Calls `parse` and turns what it throws into an error with file and line.
 template <class Parse> auto at_line(const std::string& path, std::size_t number, Parse parse) {
   const auto error = [&](std::string_view reason) {
-    return OutputError(fmt::format("{}:{}: expected {} written by 'kraftsim sweep --keep': {}", path, number,
+    return OutputError(fmt::format("{}:{}: expected {} written by 'kraftsim sweep --save': {}", path, number,
                                    number == 1 ? "a header" : "a run", reason));
   };
   try {
@@ -212,7 +212,7 @@ RunsFile::RunsFile(const OutputFile& file, const Plan& plan, std::vector<Point>&
     throw OutputError(fmt::format(
         "'{}' holds results of a different simulator (kraftsim {}; this is {}), which cannot be mixed with new ones. "
         "The file is unchanged.\nto report on it: kraftsim merge {}\nto run the sweep again: name a new file with "
-        "--keep",
+        "--save",
         path, theirs.build, ours.build, scenario::shell_word(path)));
   }
   expect_same_sweep(path, theirs, ours);

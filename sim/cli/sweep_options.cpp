@@ -85,7 +85,7 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
     for (Point& point : points) report::sample_jmx(point.scenario);
   } else if (std::ranges::any_of(points, [](const Point& point) { return point.scenario.jmx == kraft::Duration{}; })) {
     std::fputs("kraftsim: --table jmx: saved results have JMX samples only if the scenario sets \"jmx\"; run the sweep "
-               "with --set /jmx=1s and a new --keep file\n",
+               "with --set /jmx=1s and a new --save file\n",
                stderr);
   }
 }

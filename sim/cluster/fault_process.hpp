@@ -151,7 +151,10 @@ struct StopFault {
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.span(kRestartAfter, restart_after);
+    keys.span({.name = kRestartAfter.name,
+               .what = "Time from SIGTERM to the restart. A process that has not exited by then is killed. By default "
+                       "it is not restarted."},
+              restart_after);
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
   [[nodiscard]] std::string text() const { return "stop " + line(node); }
@@ -181,7 +184,10 @@ struct RestartFault {
     keys.targets(kNode, node.targets);
     keys.settings({.name = "config", .what = "Configuration keys to change. Other keys keep their values."},
                   config);
-    keys.span({.name = kRestartAfter.name, .what = "Delay before the restart. Defaults to 10s."}, restart_after);
+    keys.span({.name = kRestartAfter.name,
+               .what = "Time from SIGTERM to the restart. A process that has not exited by then is killed. Defaults "
+                       "to 10s."},
+              restart_after);
     if (restart_after == Span()) restart_after = std::chrono::seconds(10);
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }

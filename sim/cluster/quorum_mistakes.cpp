@@ -36,7 +36,13 @@ std::optional<Problem> several_clusters(const NodesBy& cluster_id, Advice advice
 
 std::optional<Problem> voters_differ(const NodesBy& voters) {
   if (voters.size() < 2) return std::nullopt;
-  return Problem{"controller.quorum.voters differs: " + listed(voters, " for ") +
+  std::string lists;
+  for (const auto& [list, names] : voters) {
+    const auto has = [&text = names](std::string_view part) { return text.find(part) != std::string::npos; };
+    const bool plural = has(", ") || has(" and ") || has(" to ");
+    lists += fmt::format("{}{} {} [{}]", lists.empty() ? "" : "; ", names, plural ? "list" : "lists", list);
+  }
+  return Problem{"controller.quorum.voters differs: " + lists +
                      ". Each node uses its own list. Up to Kafka 3.7, a controller that the voters do not list only "
                      "observes (INCONSISTENT_VOTER_SET), and a node refuses to start if its list differs from the ids "
                      "in its quorum-state file. In any release, different lists can elect two leaders. Adding or "

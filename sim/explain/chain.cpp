@@ -142,7 +142,7 @@ class Chain {
     return {};
   }
 
-  /// ", because it is paused": what kept `from` from being heard by `node` at that time. Empty: nothing that is known.
+  /// ", because broker 1 is paused": what kept `from` from being heard by `node` at that time. Empty if unknown.
   [[nodiscard]] std::string why_silent(NodeId from, NodeId node, Time since, Time until) const {
     for (const NodeId each : {from, node}) {
       for (const measure::Stretch& stretch : run_.measures.processes) {
@@ -150,7 +150,7 @@ class Chain {
         const Duration overlap = over - std::max(stretch.from, since);
         if (stretch.node != each || stretch.from > until || 2 * overlap < until - since) continue;
         const std::string was = stretch.to && *stretch.to < until ? "was " : "is ";
-        return fmt::format(", because {} {}{}", each == from ? "it" : name(each) + " itself", was, stretch.what);
+        return fmt::format(", because {} {}{}", each == from ? name(each) : name(each) + " itself", was, stretch.what);
       }
     }
     std::string why;  // the last to strike, which most likely made the difference
@@ -303,7 +303,8 @@ class Chain {
       const NodeId broker = entry.nodes.front();
       if (const auto heard = last_heard(active.front(), broker, "BrokerHeartbeat", entry.at)) {
         add(entry.at, event_at(entry.at, active), {active.front(), broker},
-            fmt::format("no heartbeat from {} has reached {} for {}{}", name(broker), name(active.front()),
+            fmt::format("no heartbeat from {} has reached {} for {}{} (sessions are checked periodically)",
+                        name(broker), name(active.front()),
                         about(entry.at - *heard), why_silent(broker, active.front(), *heard, entry.at)));
       }
     }

@@ -122,7 +122,7 @@ void Explainer::answer() {
   if (luck.cost > 0 && !(whenever_ && std::ranges::any_of(result_.tried, is_needed))) {
     const std::uint64_t others = luck.split_vote ? luck.splits : luck.as_much;
     add(fmt::format("timing adds {}: {} {} of {} reruns with other seeds", amount(luck.cost),
-                    luck.split_vote ? "a split vote, which also occurs in" : "the symptom is this severe in", others,
+                    luck.split_vote ? "a split vote, which recurs in" : "the symptom is this severe in", others,
                     luck.runs));
   }
   if (!untested.empty() && luck.runs >= kFewest) {

@@ -198,7 +198,7 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
     if (lost == story.end()) continue;
     Effect effect = effect_of(*lost, story);
     if (loss == measure::Kind::kRecordsLost && !effect.others.empty()) {
-      effect.text += fmt::format(" ({} in the whole run)", measure::grouped(records_lost(story)));
+      effect.text += fmt::format("; the run loses {} in total", measure::grouped(records_lost(story)));
     }
     return effect;
   }

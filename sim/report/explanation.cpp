@@ -31,7 +31,7 @@ std::string amount(const Effect& effect, std::int64_t size) {
   const bool to_the_end = effect.open && size >= effect.size - effect.size / 10;
   if (effect.is_time) return size == 0 ? "none" : (to_the_end ? "> " : "") + duration_text(size);
   if (effect.what == Effect::What::kMetric) return cluster::grouped(size);
-  return size > 0 ? "present" : "none";
+  return size > 0 ? "-" : "none";
 }
 
 std::string steps_text(const Explanation& explanation) {

@@ -7,6 +7,7 @@
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/chronicle.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -150,9 +151,9 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
     } else if (!*judged.held) {
       result.verdict = Verdict::kViolated;
       result.invariant = "Expectation";
-      result.detail = judged.text + "; ";
+      result.detail = "expected " + judged.text + ", ";
       result.detail += !judged.observed.empty() ? judged.observed
-                       : judged.observed_ns     ? "observed " + kraft::line(kraft::Duration(*judged.observed_ns))
+                       : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)
                                                 : "never observed";
     }
   }

@@ -230,7 +230,7 @@ ObjectType zookeeper() {
 ObjectType brokers() {
   return {
       .name = "brokers",
-      .what = "The brokers, with ids from 101.",
+      .what = "The brokers: broker:1, broker:2 and so on. Their Kafka node ids start at 101.",
       .fields = {
           {.name = "count", .kind = Kind::kInteger, .fallback = "3", .max = kMostBrokers, .what = "Number of brokers."},
           racks(),
@@ -484,9 +484,10 @@ std::vector<ObjectType> workload_objects() {
        .fields = {
            {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
-           {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .fallback = "all",
+           {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .deprecated_choices = {"-1"},
+            .fallback = "all",
             .what = "The acknowledgements that producers wait for: none, the leader's, or those of all in-sync "
-                    "replicas."},
+                    "replicas. As in Kafka, -1 means all."},
            {.name = "every", .kind = Kind::kDuration, .fallback = "250ms", .min = 1,
             .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
            {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,

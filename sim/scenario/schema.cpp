@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "sim/measure/metrics.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -159,7 +160,10 @@ Json choice_schema(const Field& field) {
   for (const std::string_view choice : field.choices) {
     if (choice.size() == 1 && choice[0] >= '0' && choice[0] <= '9') values.push_back(choice[0] - '0');
   }
-  for (const std::string_view alias : field.deprecated_choices) values.push_back(alias);
+  for (const std::string_view alias : field.deprecated_choices) {
+    values.push_back(alias);
+    if (alias == "-1") values.push_back(-1);
+  }
   return {{"enum", values}};
 }
 
@@ -255,11 +259,14 @@ std::string type_text(const Field& field) {
       case Kind::kFraction: return "fraction";
       case Kind::kRate: return "rate";
       case Kind::kTarget: return "target";
-      case Kind::kChoice: return field.of.empty() && field.choices.size() > 5
-                                     ? (field.name == "metric"  ? "a metric"
-                                        : field.name == "kafka" ? "a release"
-                                                                : "a coverage marker")
-                                     : fmt::format("`\"{}\"`", fmt::join(field.choices, "\"` or `\""));
+      case Kind::kChoice:
+        if (!field.of.empty() || field.choices.size() <= 5) {
+          return fmt::format("`\"{}\"`", fmt::join(field.choices, "\"` or `\""));
+        }
+        if (field.name == "metric") return measure::find_metric(field.choices.front()) ? "metric" : "JMX metric";
+        if (field.name == "kafka") return "Kafka release";
+        if (field.name == "migration") return "migration driver state";
+        return field.shape == Shape::kList ? "coverage markers" : "coverage marker";
       case Kind::kConfig: return "configuration keys";
       case Kind::kService: return "latencies by operation";
       case Kind::kNodes: return "[node](#node) by name";

@@ -53,7 +53,7 @@ def test_a_failure_shows_what_broke_the_story_and_how_to_see_it_again(project):
     result = project.run_pytest("--junitxml", "report.xml")
     result.assert_outcomes(failed=1)
     result.stdout.fnmatch_lines([
-        "Expectation failed: unavailable_controller p100 below 1ms; observed *s",
+        "Expectation failed: expected unavailable_controller p100 below 1ms, observed *s",
         "in cluster.kraftsim, kraft, seed 1; 3 of 3 runs failed",
         "Impact and timeline: no active controller for *",
         "* 2.0 s  fault: controller *, the active controller, is killed and restarts after 2 s",

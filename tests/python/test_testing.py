@@ -27,7 +27,7 @@ def test_what_did_not_hold_tells_its_story(missed):
     with pytest.raises(AssertionError) as caught:
         kraftsim.check(run)
     told = str(caught.value)
-    parts = ["Expectation failed: unavailable_controller p100 below 1ms; observed ",
+    parts = ["Expectation failed: expected unavailable_controller p100 below 1ms, observed ",
              "in leader_killed, kraft, seed 5", "Impact and timeline: ", "the active controller, is killed",
              run.reproduce]
     assert sorted(parts, key=told.index) == parts

@@ -72,7 +72,7 @@ Design design_of(const std::string& text) {
     part.erase(0, part.find_first_not_of(' '));
     const std::size_t equals = part.find('=');
     if (!part.starts_with('/') || equals == std::string::npos) {
-      throw UsageError(fmt::format("--design: expected [NAME:] POINTER=VALUE,... such as "
+      throw UsageError(fmt::format("--variant: expected [NAME:] POINTER=VALUE,... such as "
                                    "\"five: /cluster/controllers/count=5,/cluster/brokers/count=6\", got '{}'", text));
     }
     design.settings.push_back({part.substr(0, equals), part.substr(equals + 1)});
@@ -110,10 +110,10 @@ report::Limit limit_of(const std::string& text) {
 }
 
 double matters(const Arguments& arguments) {
-  const std::string text = arguments["find"].as<std::string>();
+  const std::string text = arguments["effect-size"].as<std::string>();
   const auto share = share_of(text);
   if (!share || *share < 0.001 || *share > 1) {
-    throw UsageError(fmt::format("--find: expected a percentage from 0.1% to 100%, got '{}'", text));
+    throw UsageError(fmt::format("--effect-size: expected a percentage from 0.1% to 100%, got '{}'", text));
   }
   return *share;
 }
@@ -127,10 +127,10 @@ report::Question question_of(const Arguments& arguments) {
 void compare_options(Options& options) {
   using Texts = std::vector<std::string>;
   options.add_options()
-      ("design,variant", po::value<Texts>()->value_name("SETTINGS")->composing(),
+      ("variant,design", po::value<Texts>()->value_name("SETTINGS")->composing(),
        "add a variant: an optional name, then comma-separated overrides of the scenario, such as \"five: "
        "/cluster/controllers/count=5,/duration=60s\"; may be repeated")
-      ("find,effect-size", po::value<std::string>()->value_name("PERCENT")->default_value("10%"),
+      ("effect-size,find", po::value<std::string>()->value_name("PERCENT")->default_value("10%"),
        "add seeds until a difference of this size would be detected with 80% power")
       ("limit", po::value<Texts>()->value_name("METRIC=LIMIT")->composing(),
        "exit with code 1 if a variant is worse than the baseline by more than this (10%, 500ms or a count), or with "
@@ -144,11 +144,11 @@ void compare_options(Options& options) {
 
 /// What is said of a design's settings names the option that they were given with.
 void name_option(std::vector<scenario::Diagnostic>& diagnostics, const Design& design, const Arguments& arguments) {
-  if (arguments.count("design") == 0) return;
+  if (arguments.count("variant") == 0) return;
   for (scenario::Diagnostic& diagnostic : diagnostics) {
     for (const Override& set : design.settings) {
       const std::string setting = fmt::format(" {}={}", set.pointer, set.value);
-      if (diagnostic.path == "--set" + setting) diagnostic.path = "--design" + setting;
+      if (diagnostic.path == "--set" + setting) diagnostic.path = "--variant" + setting;
     }
   }
 }
@@ -185,12 +185,12 @@ Scenario read(const Arguments& arguments, const Design& design, const std::vecto
 /// The first is what the others are held against. `set_note` receives the meaning of --set, if it is given.
 std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note) {
   const std::vector<std::string> files = operands(arguments);
-  const std::vector<std::string> stated = texts(arguments, "design");
+  const std::vector<std::string> stated = texts(arguments, "variant");
   std::vector<Override> common = overrides(arguments);
   std::vector<Design> designs;
   for (const std::string& file : files) designs.push_back({.path = file, .name = {}, .settings = {}});
   if (files.size() > 1 && !stated.empty()) {
-    throw UsageError("--design: expected one scenario, got several; omit --design to compare files");
+    throw UsageError("--variant: expected one scenario, got several; omit --variant to compare files");
   }
   for (const std::string& text : stated) {
     designs.push_back(design_of(text));
@@ -198,7 +198,7 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
   }
   designs.front().scenario = read(arguments, designs.front(), common);
   if (!common.empty()) {
-    set_note = "note: --set applies to every configuration; to compare with and without it, use --design";
+    set_note = "note: --set applies to every configuration; to compare with and without it, use --variant";
   }
   if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1 && !common.empty()) {
     set_note = "note: --set defines the variant, because there is no other configuration to compare";
@@ -215,12 +215,12 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
   for (std::size_t i = 0; i < designs.size(); ++i) {
     for (std::size_t j = 0; j < i && files.size() == 1; ++j) {
       if (designs[i].name != designs[j].name) continue;
-      throw UsageError(fmt::format("--design: duplicate name '{}'; give each variant a unique name", designs[i].name));
+      throw UsageError(fmt::format("--variant: duplicate name '{}'; give each variant a unique name", designs[i].name));
     }
   }
   if (sides < 2) {
     throw UsageError("expected at least two configurations, got one; name a scenario with two metadata modes, several "
-                     "scenarios, or one scenario with --set or --design");
+                     "scenarios, or one scenario with --set or --variant");
   }
   return designs;
 }
@@ -258,17 +258,17 @@ std::vector<std::vector<std::string>> named(const std::vector<Design>& designs) 
 
 std::string said(const Arguments& arguments) {
   std::string text;
-  for (const char* option : {"design", "set", "metric", "limit"}) {
+  for (const char* option : {"variant", "set", "metric", "limit"}) {
     for (const std::string& one : texts(arguments, option)) {
       text += fmt::format(" --{} {}", option, scenario::shell_word(one));
     }
   }
-  for (const char* option : {"find", "seeds"}) {
+  for (const char* option : {"effect-size", "seeds"}) {
     if (arguments[option].defaulted()) continue;
     const scenario::SeedRange range = seeds(arguments);
     text += fmt::format(" --{} {}", option,
-                        option == std::string_view("find") ? arguments[option].as<std::string>()
-                                                           : fmt::format("{}-{}", range.first, range.last));
+                        option == std::string_view("effect-size") ? arguments[option].as<std::string>()
+                                                                  : fmt::format("{}-{}", range.first, range.last));
   }
   return text;
 }
@@ -306,7 +306,7 @@ int compare_main(const Arguments& arguments) {
   const std::vector<Design> designs = designs_of(arguments, set_note);
   question.named = named(designs);
   scenario::SeedRange range = seeds(arguments);
-  const bool growing = arguments["seeds"].defaulted() || !arguments["find"].defaulted();
+  const bool growing = arguments["seeds"].defaulted() || !arguments["effect-size"].defaulted();
   const std::optional<OutputFile> page = html(arguments);
   std::string files;
   for (const std::string& file : operands(arguments)) files += " " + scenario::shell_word(file);
@@ -366,16 +366,16 @@ Command compare_command() {
           "Compares one or more variants with a baseline, which is the first configuration. The configurations\n"
           "are the metadata modes of one scenario, several scenarios, or one scenario with different settings.\n\n"
           "All configurations run with the same seeds and faults, and differences are paired by seed. Faults\n"
-          "are injected at a random phase of the nodes' timers. Unless --seeds is given without --find, seeds\n"
-          "are added until the comparison is precise enough.\n\n"
+          "are injected at a random phase of the nodes' timers. Unless --seeds is given without --effect-size,\n"
+          "seeds are added until the comparison is precise enough.\n\n"
           "--set has two meanings, and a note on stderr states which one applies. With one file, one metadata\n"
-          "mode and no --design, it defines the variant. Otherwise it applies to every configuration.\n\n"
+          "mode and no --variant, it defines the variant. Otherwise it applies to every configuration.\n\n"
           "  kraftsim compare demo\n"
           "  kraftsim compare demo --html comparison.html   # interactive report with one point per run\n"
           "  kraftsim compare thesis_wan_same_f0 thesis_wan_same_f2\n"
           "  kraftsim compare demo --coordination kraft \\\n"
-          "      --design \"five controllers: /cluster/controllers/count=5\" \\\n"
-          "      --design \"short timeout: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
+          "      --variant \"five controllers: /cluster/controllers/count=5\" \\\n"
+          "      --variant \"short timeout: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
           "  kraftsim compare demo --coordination kraft --set /cluster/controllers/count=5 \\\n"
           "      --limit unavailable_controller=10%   # for CI: exit code 1 if more than 10% worse",
       .options = compare_options,

@@ -24,7 +24,7 @@ void explain_options(Options& options) {
   options.add_options()
       ("seed", po::value<Seed>()->default_value(Seed{}, "the file's replay seed, or 1")->value_name("N"),
        "seed of the run: an integer, 0x... or a commit hash")
-      ("what,event", po::value<std::string>()->value_name("KIND"),
+      ("event,what", po::value<std::string>()->value_name("KIND"),
        "explain a timeline event of this kind, such as controller_lost")
       ("at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")
       ("metric", po::value<std::string>()->value_name("NAME"),
@@ -39,11 +39,11 @@ void explain_options(Options& options) {
 
 scenario::Question question(const Arguments& arguments) {
   scenario::Question question;
-  if (arguments.count("what") > 0) {
+  if (arguments.count("event") > 0) {
     try {
-      question.kind = scenario::kind_named(arguments["what"].as<std::string>());
+      question.kind = scenario::kind_named(arguments["event"].as<std::string>());
     } catch (const std::invalid_argument& error) {
-      throw UsageError(fmt::format("--what: {}", error.what()));
+      throw UsageError(fmt::format("--event: {}", error.what()));
     }
   }
   if (arguments.count("at") > 0) {
@@ -170,7 +170,7 @@ Command explain_command() {
           "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"
           "  kraftsim explain demo --coordination kraft\n"
           "  kraftsim explain demo --seed 7 --at 11.9s --reruns 50\n"
-          "  kraftsim explain clients_broker_paused --what records_lost\n"
+          "  kraftsim explain clients_broker_paused --event records_lost\n"
           "  kraftsim explain election_split_vote_r5 --seed 3 --metric active\n"
           "  kraftsim explain sweep election_leader_killed --seeds 1-1000",
       .options = explain_options,

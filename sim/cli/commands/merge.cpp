@@ -53,7 +53,7 @@ Command merge_command() {
       .least = 1,
       .most = kManyFiles,
       .help =
-          "Reads the results that 'kraftsim sweep --keep' saved for each --shard, and prints the same report as\n"
+          "Reads the results that 'kraftsim sweep --save' saved for each --shard, and prints the same report as\n"
           "an unsharded sweep. Files from earlier releases are accepted; metrics that they lack are shown as\n"
           "not recorded.\n\n"
           "Exit code 4 means that seeds are missing; they are listed on stderr.\n\n"

@@ -36,11 +36,11 @@ void sweep_options(Options& options) {
   add_sweep_options(options);
   options.add_options()
       ("fail-fast", po::bool_switch(), "stop at the first seed with a violation")
-      ("keep,save", po::value<std::string>()->value_name("FILE"),
+      ("save,keep", po::value<std::string>()->value_name("FILE"),
        "save each result to this file, and skip the runs that it already contains")
       ("shard", po::value<std::string>()->value_name("I/N")->notifier([](const std::string& text) {
         static_cast<void>(parse_shard(text));
-      }), "run only shard I of N; save it with --keep and combine the shards with 'kraftsim merge'");
+      }), "run only shard I of N; save it with --save and combine the shards with 'kraftsim merge'");
 }
 
 /// " --grid /cluster/controllers/count=3,5", as it was said.
@@ -57,7 +57,7 @@ int sweep_main(const Arguments& arguments) {
   watch_for_interrupt();
   const Plan plan = plan_of(arguments);
   std::vector<Point> points = points_of(plan);
-  const std::optional<OutputFile> keep = output(arguments, "keep", OutputFile::Mode::kAppend);
+  const std::optional<OutputFile> keep = output(arguments, "save", OutputFile::Mode::kAppend);
   const Shard shard = arguments.count("shard") > 0 ? parse_shard(arguments["shard"].as<std::string>()) : Shard{};
   const std::optional<OutputFile> page = html(arguments);
   const std::string command = fmt::format("kraftsim sweep {} --seeds {}-{}{}{}{}{}", scenario::shell_word(plan.path),
@@ -119,7 +119,7 @@ Command sweep_command() {
       .help =
           "Runs a scenario once for each seed in a range, in each of its metadata modes. With --grid, repeats\n"
           "this for every combination of the given parameter values and prints one row per combination.\n\n"
-          "Ctrl-C reports the completed runs. If they were saved with --keep, the same command resumes the\n"
+          "Ctrl-C reports the completed runs. If they were saved with --save, the same command resumes the\n"
           "sweep.\n\n"
           "Expectations with \"over\": \"sweep\" are evaluated across all seeds. A single shard cannot pass them\n"
           "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
@@ -128,7 +128,7 @@ Command sweep_command() {
           "  kraftsim sweep crash_leader_60s_r3 --seeds 1-100000 --jobs 2 --fail-fast\n"
           "  kraftsim sweep demo --html sweep.html   # interactive report with one point per run\n"
           "  kraftsim sweep demo --seeds 1-50 --table failovers > failovers.csv\n"
-          "  kraftsim sweep demo --seeds 1-1600 --shard 3/16 --keep part-3.runs",
+          "  kraftsim sweep demo --seeds 1-1600 --shard 3/16 --save part-3.runs",
       .options = sweep_options,
       .run = sweep_main,
   };

@@ -37,6 +37,9 @@ std::vector<cluster::Problem> missing_evidence(const Quorum& quorum) {
   const auto unknown_for = [&](const auto& subjects, const char* what, const char* why) {
     if (!subjects.empty()) unknown(fmt::format("{} {}: {}", what, fmt::join(subjects, ", "), why));
   };
+  const auto unknown_of_nodes = [&](const std::set<std::int32_t>& ids, const char* what, const char* why) {
+    unknown_for(ids, fmt::format("{} of {}", what, ids.size() == 1 ? "node" : "nodes").c_str(), why);
+  };
   if (quorum.voters.empty()) unknown("the voter set: no readable metadata log or configuration specifies it");
   if (quorum.voters_are_assumed) unknown("the voter set: all registered controllers are assumed to be voters");
   if (quorum.voters_may_be_outdated) {
@@ -44,11 +47,10 @@ std::vector<cluster::Problem> missing_evidence(const Quorum& quorum) {
   }
   unknown_for(quorum.unread_settings, "the configuration in",
               "found but not read; specify the file that the node uses");
-  unknown_for(without_log, "cluster id, directory id, log and election state of node", "no log directory was given");
-  unknown_for(without_config, "listeners, voter addresses and configuration values of node",
-              "no configuration was given");
-  unknown_for(partial_config, "whether Kafka accepts the complete configuration of node",
-              "a container image or operator adds settings");
+  unknown_of_nodes(without_log, "cluster id, directory id, log and election state", "no log directory was given");
+  unknown_of_nodes(without_config, "listeners, voter addresses and configuration values", "no configuration was given");
+  unknown_of_nodes(partial_config, "whether Kafka accepts the complete configuration",
+                   "a container image or operator adds settings");
   unknown_for(unresolved, "the value of", "placeholders are resolved when the node starts");
   return unknowns;
 }

@@ -210,7 +210,9 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   for (const Summary& side : sides) list.push_back(side_for_page(side, source.run_at, with_series, examples));
   for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
   const scenario::Scenario& scenario = *sides.front().side->scenario;
-  const Document about{{"name", scenario.name}, {"description", scenario.description}, {"command", command},
+  const Document about{{"name", scenario.name},
+                       {"description", scenario.description},
+                       {"command", command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
   many["notes"] = source.notes;

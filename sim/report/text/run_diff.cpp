@@ -56,7 +56,7 @@ std::optional<RunDiff> diff_runs(const scenario::Scenario& first, std::uint64_t 
   constexpr std::size_t kExcerptLines = 5;
   const auto at = static_cast<std::size_t>(in_a - a.trace.entries().begin());
   const kraft::Time zero = a.began.value_or(kraft::Time{});
-  text += fmt::format("The traces diverge after {} identical entries:\n\n", at);
+  text += fmt::format("The traces diverge after {} identical {}:\n\n", at, at == 1 ? "entry" : "entries");
   text += trace_excerpt(a, zero, at - std::min(at, kExcerptLines), at, " ");
   text += trace_excerpt(a, zero, at, at + kExcerptLines, "-");
   text += trace_excerpt(b, zero, at, at + kExcerptLines, "+");

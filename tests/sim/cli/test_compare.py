@@ -45,7 +45,7 @@ def test_a_run_of_a_comparison_can_be_run_again():
 
 def test_a_mistake_in_a_design_names_the_option():
     done = kraftsim("compare", SMALL, "--design", "five: /cluster/controllers/cuont=5")
-    assert done.returncode == 3 and "--design /cluster/controllers/cuont=5" in done.stderr and "--set" not in done.stderr
+    assert done.returncode == 3 and "--variant /cluster/controllers/cuont=5" in done.stderr and "--set" not in done.stderr
 
 
 def test_it_compares_until_enough_is_known_and_says_what_else_differs():

@@ -90,9 +90,9 @@ def test_examples_work_outside_a_checkout(name: str, tmp_path: Path) -> None:
     ("arguments", "name", "alias", "value"),
     [
         ("explain election_leader_killed", "--reruns", "--lucks", "2"),
-        ("explain election_leader_killed --reruns 1", "--what", "--event", "controller_lost"),
-        ("compare election_leader_killed --seeds 1-2", "--design", "--variant", "/cluster/controllers/count=5"),
-        ("compare election_leader_killed --seeds 1-2 --set /duration=30s", "--find", "--effect-size", "50%"),
+        ("explain election_leader_killed --reruns 1", "--event", "--what", "controller_lost"),
+        ("compare election_leader_killed --seeds 1-2", "--variant", "--design", "/cluster/controllers/count=5"),
+        ("compare election_leader_killed --seeds 1-2 --set /duration=30s", "--effect-size", "--find", "50%"),
     ],
 )
 def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, value: str) -> None:
@@ -100,7 +100,22 @@ def test_an_alias_gives_the_same_result(arguments: str, name: str, alias: str, v
     assert result(*words, name, value) == result(*words, alias, value)
 
 
-def test_save_is_an_alias_of_keep(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("command", "names"),
+    [
+        ("sweep", ["--save", "--keep"]),
+        ("compare", ["--variant", "--design"]),
+        ("compare", ["--effect-size", "--find"]),
+        ("explain", ["--event", "--what"]),
+        ("explain", ["--reruns", "--lucks"]),
+    ],
+)
+def test_help_leads_with_the_standard_name_and_mentions_the_alias_once(command: str, names: list[str]) -> None:
+    assert names in [option["names"] for option in COMMANDS[command]["options"]]
+    assert kraftsim("help", command).stdout.count(names[1]) == 1
+
+
+def test_keep_is_an_alias_of_save(tmp_path: Path) -> None:
     saved = []
     for option in ("keep", "save"):
         result("sweep", "election_leader_killed", "--seeds", "1", f"--{option}", str(tmp_path / option))

@@ -11,7 +11,7 @@ from cli_process import BIN, BOTH, ROOT, SMALL, kraftsim
 
 VERBS = ("run", "init", "sweep", "merge", "compare", "tune", "explain", "swarm", "shrink", "replay", "materialise", "check", "diff",
          "list", "schema", "version", "import", "calibrate", "log", "quorum", "metadata", "storage", "plan")
-DESIGN_SYNTAX = '--design: expected [NAME:] POINTER=VALUE,... such as "five: /cluster/controllers/count=5,/cluster/brokers/count=6"'
+DESIGN_SYNTAX = '--variant: expected [NAME:] POINTER=VALUE,... such as "five: /cluster/controllers/count=5,/cluster/brokers/count=6"'
 
 
 def test_without_arguments_it_teaches():
@@ -54,8 +54,8 @@ def test_help_has_examples_that_are_commands(verb):
     (["sweep", SMALL, "--seeds", "9-1"], "in ascending order, got '9-1'"),
     (["sweep", SMALL, "--seeds", "1-x"], "expected a seed range such as 1-200, got '1-x'"),
     (["sweep", SMALL, "--jobs", "-3"], "kraftsim: "),
-    (["explain", SMALL, "--what", "controller_lots"], "did you mean controller_lost?"),
-    (["explain", SMALL, "--what", "records_lost"], "this run has no event of type 'records_lost'"),
+    (["explain", SMALL, "--event", "controller_lots"], "did you mean controller_lost?"),
+    (["explain", SMALL, "--event", "records_lost"], "this run has no event of type 'records_lost'"),
     (["explain", SMALL, "--metric", "speed"], "--metric: unknown metric 'speed'"),
     (["explain", "sweeps", SMALL], "expected FILE or sweep FILE, got 'sweeps "),
     (["swarm", SMALL], "too many arguments for 'swarm': "),
@@ -66,13 +66,13 @@ def test_help_has_examples_that_are_commands(verb):
     (["shrink", SMALL, "--out", "scenarios"], "--out scenarios: expected a file, got a directory"),
     (["help", "run", "sweep"], "too many arguments for 'help': 'sweep'"),
     (["compare", SMALL], "expected at least two configurations"),
-    (["compare", SMALL, "--design", "count=5"], f"{DESIGN_SYNTAX}, got 'count=5'"),
-    (["compare", SMALL, "--design", "five:count=5"], f"{DESIGN_SYNTAX}, got 'five:count=5'"),
-    (["compare", SMALL, BOTH, "--design", "/duration=10s"], "--design: expected one scenario"),
+    (["compare", SMALL, "--variant", "count=5"], f"{DESIGN_SYNTAX}, got 'count=5'"),
+    (["compare", SMALL, "--variant", "five:count=5"], f"{DESIGN_SYNTAX}, got 'five:count=5'"),
+    (["compare", SMALL, BOTH, "--variant", "/duration=10s"], "--variant: expected one scenario"),
     (["compare", BOTH, "--limit", "elected"], "--limit: expected the largest acceptable regression"),
     (["compare", BOTH, "--limit", "elected=fast"], "elected=10% or elected=500ms"),
     (["compare", BOTH, "--metric", "speed"], "--metric: unknown metric 'speed'"),
-    (["compare", BOTH, "--find", "0.1"], "--find: expected a percentage from 0.1% to 100%, got '0.1'"),
+    (["compare", BOTH, "--effect-size", "0.1"], "--effect-size: expected a percentage from 0.1% to 100%, got '0.1'"),
     (["tune", SMALL], "terminates a process, so a failover after it is not a false failover"),
     (["tune", "gc_mixture"], "does not last until the end of the run"),
     (["tune", "controllers_with_gc", "--false-failovers", "never"], "from 1/week to 60/hour"),

@@ -204,7 +204,7 @@ def test_a_heartbeat_that_the_network_dropped_does_not_count_as_received():
 def test_explain_gives_the_total_of_lost_records_with_the_first_loss():
     losses = [entry["count"] for entry in entries(run(ISOLATED_LEADER), "records_lost")]
     assert len(losses) > 1
-    assert explain(ISOLATED_LEADER)["effect"]["text"].endswith(f"({sum(losses):,} in the whole run)")
+    assert explain(ISOLATED_LEADER)["effect"]["text"].endswith(f"; the run loses {sum(losses):,} in total")
 
 
 def test_a_session_timeout_that_zookeeper_lowered_names_the_limit():

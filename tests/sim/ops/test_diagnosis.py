@@ -149,8 +149,8 @@ def test_checks_without_their_files_are_unknown(cli, nodes):
     (nodes[0] / "server.properties").unlink()
     done = cli("quorum", "describe", nodes[0])
     assert done.returncode == 0 and re.search(r"MaxFollowerLag: +-1", done.stdout)
-    assert re.search(r"unknown: .* of node 2, 3, 101.*: no log directory", done.stderr)
-    assert re.search(r"unknown: .* of node 1, 2, 3, 101.*: no configuration", done.stderr)
+    assert re.search(r"unknown: .* of nodes 2, 3, 101.*: no log directory", done.stderr)
+    assert re.search(r"unknown: .* of nodes 1, 2, 3, 101.*: no configuration", done.stderr)
 
 
 def test_placeholders_are_unknown_and_not_errors(cli, tmp_path):

@@ -59,6 +59,7 @@ TEST_CASE("the story says why no controller can act, and what would be right") {
 TEST_CASE("voters that disagree about who votes have no promise to break") {
   const RunResult result = result_of("mistake_each_votes_alone");
   CHECK(result.verdict == Verdict::kInconclusive);
-  CHECK(result.detail.starts_with("controller.quorum.voters differs: 1 for controller 1; "));
+  CHECK(result.detail.starts_with(
+      "controller.quorum.voters differs: controller 1 lists [1]; brokers 1 to 3 list [1, 2, 3]; "));
   CHECK(result.detail.find("ElectionSafety") != std::string::npos);
 }
