@@ -39,7 +39,7 @@ struct SlowDiskFault {
   }
   [[nodiscard]] std::vector<Mistake> mistakes() const {
     if (disk != nothing_extra()) return {};
-    return {{"", R"(nothing is slow here; write "write", "fsync" or "bandwidth")"}};
+    return {{"", R"(expected at least one of "write", "fsync" and "bandwidth")"}};
   }
   [[nodiscard]] std::string text() const { return "slow disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("is slow", "are slow"); }

@@ -216,10 +216,11 @@ class Checker {
       const std::string at = pointer_to(pointer, member.name);
       const std::set<KeyRole> roles = roles_of(cluster::parse_target(member.name));
       if (roles.empty()) {
+        const std::string nearest = nearest_target(member.name);
         problems_.add(member.name_place, at,
                       fmt::format("expected a single node such as \"controller:1\", \"zookeeper:1\", \"coordinator:1\" "
                                   "or \"broker:1\", got '{}'", shown(member.name)),
-                      nearest_target(member.name));
+                      nearest == member.name ? "" : nearest);
       }
       object(member.value, at, object_type("node"), roles.empty() ? every_role() : roles);
     }

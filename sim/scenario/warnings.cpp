@@ -65,6 +65,10 @@ class Cluster {
     if (cluster::is_broker(node.id)) return "brokers";
     return spec_.coordination == Coordination::kKraft ? "controllers" : "zookeeper";
   }
+  [[nodiscard]] std::string role_in_prose(const NodeSpec& node) const {
+    const bool is_server = !cluster::is_broker(node.id) && spec_.coordination != Coordination::kKraft;
+    return std::string(is_server ? "ZooKeeper servers" : role(node));
+  }
 
   /// There and back, from a node to each voter but itself, the nearest first.
   [[nodiscard]] std::vector<Duration> round_trips(const NodeSpec& node) const {
@@ -294,7 +298,7 @@ class Warner {
           if (wrong.what.empty()) continue;
           const std::string value = std::to_string(recommended_value(cluster, node, setting.key, wrong));
           const cluster::Advice fix(cluster::Remedy::kSetTimeout,
-                                    {std::string(setting.key), value, std::string(cluster.role(node))});
+                                    {std::string(setting.key), value, cluster.role_in_prose(node)});
           say(place(cluster, node, setting), setting.key,
               setting.has_remedy ? line(cluster::Problem{wrong.what, fix}) : wrong.what);
         }

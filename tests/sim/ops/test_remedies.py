@@ -171,7 +171,8 @@ def test_the_recommended_timeout_stabilises_the_cluster(run, role, key, value, s
 
     broken = run(cluster={role: {"config": {key: value}}}, **scenario)
     assert not is_stable(broken)
-    advised = re.search(rf"set {key}=(\d+) on the {role}", printed_remedy("set-timeout", broken["printed"]))[1]
+    nodes = "ZooKeeper servers" if role == "zookeeper" else role
+    advised = re.search(rf"set {key}=(\d+) on the {nodes}", printed_remedy("set-timeout", broken["printed"]))[1]
     fixed = run(cluster={role: {"config": {key: int(advised)}}}, **scenario)
     assert is_stable(fixed) and "[set-timeout]" not in fixed["printed"]
 
