@@ -67,6 +67,7 @@ TEST_CASE("an alert that would have fired fails the run, which says when and for
   scenario.expect.at(0).no_alert->lasts = std::chrono::seconds(1);
   const RunResult done = run(scenario, Coordination::kKraft, 1, {});
   CHECK(done.verdict == Verdict::kViolated);
-  CHECK(done.detail ==
-        "no alert ActiveControllerCount != 1 for 1s; fired at 11 s and stayed active for 1 s; the value was 0");
+  CHECK(
+      done.detail ==
+      "expected no alert ActiveControllerCount != 1 for 1s, fired at 11 s and stayed active for 1 s; the value was 0");
 }
