@@ -164,7 +164,7 @@ def test_formatting_keeps_the_files_of_a_directory_without_meta_properties(cli, 
         file.chmod(0o644)
     before, command = (contents(), ("storage", "format", "-c", "c.properties", "-t", "x", "--standalone"))
     done = cli(*command)
-    assert done.returncode != 0 and "has a metadata log but no meta.properties" in done.stderr and contents() == before
+    assert done.returncode != 0 and "has a metadata log and no meta.properties" in done.stderr and contents() == before
     for file in (node / LOG).iterdir():
         if file.name != f"{0:020}-{0:010}.checkpoint":
             file.unlink()
