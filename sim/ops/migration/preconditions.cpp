@@ -345,6 +345,7 @@ class Preconditions : PlanContext {
       }
       if (others.empty()) continue;
       std::vector<std::string> all;
+      all.reserve(others.size());
       for (const auto& [value, files] : others) all.push_back(fmt::format("{} in {}", value, fmt::join(files, ", ")));
       const std::string what = fmt::format("All brokers have the same {}.", key);
       const std::string is = fmt::format("{}", fmt::join(all, "; "));

@@ -22,6 +22,7 @@ TEST_CASE("overlapping waits add up, and a wait that had not ended does not step
 
 TEST_CASE("downsampling bounds the number of steps and keeps the first value, the peak and the last value") {
   std::vector<Step> steps;
+  steps.reserve(10'000);
   for (std::int64_t at = 0; at < 10'000; ++at) steps.push_back({at, at == 4321 ? 99 : at % 7});
   const std::vector<Step> kept = kraftsim::report::downsample(steps, 50);
   CHECK(kept.size() <= 101);
