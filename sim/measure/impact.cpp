@@ -344,6 +344,13 @@ ImpactRow data_loss_row(const Measures& measures) {
   if (std::string why = why_unknown(measures, "records_lost"); !why.empty()) {
     return {kArea, ImpactStatus::kNotSimulated, why};
   }
+  const auto is_untracked = [](const cluster::DataClients& clients) {
+    return !clients.reads && clients.acks == cluster::Acks::kNone;
+  };
+  if (std::ranges::any_of(measures.data.clients, is_untracked)) {
+    return {kArea, ImpactStatus::kNotSimulated,
+            "unknown: records sent with acks=0 are not tracked; no acknowledged records or committed metadata lost"};
+  }
   return {kArea, ImpactStatus::kOk, "no acknowledged records or committed metadata lost"};
 }
 

@@ -34,6 +34,17 @@ def test_a_paused_broker_affects_everything_but_the_controller() -> None:
     }
 
 
+def test_loss_is_not_ruled_out_if_any_producer_uses_acks_0() -> None:
+    def data_loss(*acks: str) -> str:
+        workload = json.dumps([{"clients": {"producers": 2, "acks": each}} for each in acks])
+        options = ("--coordination", "kraft", "--set", f"/workload={workload}", "--set", "/duration=30s")
+        return statuses("clients_broker_paused", *options)["data_loss"]
+
+    assert data_loss("all") == "ok"
+    assert data_loss("0") == "not_simulated"
+    assert data_loss("all", "0") == "not_simulated"
+
+
 def test_an_incomplete_migration_is_reported() -> None:
     assert statuses("migration_back_from_dual_write")["migration"] == "ok"
     assert statuses("migration_back_from_dual_write", "--set", "/duration=25s")["migration"] == "affected"
