@@ -91,7 +91,7 @@ void Controller::hear(const Step& step, RaftNews&& news) {
 /// itself has written since.
 void Controller::claim(const Step& step, Offset next_offset) {
   const Ref<metadata::Image>& image = loader_.image();
-  ENSURE_LE(image->end_offset, next_offset, "nobody else appends in this epoch");
+  ENSURE_LE(image->end_offset, next_offset, "only this controller appends in this epoch");
   const bool idles = config_.max_idle_interval > Duration::zero();
   active_.emplace(Active{
       .epoch = leader_.epoch,

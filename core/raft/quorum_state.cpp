@@ -50,8 +50,8 @@ bool is_for_observers(Role role) {
 
 QuorumState::QuorumState(ReplicaKey self, bool is_voter, bool pre_vote, QuorumStateData data, RoleState role)
     : self_(self), is_voter_(is_voter), pre_vote_(pre_vote), data_(std::move(data)), role_(std::move(role)) {
-  ENSURE(this->role() != Role::kLeader, "nobody starts as leader (KAFKA-10527)");
-  ENSURE(this->role() != Role::kProspective, "nobody starts in the middle of a pre-vote");
+  ENSURE(this->role() != Role::kLeader, "a replica does not start as leader (KAFKA-10527)");
+  ENSURE(this->role() != Role::kProspective, "a replica does not start as prospective");
   ENSURE(is_voter_ || is_for_observers(this->role()), "observers stand in no election");
   ENSURE_LT(data_.leader_epoch, kLastEpoch, "no epoch can follow");
 }

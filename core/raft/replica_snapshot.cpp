@@ -136,7 +136,7 @@ bool Replica::accept(Turn& turn, FetchSnapshotResponse&& response) {
 void Replica::install(Turn& turn, records::SnapshotRef snapshot) {
   const OffsetAndEpoch id = id_of(*snapshot);
   ENSURE_GE(id.offset, known_committed(), "the leader's snapshot lacks committed records");
-  ENSURE(role() != Role::kLeader, "a leader takes nobody's snapshot");
+  ENSURE(role() != Role::kLeader, "a leader does not install a snapshot");
   log_.reset_to(id);
   snapshots_ = {snapshot};
   const VoterHistory::Entry before = history_.latest();
