@@ -89,6 +89,10 @@ include(cmake/Version.cmake)
 include(cmake/SimulatorId.cmake)
 include(cmake/BuiltIn.cmake)
 include(cmake/Messages.cmake)
+if(NOT KRAFTSIM_WEB)
+  include(cmake/KafkaHost.cmake)
+  set(engine_libraries kraftsim_kafka_host Threads::Threads)
+endif()
 
 # ---- Modules, grouped as they are compiled together -----------------------------------------------------------------
 add_library(kraftsim_headers INTERFACE)
@@ -97,7 +101,7 @@ target_include_directories(kraftsim_headers SYSTEM INTERFACE ${XXHASH_INCLUDE_DI
 
 kraftsim_modules(protocol MODULES core/protocol LIBS kraftsim_messages kraftsim_core_base)
 kraftsim_modules(kraft MODULES core/base core/records core/raft core/metadata core/node sim/engine sim/world sim/cluster
-                 sim/data sim/kraft LIBS kraftsim_crypto)
+                 sim/data sim/external sim/kraft LIBS kraftsim_crypto ${engine_libraries})
 kraftsim_modules(models MODULES sim/zookeeper sim/migration sim/check sim/stats sim/measure)
 kraftsim_modules(analysis COLD MODULES sim/support sim/scenario sim/run sim/swarm sim/explain sim/experiment sim/report
                  LIBS Threads::Threads kraftsim_built_in kraftsim_version kraftsim_simulator_id)

@@ -73,15 +73,22 @@ BANS: tuple[Ban, ...] = (
                      "sim/cli/commands/shrink.cpp": "enforces a time limit",
                      "sim/cli/commands/swarm.cpp": "enforces a time limit",
                      "sim/cli/commands/storage.cpp": "dates the files of a real node",
+                     "sim/external/machine/child_process.cpp": "waits for a process to exit",
+                     "sim/external/machine/environment.cpp": "limits the wait for an engine",
+                     "sim/external/machine/environment.hpp": "limits the wait for an engine",
                      "sim/run/run.cpp": "reports wall_ns",
                      "sim/run/simulation.cpp": "reports wall_ns"}),
     _ban("getenv", r"\b(?:secure_)?getenv\b", "the environment is not part of a run", "a flag or a scenario key",
          exceptions={"sim/cli/common.cpp": "decides about colour",
+                     "sim/external/machine/environment.cpp": "finds Java and the engine's cache",
                      "sim/cli/commands/swarm.cpp": "decides about annotations"}),
     _ban("threads",
          r"\bstd::(?:jthread|thread|async|this_thread|(?:\w+_)?mutex|condition_variable\w*|future|promise)\b",
          "one run is one thread", "sim/support/threads.hpp",
          exceptions={"sim/support/machine/threads.cpp": "runs seeds in parallel",
+                     "sim/external/machine/child_process.cpp": "is called from parallel runs",
+                     "sim/external/machine/launch.cpp": "is called from parallel runs",
+                     "sim/external/machine/pool.cpp": "is called from parallel runs",
                      "sim/support/machine/input_registry.cpp": "is called from parallel runs",
                      "sim/output/output_file.cpp": "is called from parallel runs",
                      "sim/cli/progress.hpp": "is updated by parallel runs",
@@ -102,7 +109,7 @@ class FileAccess(NamedTuple):
     rule: str
     cpp: re.Pattern[str]
     python: re.Pattern[str]
-    only_in: str
+    only_in: tuple[str, ...]
     instead: str
 
 
@@ -114,9 +121,10 @@ FILE_ACCESS: tuple[FileAccess, ...] = (
                           r"|\b(?:fs|filesystem)::(?:rename|remove|remove_all|resize_file|copy|copy_file)\s*\("),
                re.compile(r"\.(?:write_text|write_bytes|unlink|rename|touch|savefig|to_csv)\(|\bshutil\b"
                           r"|\bos\.(?:open|remove|replace|truncate)\(|\bopen\(.*[\"'][rbt]*[wax+][bt+]*[\"']"),
-               "sim/output/output_file.cpp", "OutputFile, or _core.write_files in Python"),
+               ("sim/output/output_file.cpp", "sim/external/machine/cache.cpp"),
+               "OutputFile, or _core.write_files in Python"),
     FileAccess("file-read", re.compile(r"\b(?:basic_|w)?ifstream\b"), re.compile(r"\.read_bytes\("),
-               "sim/support/machine/text_file.cpp", "sim/support/text_file.hpp, or _core.text_of in Python"),
+               ("sim/support/machine/text_file.cpp",), "sim/support/text_file.hpp, or _core.text_of in Python"),
 )
 
 OTHER_RULES: dict[str, str] = {
@@ -279,7 +287,7 @@ def check_file_access(file: str, text: str) -> Iterator[Finding]:
     is_python = file.endswith(".py")
     code = re.sub(r"#.*", "", text) if is_python else strip_literals(text)
     for access in FILE_ACCESS:
-        if file != access.only_in:
+        if file not in access.only_in:
             pattern = access.python if is_python else access.cpp
             for line in sorted({_line_of(code, match.start()) for match in pattern.finditer(code)}):
                 yield Finding(file, line, access.rule, f"{RULES[access.rule]}; use {access.instead}")

@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <string>
 
+#include "sim/external/error.hpp"
+#include "sim/external/transport.hpp"
 #include "sim/support/text_file.hpp"
 #include "sim/support/threads.hpp"
 #include "sim/web/playground.hpp"
@@ -34,6 +36,13 @@ void on_threads(int count, const std::function<void()>& work) {
 }
 
 }  // namespace kraftsim::scenario
+
+std::unique_ptr<kraftsim::external::Transport> kraftsim::external::connect(std::string_view release) {
+  static_cast<void>(release);
+  throw EngineError(EngineError::Kind::kUnsupported,
+                    "the playground cannot run the Kafka engine, which needs a JVM; use the kraftsim command, or set "
+                    "\"engine\" to \"native\"");
+}
 
 // Debian compiled the division of 128-bit integers with a guard on the stack, which its C library does not bring.
 extern "C" {

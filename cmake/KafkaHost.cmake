@@ -1,0 +1,16 @@
+# Embeds the sources of the Kafka engine's host (sim/external/machine/host_sources.hpp), so that the command and the
+# Python module can build it without any file beside them.
+set(host_root ${PROJECT_SOURCE_DIR}/engines/kafka)
+file(GLOB_RECURSE host_files CONFIGURE_DEPENDS ${host_root}/*)
+set(KRAFTSIM_HOST_SOURCES "")
+foreach(path IN LISTS host_files)
+  file(RELATIVE_PATH name ${host_root} ${path})
+  if(NOT name MATCHES "(^|/)\\.|\\.(md|class|jar)$|~$")
+    set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+    file(READ ${path} text)
+    string(APPEND KRAFTSIM_HOST_SOURCES "      {\"${name}\", R\"host_source(${text})host_source\"},\n")
+  endif()
+endforeach()
+configure_file(${PROJECT_SOURCE_DIR}/cmake/kafka_host.cpp.in ${PROJECT_BINARY_DIR}/generated/kafka_host.cpp @ONLY)
+add_library(kraftsim_kafka_host STATIC ${PROJECT_BINARY_DIR}/generated/kafka_host.cpp)
+target_include_directories(kraftsim_kafka_host PRIVATE ${PROJECT_SOURCE_DIR})
