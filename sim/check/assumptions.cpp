@@ -56,4 +56,10 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
                               (forgetful.size() == 1 ? "its disk" : "their disks")};
 }
 
+std::optional<std::string> assertion_exemption(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (plane.forgetful().empty() && plane.misled().empty() && !cluster::disagree_about_voters(spec)) return std::nullopt;
+  const auto broken = broken_assumption(plane, spec);
+  return broken ? broken->message : "a disk lost synced writes";
+}
+
 }  // namespace kraftsim::check

@@ -26,5 +26,9 @@ struct BrokenAssumption {
 /// The first reason that applies, in the order of their declaration.
 [[nodiscard]] std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& plane,
                                                                 const cluster::ClusterSpec& spec);
+/// A node's own assertions rest on more than the invariants do: they can fail once any disk has lost or corrupted
+/// synced writes, even if no two quorums could have missed them. Returns why one may have failed through no bug.
+[[nodiscard]] std::optional<std::string> assertion_exemption(const cluster::ControlPlane& plane,
+                                                             const cluster::ClusterSpec& spec);
 
 }  // namespace kraftsim::check

@@ -18,6 +18,7 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   view = {};
   view.id = host.id;
   view.voter = cluster::is_coordinator(host.id);
+  view.engine = host.spec->engine;
   view.incarnation = host.incarnation;
   const kraft::raft::Durable& disk = host.disk.contents();
   view.disk_number = host.disk.generation();
@@ -30,7 +31,7 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   view.synced_end = host.disk.synced_end();
   view.disk_snapshot = latest(disk.snapshots);
   view.disk_log = &disk.log;
-  const kraft::raft::Replica* replica = host.replica();
+  const kraft_host::HostedReplica* replica = host.replica();
   if (replica == nullptr) return;
   view.up = true;
   view.role = replica->role();
@@ -47,6 +48,7 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   view.voter_history = &replica->voter_history();
   view.configured_voters = &replica->configured_voters();
   view.config = &replica->config();
+  if (view.is_external()) view.kraft_version = replica->external_client()->state().kraft_version;
   view.image = host.image();
   view.image_end = view.image->end_offset;
   view.image_history = view.image->history;
@@ -55,7 +57,7 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   if (controller == nullptr || !controller->is_active()) return;
   view.active = true;
   view.awaits_added_only = !controller->config().elections.reassignment_waits_for_all;
-  view.ahead_end = controller->latest_image()->end_offset;
+  view.ahead_end = controller->decided_end();
   if (view.role == kraft::raft::Role::kLeader) {
     view.epoch_start = replica->epoch_start_offset();
     view.next_append = replica->next_append_offset();
@@ -145,6 +147,7 @@ const std::vector<Card>& invariants() {
       SnapshotInLog::kCard,
       SnapshotTellsVoters::kCard,
       JoinsWithoutWaiting::kCard,
+      NoFatalFault::kCard,
   });
   return kCards;
 }
@@ -174,7 +177,13 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
       arrived != nullptr && kraft_host::KraftCluster::speaks_on(arrived->channel)) {
     step.received = get_if<Message>(&static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message());
   }
+  const bool is_external = step.after->is_external();
+  if (is_external) {
+    step.busy_loop = cluster.busy_loop();
+    step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
+  }
   note_facets(step);
+  if (is_external) known_bugs_.observe(step);
   auto violation = check(step);
   if (step.is_about(about::kProcess | about::kLog | about::kDisk | about::kSnapshots)) held_[index] = Held::by(*host);
   forget_process(nodes_[index]);
@@ -185,6 +194,7 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
 void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
   if (!nodes_.empty() && nodes_.front().disk_log == &hosts.front().disk.contents().log) return;
+  if (nodes_.empty()) known_bugs_ = KnownBugDetector(cluster.engine_release());
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;
@@ -203,18 +213,25 @@ void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
 Checker::Held Checker::Held::by(const kraft_host::Host& host) {
   const auto last = [](const auto& list) { return list.empty() ? nullptr : list.back(); };
   const kraft::raft::Durable& disk = host.disk.contents();
-  const kraft::raft::Replica* replica = host.replica();
+  const kraft_host::HostedReplica* replica = host.replica();
   return {.disk_batch = last(disk.log.batches()),
           .disk_snapshot = last(disk.snapshots),
           .batch = replica == nullptr ? nullptr : last(replica->log().batches()),
           .snapshot = replica == nullptr ? nullptr : last(replica->snapshots())};
 }
 
+bool Checker::continues_after(std::optional<Violation>& found, const Step& step) {
+  if (known_bugs_.tolerates(*found, step, committed())) found.reset();
+  return !found;
+}
+
 std::optional<Violation> Checker::check(const Step& step) {
   std::optional<Violation> found;
   const auto ask = [&](auto& invariant, const auto&... facts) {
-    return step.is_about(std::remove_reference_t<decltype(invariant)>::kLooksAt) && breaks(invariant, found, facts...);
+    return step.is_about(std::remove_reference_t<decltype(invariant)>::kLooksAt) &&
+           breaks(invariant, found, facts...) && !continues_after(found, step);
   };
+  if (ask(no_fatal_fault_, step)) return found;  // first, because the step's effects are incomplete
   if (step.is_about(about::kTalk)) markers_.hear(step);
   static_cast<void>(ask(vote_once_, step) || ask(observer_only_follows_, step) || ask(vote_repeated_, step) ||
                     ask(vote_needs_up_to_date_log_, step) || ask(live_follower_denies_pre_vote_, step) ||

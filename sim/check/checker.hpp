@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/known_bugs/detector.hpp"
 #include "sim/check/markers.hpp"
 #include "sim/check/metadata/active_controller_leads.hpp"
 #include "sim/check/metadata/broker_epochs_rise.hpp"
@@ -42,6 +43,7 @@
 #include "sim/check/raft/log_matching.hpp"
 #include "sim/check/raft/majority_keeps_leader.hpp"
 #include "sim/check/raft/no_busy_loop.hpp"
+#include "sim/check/raft/no_fatal_fault.hpp"
 #include "sim/check/raft/observer_only_follows.hpp"
 #include "sim/check/raft/one_fetch_in_flight.hpp"
 #include "sim/check/raft/pre_vote_changes_nothing.hpp"
@@ -79,6 +81,8 @@ class Checker {
                                                      const world::Happening& happening);
   [[nodiscard]] const MarkerCounts& markers() const { return markers_.counts(); }
   [[nodiscard]] const CommittedHistory& committed() const { return state_machine_safety_.history(); }
+  [[nodiscard]] KnownBugDetector& known_bugs() { return known_bugs_; }
+  [[nodiscard]] const KnownBugDetector& known_bugs() const { return known_bugs_; }
 
  private:
   /// Those of a node that the marks in its view point to.
@@ -92,8 +96,11 @@ class Checker {
   void look_at_all(const kraft_host::KraftCluster& cluster);
   /// All invariants that look at what the step was about, in order; the first that is broken.
   [[nodiscard]] std::optional<Violation> check(const Step& step);
+  /// Clears the violation and returns true if it is that of a known bug after which the run continues.
+  bool continues_after(std::optional<Violation>& found, const Step& step);
 
   Markers markers_;
+  KnownBugDetector known_bugs_;
   std::vector<NodeView> nodes_;  // in the order of the cluster's hosts
   std::vector<Held> held_;
   Offset applied_{0};  // of the committed history, by somebody
@@ -116,6 +123,7 @@ class Checker {
   MajorityKeepsLeader majority_keeps_leader_;
   LeaderTellsVoters leader_tells_voters_;
   NoBusyLoop no_busy_loop_;
+  NoFatalFault no_fatal_fault_;
   // of what it is
   EpochMonotonic epoch_monotonic_;
   VoteNotForgotten vote_not_forgotten_;

@@ -63,6 +63,7 @@ struct NodeView {
   NodeId id;
   bool voter = false;  // a controller, whether or not it is in the voter set
   bool up = false;
+  cluster::Engine engine = cluster::Engine::kNative;
   std::uint64_t incarnation = 0;
   // of the process; meaningless while it is down
   kraft::raft::Role role{};
@@ -99,6 +100,10 @@ struct NodeView {
   const kraft::raft::VoterSet* configured_voters = nullptr;  // what it would go by without a log
   const kraft::raft::Config* config = nullptr;
   const kraft::metadata::Image* image = nullptr;
+  /// Set for an external engine only. Like `voter_set`, it is the engine's own, while `voter_history` follows the log.
+  kraft::raft::KRaftVersion kraft_version = 0;
+
+  [[nodiscard]] bool is_external() const { return engine != cluster::Engine::kNative; }
 };
 
 /// What an event was about, as flags. An invariant names in `kLooksAt` those without which it has nothing to judge or
@@ -121,7 +126,8 @@ inline constexpr Facets kSnapshots = 1U << 11U;
 inline constexpr Facets kImage = 1U << 12U;
 inline constexpr Facets kActive = 1U << 13U;   // what it does as the active controller
 inline constexpr Facets kWriting = 1U << 14U;  // it began or ended to wait for its disk
-inline constexpr Facets kState = ~(kTimer | kDisconnected | kTalk);
+inline constexpr Facets kIncident = 1U << 15U;  // an external engine reported a busy loop or a fatal fault
+inline constexpr Facets kState = ~(kTimer | kDisconnected | kTalk | kIncident);
 }  // namespace about
 
 struct Step {
@@ -135,6 +141,8 @@ struct Step {
   std::span<const VoteCast> votes;   // cast in this event
   std::size_t index = 0;             // of the node among all
   bool disconnected = false;         // it lost or dropped a connection: a request may have failed
+  bool busy_loop = false;            // its external Raft client polled without waiting
+  const std::string* fatal_fault = nullptr;  // the exception that halted its external process
   const Message* received = nullptr;         // the Raft message that the event brought to the node
   std::span<const Message* const> sent{};    // the Raft messages that left it in this event
   Facets facets = 0;                         // all that applies, by `note_facets`
@@ -192,6 +200,7 @@ inline void note_facets(Step& step) {
   step.facets = differences(*step.before, *step.after);
   if (step.timer || step.other_timer) step.facets |= about::kTimer;
   if (step.disconnected) step.facets |= about::kDisconnected;
+  if (step.busy_loop || step.fatal_fault != nullptr) step.facets |= about::kIncident;
   if (!step.votes.empty()) step.facets |= about::kElections;
   if (step.received != nullptr) step.facets |= facets_of(*step.received);
   for (const Message* message : step.sent) step.facets |= facets_of(*message);

@@ -75,7 +75,7 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     // Whoever was asked to stop before it was healed has ended since: a service manager would start it.
     if (world.process(node) == world::ProcessState::kDown) world.start(node);
   }
-  if (liveness_->look(kraft(plane))) {
+  if (liveness_->look(kraft(plane), judge.known_bugs())) {
     result_.took = world.now() - result_.began;
     return;
   }

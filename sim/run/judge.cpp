@@ -36,6 +36,8 @@ Judge::Judge(const cluster::ClusterSpec& spec) : spec_(&spec), promises_(std::in
 
 const check::CommittedHistory& Judge::committed() const { return promises_->kraft.committed(); }
 
+check::KnownBugDetector& Judge::known_bugs() { return promises_->kraft.known_bugs(); }
+
 void Judge::after_event(const cluster::ControlPlane& plane, const world::Happening& happening) {
   std::optional<check::Violation> broken;
   if (spec_->coordination == cluster::Coordination::kMigration) {
@@ -79,10 +81,18 @@ void Judge::end(Verdict verdict, std::string detail) {
   over_ = true;
 }
 
+std::optional<std::string> Judge::exemption(const std::string& invariant, const cluster::ControlPlane& plane) const {
+  // The signature of a known bug identifies its cause within one process.
+  if (of_one_process(invariant) || promises_->kraft.known_bugs().found_safety_violation()) return std::nullopt;
+  if (invariant == check::NoFatalFault::kCard.name) return check::assertion_exemption(plane, *spec_);
+  const auto broken = check::broken_assumption(plane, *spec_);
+  return broken ? std::optional(broken->message) : std::nullopt;
+}
+
 void Judge::violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane) {
   violated_at_ = plane.world().now();
-  if (const auto excuse = check::broken_assumption(plane, *spec_); excuse && !of_one_process(invariant)) {
-    end(Verdict::kInconclusive, excuse->message + "; then " + invariant + ": " + detail);
+  if (const auto excuse = exemption(invariant, plane)) {
+    end(Verdict::kInconclusive, *excuse + "; then " + invariant + ": " + detail);
     return;
   }
   invariant_ = std::move(invariant);
@@ -95,6 +105,7 @@ void Judge::report(RunResult& result) const {
   result.detail = detail_;
   result.violated_at = violated_at_;
   result.markers = promises_->kraft.markers();
+  result.known_bugs = promises_->kraft.known_bugs().hits();
 }
 
 }  // namespace kraftsim::scenario

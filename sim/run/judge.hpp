@@ -11,6 +11,7 @@
 
 namespace kraftsim::check {
 class CommittedHistory;
+class KnownBugDetector;
 }
 
 namespace kraftsim::scenario {
@@ -38,11 +39,16 @@ class Judge {
   [[nodiscard]] std::string broken() const { return invariant_ ? *invariant_ + ": " + detail_ : std::string(); }
   /// Under KRaft, what was committed so far.
   [[nodiscard]] const check::CommittedHistory& committed() const;
+  [[nodiscard]] check::KnownBugDetector& known_bugs();
   /// Fills in the verdict and what belongs to it; times as the world has them.
   void report(RunResult& result) const;
 
  private:
   [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
+
+  /// Why a violation of this invariant is not evidence of a bug.
+  [[nodiscard]] std::optional<std::string> exemption(const std::string& invariant,
+                                                     const cluster::ControlPlane& plane) const;
 
   struct Promises;  // what sim/check remembers of the run, to judge it by
 

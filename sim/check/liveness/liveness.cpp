@@ -2,6 +2,7 @@
 #include "sim/check/liveness/liveness.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/raft/voter_history.hpp"
 #include "sim/kraft/config_keys.hpp"
@@ -32,7 +33,7 @@ constexpr int kRounds = 20;
 /// killed, what the next one will read. The voters are read from them and not asked of the process, which is judged.
 kraft::raft::Durable goes_on_with(const KraftCluster& cluster, const Host& host) {
   kraft::raft::Durable own = host.disk.contents();
-  if (const kraft::raft::Replica* replica = host.replica();
+  if (const kraft_host::HostedReplica* replica = host.replica();
       replica != nullptr && !cluster.world().is_slowed(host.id)) {
     own.log = replica->log();
     own.snapshots = replica->snapshots();
@@ -54,7 +55,7 @@ const Host* newest_leader(const KraftCluster& cluster, const std::vector<NodeId>
   const Host* leader = nullptr;
   for (const Host& host : cluster.hosts()) {
     if (std::ranges::none_of(core, [&](NodeId node) { return linked(cluster, node, host.id); })) continue;
-    const kraft::raft::Replica* replica = host.replica();
+    const kraft_host::HostedReplica* replica = host.replica();
     if (replica == nullptr || replica->role() != kraft::raft::Role::kLeader) continue;
     if (cluster.world().process(host.id) != world::ProcessState::kUp) continue;
     if (leader == nullptr || replica->epoch() > leader->replica()->epoch()) leader = &host;
@@ -62,22 +63,27 @@ const Host* newest_leader(const KraftCluster& cluster, const std::vector<NodeId>
   return leader;
 }
 
+bool has_bootstrap_server_in(const std::vector<NodeId>& core, const kraft_host::HostedReplica& replica) {
+  const auto& named = replica.config().bootstrap_servers;
+  return std::ranges::any_of(named.empty() ? replica.configured_voters().ids() : named, [&](NodeId id) {
+    return id != replica.self().id && std::ranges::binary_search(core, id);
+  });
+}
+
 /// By its settings and its log it can ask nobody of the core: nothing in KRaft would tell it of them (KIP-853 leaves it
 /// to people to name servers that stay). Who takes itself for a voter asks voters, and servers only while it waits to
 /// stand; who was removed without hearing of it, and is answered by nobody, goes on standing.
-bool knows_nobody_of(const std::vector<NodeId>& core, const kraft::raft::Replica& replica) {
+bool knows_nobody_of(const std::vector<NodeId>& core, const kraft_host::HostedReplica& replica) {
   const auto in_core = [&](NodeId id) { return id != replica.self().id && std::ranges::binary_search(core, id); };
-  const auto& named = replica.config().bootstrap_servers;
-  const std::vector<NodeId> servers = named.empty() ? replica.configured_voters().ids() : named;
   return !(replica.leader_id() && in_core(*replica.leader_id())) &&
-         (replica.is_voter() || std::ranges::none_of(servers, in_core)) &&
+         (replica.is_voter() || !has_bootstrap_server_in(core, replica)) &&
          std::ranges::none_of(replica.voters().ids(), in_core);
 }
 
 /// An observer that has heard of a later epoch than anybody of the core, from somebody who stands outside: it can tell
 /// nobody. Its fetches are answered with UNKNOWN_LEADER_EPOCH, in Kafka too, until an election takes the others there.
 /// A voter would stand itself.
-bool is_ahead_for_itself(const kraft::raft::Replica& replica, kraft::Epoch epoch) {
+bool is_ahead_for_itself(const kraft_host::HostedReplica& replica, kraft::Epoch epoch) {
   return !replica.is_voter() && replica.epoch() > epoch;
 }
 
@@ -144,10 +150,19 @@ std::string Liveness::excuse(const std::vector<Candidate>& now) const {
   return same ? std::string() : why_stuck(core_, now);
 }
 
-bool Liveness::look(const KraftCluster& cluster) {
+Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const {
+  const std::string who = "n" + line(replica.self().id);
+  if (replica.epoch() != epoch_ || replica.leader_id() != leader) {
+    return who + " does not follow n" + line(leader) + " in epoch " + line(epoch_) + ": " + line(replica);
+  }
+  if (replica.high_watermark() < target_) return who + " has not reached " + line(*target_) + ": " + line(replica);
+  return {};
+}
+
+bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
   const Host* leader = newest_leader(cluster, core_);
   if (leader == nullptr) return lacks(kLeaderElected, "the quorum has no leader");
-  const kraft::raft::Replica& led = *leader->replica();
+  const kraft_host::HostedReplica& led = *leader->replica();
   if (led.epoch() != epoch_) target_.reset();
   epoch_ = led.epoch();
   if (led.high_watermark() <= std::optional(committed_)) {
@@ -157,24 +172,27 @@ bool Liveness::look(const KraftCluster& cluster) {
   if (!target_) target_ = led.high_watermark();
   if (!leader->controller()->is_active()) return lacks(kBrokersServed, line(led) + " is not active");
 
+  std::vector<std::pair<KnownBugId, Violation>> exempt;
   for (const Host& host : cluster.hosts()) {
     if (!std::ranges::binary_search(core_, host.id) || !linked(cluster, host.id, leader->id)) continue;
-    const kraft::raft::Replica* replica = host.replica();
-    const std::string who = "n" + line(host.id);
-    if (replica == nullptr) return lacks(kConverges, who + " is down");
-    if (knows_nobody_of(core_, *replica) || is_ahead_for_itself(*replica, epoch_)) continue;
-    if (replica->epoch() != epoch_ || replica->leader_id() != leader->id) {
-      return lacks(kConverges, who + " does not follow n" + line(leader->id) + " in epoch " + line(epoch_) + ": " +
-                                   line(*replica));
-    }
-    if (replica->high_watermark() < target_) {
-      return lacks(kConverges, who + " has not reached " + line(*target_) + ": " + line(*replica));
+    const kraft_host::HostedReplica* replica = host.replica();
+    if (replica == nullptr) return lacks(kConverges, "n" + line(host.id) + " is down");
+    const auto index = static_cast<std::size_t>(&host - cluster.hosts().data());
+    const bool knows_nobody = knows_nobody_of(core_, *replica);
+    const bool could_have_asked =
+        known_bugs.ignores_bootstrap_servers(index) && has_bootstrap_server_in(core_, *replica);
+    if ((knows_nobody && !could_have_asked) || is_ahead_for_itself(*replica, epoch_)) continue;
+    if (Broken lag = lag_of(*replica, leader->id)) {
+      const auto bug = known_bugs.explain_lag(index, {.leader_id = leader->id, .epoch = epoch_}, knows_nobody);
+      if (!bug) return lacks(kConverges, std::move(*lag));
+      exempt.emplace_back(*bug, Violation{kConverges.name, std::move(*lag)});
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {
       return lacks(kBrokersServed, line(*broker) + (broker->is_fenced() ? " fenced" : ""));
     }
   }
+  for (const auto& [bug, violation] : exempt) known_bugs.record(bug, violation, cluster.world().now());
   return true;
 }
 

@@ -25,6 +25,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/committed_history.hpp"
+#include "sim/check/known_bugs/detector.hpp"
 #include "sim/check/liveness/core_choice.hpp"
 #include "sim/check/view.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
@@ -45,8 +46,9 @@ class Liveness {
   Liveness(std::vector<NodeId> core, Offset committed, std::vector<Candidate> then)
       : core_(std::move(core)), committed_(committed), then_(std::move(then)) {}
 
-  /// True if everything that is demanded holds at this moment.
-  [[nodiscard]] bool look(const kraft_host::KraftCluster& cluster);
+  /// True if everything that is demanded holds at this moment. A node that a known bug keeps from converging is
+  /// exempt, and the bug is then recorded.
+  [[nodiscard]] bool look(const kraft_host::KraftCluster& cluster, KnownBugDetector& known_bugs);
   /// What was missing at the last look.
   [[nodiscard]] const Violation& missing() const { return missing_; }
   [[nodiscard]] const std::vector<NodeId>& core() const { return core_; }
@@ -56,6 +58,8 @@ class Liveness {
 
  private:
   [[nodiscard]] bool lacks(const Card& card, std::string detail);
+  /// How the replica falls short of following `leader` up to the target.
+  [[nodiscard]] Broken lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const;
 
   std::vector<NodeId> core_;
   Offset committed_;

@@ -6,7 +6,7 @@ namespace kraftsim::check {
 Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& committed) {
   const bool lost = step.after->voter && (step.after->synced_end < step.before->synced_end ||
                                           !step.before->disk_mark.is_prefix_of(*step.after->disk_log));
-  if (!committed.grew() && !lost) return {};
+  if (!committed.grew() && !lost && !violated_) return {};
   if (const auto* history = step.after->voter_history; committed.grew() && history != nullptr) {
     voters_ = history->latest().voters;
   }
@@ -20,7 +20,8 @@ Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& commi
     const bool kept_its_word = is_another || node.disk_forgot;
     if (kept_its_word || committed.is_held_by(*node.disk_log, node.synced_end)) ++holders;
   }
-  if (holders >= voters / 2 + 1) return {};
+  violated_ = holders < voters / 2 + 1;
+  if (!violated_) return {};
   return "records up to " + line(committed.end()) + " are committed but synced on only " + std::to_string(holders) +
          " of " + std::to_string(voters) + " voters' disks";
 }

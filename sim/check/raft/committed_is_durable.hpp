@@ -18,6 +18,7 @@ class CommittedIsDurable {
 
  private:
   kraft::raft::VoterSet voters_;  // of whoever committed last; empty: all controllers
+  bool violated_ = false;         // at the last count, after which a known bug has let the run continue
 };
 
 }  // namespace kraftsim::check

@@ -39,13 +39,22 @@ class FetchWakesOnCommit {
         return fetch.from == message->to && fetch.id == message->correlation_id;
       });
     }
+    // Kafka completes held requests when it resigns or becomes a follower, but not in transitionToUnattached.
+    if (step.is_about(about::kStanding)) {
+      const bool was_leader = step.before->role == kraft::raft::Role::kLeader;
+      if (now.is_external() && was_leader && now.role == kraft::raft::Role::kUnattached) {
+        for (Fetch& fetch : waiting.fetches) fetch.may_expire = true;
+      } else if (now.role == kraft::raft::Role::kFollower || now.role == kraft::raft::Role::kResigned) {
+        for (Fetch& fetch : waiting.fetches) fetch.may_expire = false;
+      }
+    }
     if (step.is_about(about::kCommits | about::kStanding | about::kTimer)) waiting.to_check = true;
     // What it says to a write of this event, it says once that is durable.
     if (waiting.fetches.empty() || !waiting.to_check || !now.up || now.writing) return {};
     waiting.to_check = false;
     for (const Fetch& fetch : waiting.fetches) {
       std::string why;
-      if (now.role != kraft::raft::Role::kLeader) {
+      if (now.role != kraft::raft::Role::kLeader && !fetch.may_expire) {
         why = "its role is " + line(now.role);
       } else if (fetch.high_watermark < now.high_watermark) {
         why = "the fetcher has not been sent the high watermark " + line(*now.high_watermark);
@@ -66,6 +75,7 @@ class FetchWakesOnCommit {
     kraft::CorrelationId id;
     std::optional<Offset> high_watermark;
     Time until{};
+    bool may_expire = false;  // a former leader may hold it until then
   };
   struct Waiting {
     std::vector<Fetch> fetches;

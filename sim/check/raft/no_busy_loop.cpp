@@ -4,6 +4,7 @@
 namespace kraftsim::check {
 
 Broken NoBusyLoop::check(const Step& step) {
+  if (step.busy_loop) return "n" + line(step.after->id) + " polls without waiting as " + line(step.after->role);
   if (!step.timer && !step.other_timer) return {};
   Run& run = runs_[step.index];
   if (step.now - run.since > kWindow) run = Run{step.now, 0};

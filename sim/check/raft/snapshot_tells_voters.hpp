@@ -6,6 +6,12 @@
 
 namespace kraftsim::check {
 
+[[nodiscard]] inline bool lists(const kraft::records::Snapshot& snapshot,
+                                const kraft::raft::VoterHistory::Entry& quorum) {
+  return snapshot.header.kraft_version == quorum.kraft_version &&
+         (quorum.kraft_version == 0 || snapshot.header.voters == to_record(quorum.voters));
+}
+
 class SnapshotTellsVoters {
  public:
   static constexpr Card kCard{"SnapshotTellsVoters", "A snapshot records the voter set as of its end offset.",
@@ -17,10 +23,7 @@ class SnapshotTellsVoters {
     if (!same_process(step) || now.snapshot == nullptr || step.before->snapshot == now.snapshot) return {};
     const auto& header = now.snapshot->header;
     const auto& quorum = now.voter_history->at(header.end_offset);
-    if (header.kraft_version == quorum.kraft_version &&
-        (quorum.kraft_version == 0 || header.voters == to_record(quorum.voters))) {
-      return {};
-    }
+    if (lists(*now.snapshot, quorum)) return {};
     return "n" + line(now.id) + "'s " + line(*now.snapshot) + " lists " + std::to_string(header.voters.voters.size()) +
            " voters under kraft.version " + std::to_string(header.kraft_version) + ", but its log has " +
            std::to_string(quorum.voters.size()) + " under " + std::to_string(quorum.kraft_version);

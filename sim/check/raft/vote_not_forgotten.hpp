@@ -12,20 +12,30 @@ class VoteNotForgotten {
   static constexpr Card kCard{"VoteNotForgotten",
                               "A vote or leader ID that has been persisted is retained for the rest of the epoch.",
                               "Raft §5.2; KIP-595; KAFKA-10661", kDelta};
-  static constexpr Facets kLooksAt = about::kQuorumState;
+  static constexpr Facets kLooksAt = about::kProcess | about::kQuorumState;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard]] Broken check(const Step& step) {
+    // Noted while the process runs, because its last write may reach the disk in the crash that ends it.
+    if (step.after->is_external() && step.after->up) {
+      predates_pre_vote_[step.index] = !step.after->config->election.pre_vote;
+    }
     const auto& before = step.before->disk_state;
     const auto& after = step.after->disk_state;
     if (!step.after->voter || step.after->disk_forgot || step.after->directory != step.before->directory) return {};
     if (before.leader_epoch != after.leader_epoch || before == after) return {};
     const NodeId self = step.after->id;
     const bool own_vote_told_by_leading = before.voted_key && before.voted_key->id == self && after.leader_id == self;
-    const bool vote_kept = !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading;
+    // Before KIP-996, Kafka's FollowerState.election replaces the vote by the leader, which rules out another vote.
+    const bool replaced_by_leader = !after.voted_key && after.leader_id && predates_pre_vote_[step.index];
+    const bool vote_kept =
+        !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading || replaced_by_leader;
     const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id;
     if (vote_kept && leader_kept) return {};
     return "n" + line(self) + "'s state on disk regressed from " + line(before) + " to " + line(after);
   }
+
+ private:
+  PerNode<bool> predates_pre_vote_;
 };
 
 }  // namespace kraftsim::check

@@ -11,6 +11,14 @@
 
 namespace kraftsim::check {
 
+/// True if an external engine has this voter set and kraft.version. Static voters consist of their IDs alone.
+[[nodiscard]] inline bool acts_on(const NodeView& node, const kraft::raft::VoterHistory::Entry& quorum) {
+  if (node.kraft_version != quorum.kraft_version) return false;
+  if (quorum.kraft_version > 0) return *node.voter_set == quorum.voters;
+  constexpr auto kId = &kraft::raft::ReplicaKey::id;
+  return std::ranges::equal(node.voter_set->voters(), quorum.voters.voters(), {}, kId, kId);
+}
+
 class VotersMatchLog {
  public:
   static constexpr Card kCard{
@@ -20,9 +28,14 @@ class VotersMatchLog {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || now.voter_history == nullptr || now.configured_voters == nullptr) return {};
+    const auto& latest = now.voter_history->latest();
+    if (now.is_external() && !acts_on(now, latest)) {
+      return "n" + line(now.id) + " has the voters " + line(*now.voter_set) + " under kraft.version " +
+             std::to_string(now.kraft_version) + ", but its log records " + line(latest.voters) + " under " +
+             std::to_string(latest.kraft_version) + " as of " + line(latest.offset);
+    }
     if (!may_have_changed(step)) return {};
     const kraft::raft::VoterHistory told(*now.configured_voters, now.snapshot, *now.log);
-    const auto& latest = now.voter_history->latest();
     if (told.latest().kraft_version == latest.kraft_version && told.latest().voters == latest.voters) return {};
     return "n" + line(now.id) + " has " + std::to_string(latest.voters.size()) + " voters as of " +
            line(latest.offset) + ", but its log records " + std::to_string(told.latest().voters.size()) + " as of " +

@@ -4,9 +4,13 @@
 // proves nothing, and is equal to no other.
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "sim/check/view.hpp"
@@ -40,8 +44,11 @@ class WaitsAreDrawn {
     }
     waits.equal = waits.last == wait ? waits.equal + 1 : 1;
     waits.last = wait;
-    if (waits.equal < 3) return {};
-    return "n" + line(now.id) + " ended the third consecutive " + line(before.role) + " wait that lasted exactly " +
+    if (waits.equal < 3 || (now.is_external() && could_be_chance(waits.equal, before.role, *range, *now.config))) {
+      return {};
+    }
+    const std::string nth = waits.equal == 3 ? "the third" : "another";
+    return "n" + line(now.id) + " ended " + nth + " consecutive " + line(before.role) + " wait that lasted exactly " +
            kraft::line(wait);
   }
 
@@ -57,6 +64,21 @@ class WaitsAreDrawn {
     if (role == Role::kProspective || role == Role::kResigned) return policy.election_timeout;
     if (role == Role::kCandidate) return policy.candidate_timeout;
     return {};
+  }
+  /// Kafka draws whole milliseconds (QuorumState.randomElectionTimeoutMs), and only 50 different ones for a candidate
+  /// that backs off (RaftUtil.binaryExponentialElectionBackoffMs). Equal waits are accepted until they are as unlikely
+  /// as three that are drawn in nanoseconds from a range of one millisecond.
+  static bool could_be_chance(int equal, Role role, kraft::raft::TimeoutRange range, const kraft::raft::Config& config) {
+    constexpr std::int64_t kBackoffChoices = 50;
+    constexpr std::int64_t kOdds = 1'000'000'000'000;
+    std::int64_t choices = (range.high - range.low) / std::chrono::milliseconds(1);
+    if (role == Role::kCandidate && config.election.loser_backoff_max > kraft::Duration{}) {
+      choices = std::min(choices, kBackoffChoices);
+    }
+    if (choices < 2) return true;
+    std::int64_t remaining = kOdds - 1;
+    for (int repeat = 1; repeat < equal && remaining > 0; ++repeat) remaining /= choices;
+    return remaining > 0;
   }
   PerNode<std::optional<Time>> since_;
   std::array<Waits, 6> waits_;  // by role

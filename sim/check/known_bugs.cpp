@@ -1,0 +1,110 @@
+// The entries of the table, and the comparison of releases.
+#include "sim/check/known_bugs.hpp"
+
+#include <algorithm>
+
+#include "sim/external/releases.hpp"
+
+namespace kraftsim::check {
+
+std::span<const KnownBug> known_bugs() {
+  // tidy: allow(static) because it is a constant table.
+  static const std::vector<KnownBug> kBugs{
+      {.id = KnownBugId::kStaleVoterSet,
+       .name = "stale_voter_set",
+       .summary = "After a log truncation, a replica misses voter set changes below its former log end offset.",
+       .invariant = "VotersMatchLog",
+       .releases = {{.first = "3.9.0"}},
+       .affects_safety = true,
+       .evidence = BugEvidence::kOrdinaryProcesses,
+       .scenario = "kafka_bug_stale_voter_set"},
+      {.id = KnownBugId::kStaleVoterSetAfterSnapshot,
+       .name = "stale_voter_set_after_snapshot",
+       .summary = "A replica ignores the voter set of a fetched snapshot that does not end beyond its former log.",
+       .invariant = "VotersMatchLog",
+       .releases = {{.first = "3.9.0"}},
+       .affects_safety = true,
+       .evidence = BugEvidence::kSimulationOnly,
+       .scenario = "kafka_bug_stale_voter_set_after_snapshot"},
+      {.id = KnownBugId::kCommitBeforeFsync,
+       .name = "commit_before_fsync",
+       .summary = "A single voter commits records before its fsync, so a power failure in between loses them.",
+       .invariant = "CommittedIsDurable",
+       .releases = {{.first = "3.9.0"}},
+       .affects_safety = true,
+       .evidence = BugEvidence::kSimulationOnly,
+       .scenario = "kafka_bug_commit_before_fsync"},
+      {.id = KnownBugId::kObserverBusyLoop,
+       .name = "observer_busy_loop",
+       .summary = "An observer that starts or votes without a leader polls without waiting after one election timeout.",
+       .invariant = "NoBusyLoop",
+       .releases = {{.first = "3.9.0"}},
+       .evidence = BugEvidence::kSimulationOnly,
+       .scenario = "kafka_bug_observer_busy_loop"},
+      {.id = KnownBugId::kFetchTimeoutBusyLoop,
+       .name = "fetch_timeout_busy_loop",
+       .summary = "An observer whose leader has not responded for the fetch timeout polls without waiting.",
+       .invariant = "NoBusyLoop",
+       .releases = {{.first = "4.2.0"}},
+       .evidence = BugEvidence::kSimulationOnly,
+       .scenario = "kafka_bug_fetch_timeout_busy_loop"},
+      {.id = KnownBugId::kVoterIgnoresBootstrapServers,
+       .name = "KAFKA-17030",
+       .summary = "A voter never asks its bootstrap servers, so it finds no leader once the voters it knows are gone.",
+       .invariant = "Converges",
+       .releases = {{.first = "3.9.0", .last = "3.9.0"}},
+       .evidence = BugEvidence::kUpstreamTicket,
+       .scenario = "kafka_bug_17030"},
+      {.id = KnownBugId::kObserverIgnoresLeader,
+       .name = "KAFKA-19354",
+       .summary = "After a fetch timeout, an observer never returns to a leader that is not a bootstrap server.",
+       .invariant = "Converges",
+       .releases = {{.first = "3.9.0", .last = "4.1.2"}},
+       .evidence = BugEvidence::kUpstreamTicket,
+       .scenario = "kafka_bug_19354"},
+      {.id = KnownBugId::kUpdateVoterBusyLoop,
+       .name = "KAFKA-19605",
+       .summary = "A follower polls without waiting while its UpdateRaftVoter request waits behind a Fetch request.",
+       .invariant = "NoBusyLoop",
+       .releases = {{.first = "4.1.0", .last = "4.1.2"}},
+       .evidence = BugEvidence::kUpstreamTicket,
+       .scenario = "kafka_bug_19605"},
+  };
+  return kBugs;
+}
+
+const KnownBug& known_bug(KnownBugId id) { return known_bugs()[static_cast<std::size_t>(id)]; }
+
+bool affects(const KnownBug& bug, std::string_view release) {
+  // An unknown release is not found, and therefore comes after all others.
+  const auto position = [](std::string_view name) { return std::ranges::find(external::kReleases, name); };
+  return std::ranges::any_of(bug.releases, [&](const ReleaseRange& range) {
+    return position(range.first) <= position(release) &&
+           (range.last.empty() || position(release) <= position(range.last));
+  });
+}
+
+std::string affected_releases(const KnownBug& bug) {
+  std::string text;
+  for (const ReleaseRange& range : bug.releases) {
+    if (!text.empty()) text += ", ";
+    text += range.first;
+    if (range.last.empty()) {
+      text += " and later";
+    } else if (range.last != range.first) {
+      text += " to " + std::string(range.last);
+    }
+  }
+  return text;
+}
+
+std::string line(BugEvidence evidence) {
+  switch (evidence) {
+    case BugEvidence::kOrdinaryProcesses: return "ordinary Kafka processes";
+    case BugEvidence::kUpstreamTicket: return "upstream ticket";
+    case BugEvidence::kSimulationOnly: return "simulation only";
+  }
+  return {};
+}
+
+}  // namespace kraftsim::check

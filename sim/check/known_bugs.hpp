@@ -1,0 +1,59 @@
+// The table of known bugs in Apache Kafka's Raft client and controller, by release.
+// known_bugs/detector.hpp has their signatures, and docs/kafka_bugs.md their triggers and workarounds.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace kraftsim::check {
+
+enum class KnownBugId : std::uint8_t {
+  kStaleVoterSet,
+  kStaleVoterSetAfterSnapshot,
+  kCommitBeforeFsync,
+  kObserverBusyLoop,
+  kFetchTimeoutBusyLoop,
+  kVoterIgnoresBootstrapServers,
+  kObserverIgnoresLeader,
+  kUpdateVoterBusyLoop,
+};
+
+enum class BugEvidence : std::uint8_t {
+  kOrdinaryProcesses,  // reproduced on Kafka processes outside the simulator
+  kUpstreamTicket,     // Kafka's developers have acknowledged and fixed it
+  kSimulationOnly,
+};
+
+/// The releases from `first` to `last`. An empty `last` means that no release has a fix.
+struct ReleaseRange {
+  std::string_view first{};
+  std::string_view last{};
+};
+
+struct KnownBug {
+  KnownBugId id{};
+  std::string_view name{};       // "stale_voter_set", or a ticket such as "KAFKA-19605"
+  std::string_view summary{};    // one sentence
+  std::string_view invariant{};  // the one that detects it first
+  std::vector<ReleaseRange> releases{};
+  /// It can lose or contradict committed metadata. KnownBugHit::affects_safety says whether it did so in a run.
+  bool affects_safety = false;
+  BugEvidence evidence = BugEvidence::kSimulationOnly;
+  std::string_view scenario{};  // the built-in scenario that reproduces it
+};
+
+/// In the order of `KnownBugId`.
+[[nodiscard]] std::span<const KnownBug> known_bugs();
+[[nodiscard]] const KnownBug& known_bug(KnownBugId id);
+
+/// `release` is as the engine reports it. A snapshot build or an unknown release has only the bugs without a fix.
+[[nodiscard]] bool affects(const KnownBug& bug, std::string_view release);
+/// "3.9.0", "4.1.0 to 4.1.2" or "3.9.0 and later".
+[[nodiscard]] std::string affected_releases(const KnownBug& bug);
+/// "ordinary Kafka processes", "upstream ticket" or "simulation only".
+[[nodiscard]] std::string line(BugEvidence evidence);
+
+}  // namespace kraftsim::check

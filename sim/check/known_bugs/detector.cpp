@@ -1,0 +1,145 @@
+// The signatures. Each names the method of Kafka's Raft client whose behaviour it describes.
+#include "sim/check/known_bugs/detector.hpp"
+
+#include <algorithm>
+
+#include "sim/check/raft/committed_is_durable.hpp"
+#include "sim/check/raft/no_busy_loop.hpp"
+#include "sim/check/raft/snapshot_tells_voters.hpp"
+#include "sim/check/raft/voters_match_log.hpp"
+
+namespace kraftsim::check {
+
+using kraft::raft::Role;
+
+void KnownBugDetector::observe(const Step& step) {
+  const NodeView& node = *step.after;
+  if (!node.up) return;
+  if (processes_.size() <= step.index) processes_.resize(step.index + 1);
+  Process& own = processes_[step.index] ? *processes_[step.index] : processes_[step.index].emplace(Process{});
+  own.scan.observe(step);
+  own.search.observe(step);
+  own.role = node.role;
+  own.leader = {.leader_id = node.leader_id, .epoch = node.epoch};
+  own.is_voter = node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory});
+  own.is_only_voter = own.is_voter && node.voter_set->size() == 1;
+  const std::vector<NodeId>& servers = node.config->bootstrap_servers;
+  own.leader_is_bootstrap_server =
+      node.leader_id && (servers.empty() ? node.configured_voters->contains(*node.leader_id)
+                                         : std::ranges::count(servers, *node.leader_id) > 0);
+}
+
+const KnownBugDetector::Process* KnownBugDetector::process(std::size_t node) const {
+  return node < processes_.size() && processes_[node] ? &*processes_[node] : nullptr;
+}
+
+bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const CommittedHistory& committed) {
+  const std::optional<Match> found = match(violation, step, committed);
+  if (!found || !affects(known_bug(found->bug), release_)) return false;
+  if (!found->violates_safety) {
+    if (found->is_new) record(found->bug, violation, step.now);
+    return true;
+  }
+  KnownBugHit& hit = hit_of(found->bug, violation, step.now);
+  hit.affects_safety = true;
+  if (found->is_new) ++hit.count;
+  const bool confirmed = known_bug(found->bug).evidence != BugEvidence::kSimulationOnly;
+  violation.detail +=
+      confirmed ? " (known Kafka bug " + hit.name + ")" : " (known finding " + hit.name + ", seen in simulation only)";
+  return false;
+}
+
+std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& violation, const Step& step,
+                                                               const CommittedHistory& committed) const {
+  if (violation.invariant == CommittedIsDurable::kCard.name) return match_unsynced_commit(step, committed);
+  const Process* own = process(step.index);
+  if (own == nullptr || !step.after->up) return std::nullopt;
+  std::optional<KnownBugId> bug;
+  if (violation.invariant == VotersMatchLog::kCard.name) {
+    bug = own->scan.explain_voters(*step.after);
+  } else if (violation.invariant == SnapshotTellsVoters::kCard.name) {
+    bug = own->scan.explain_snapshot(*step.after);
+  } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop) {
+    bug = match_busy_loop(*step.after, *own);
+  }
+  if (!bug) return std::nullopt;
+  return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety};
+}
+
+/// flushLeaderLog advances the high watermark and then flushes. The records are lost if the process ends in between.
+std::optional<KnownBugDetector::Match> KnownBugDetector::match_unsynced_commit(
+    const Step& step, const CommittedHistory& committed) const {
+  for (std::size_t i = 0; i < step.nodes.size(); ++i) {
+    const Process* own = process(i);
+    if (own == nullptr || !own->is_only_voter) continue;
+    const bool ended = i == step.index && !step.after->up;
+    const NodeView& node = ended ? *step.before : step.nodes[i];
+    if (node.up && node.role == Role::kLeader && node.writing && node.high_watermark == committed.end() &&
+        node.synced_end < committed.end()) {
+      return Match{.bug = KnownBugId::kCommitBeforeFsync, .violates_safety = ended, .is_new = committed.grew()};
+    }
+  }
+  return std::nullopt;
+}
+
+/// In each case, a poll method takes the minimum with a timer that has expired and that nothing resets.
+std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const NodeView& node, const Process& process) {
+  const kraft::raft::Config& config = *node.config;
+  // pollUnattachedCommon. Only QuorumState.initialize and a vote give an observer a finite election timer.
+  if (!process.is_voter && node.role == Role::kUnattached) {
+    const bool has_timer = process.search.in_initial_state() || node.disk_state.voted_key;
+    if (has_timer && process.search.has_waited(config.election_timeout)) return KnownBugId::kObserverBusyLoop;
+  }
+  if (node.role != Role::kFollower) return std::nullopt;
+  // maybeSendFetchToBestNode, which an observer calls even after its fetch timer has expired.
+  if (!process.is_voter) {
+    return process.search.fetch_timer_expired() ? std::optional(KnownBugId::kFetchTimeoutBusyLoop) : std::nullopt;
+  }
+  // pollFollowerAsVoter resets the update timer, which lasts one fetch timeout, only once the request is sent.
+  const bool sends_update =
+      node.kraft_version == 0 || node.voter_set->find(node.id)->supported != config.supported_kraft_versions;
+  if (sends_update && process.search.has_waited(config.fetch_timeout)) return KnownBugId::kUpdateVoterBusyLoop;
+  return std::nullopt;
+}
+
+bool KnownBugDetector::ignores_bootstrap_servers(std::size_t node) const {
+  const Process* own = process(node);
+  return own != nullptr && own->is_voter && own->role != Role::kUnattached && own->role != Role::kFollower &&
+         own->search.ignores_bootstrap_servers();
+}
+
+std::optional<KnownBugId> KnownBugDetector::explain_lag(std::size_t node, kraft::raft::LeaderAndEpoch leader,
+                                                        bool knows_no_voter) const {
+  const Process* own = process(node);
+  if (own == nullptr) return std::nullopt;
+  std::optional<KnownBugId> bug;
+  // Neither pollUnattachedAsVoter nor pollFollowerAsVoter sends to a bootstrap server.
+  if (knows_no_voter && ignores_bootstrap_servers(node)) bug = KnownBugId::kVoterIgnoresBootstrapServers;
+  // pollFollowerAsObserver sends only to bootstrap servers once the fetch timer has expired.
+  if (!own->is_voter && own->role == Role::kFollower && own->leader == leader && !own->leader_is_bootstrap_server &&
+      own->search.ignores_leader()) {
+    bug = KnownBugId::kObserverIgnoresLeader;
+  }
+  return bug && affects(known_bug(*bug), release_) ? bug : std::nullopt;
+}
+
+KnownBugHit& KnownBugDetector::hit_of(KnownBugId bug, const Violation& violation, Time now) {
+  const KnownBug& entry = known_bug(bug);
+  const auto found = std::ranges::find(hits_, entry.name, &KnownBugHit::name);
+  if (found != hits_.end()) return *found;
+  return hits_.emplace_back(KnownBugHit{.name = std::string(entry.name),
+                                        .summary = std::string(entry.summary),
+                                        .invariant = violation.invariant,
+                                        .detail = violation.detail,
+                                        .first_at = now});
+}
+
+void KnownBugDetector::record(KnownBugId bug, const Violation& violation, Time now) {
+  ++hit_of(bug, violation, now).count;
+}
+
+bool KnownBugDetector::found_safety_violation() const {
+  return std::ranges::any_of(hits_, &KnownBugHit::affects_safety);
+}
+
+}  // namespace kraftsim::check

@@ -1,0 +1,73 @@
+// Matches violations against the signatures of the known Kafka bugs, and records the hits of a run.
+//
+// A signature describes the state in which Kafka's code goes wrong, and applies only to a node on an external engine
+// of an affected release. Any other violation is left as it is.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/check/committed_history.hpp"
+#include "sim/check/known_bug_hit.hpp"
+#include "sim/check/known_bugs.hpp"
+#include "sim/check/known_bugs/leader_search.hpp"
+#include "sim/check/known_bugs/voter_scan.hpp"
+#include "sim/check/view.hpp"
+
+namespace kraftsim::check {
+
+class KnownBugDetector {
+ public:
+  /// `release` is as the engine reports it, and empty if every node is native.
+  explicit KnownBugDetector(std::string release = {}) : release_(std::move(release)) {}
+
+  /// To be called for every step of a node on an external engine, before the invariants are checked.
+  void observe(const Step& step);
+  /// True if a known bug caused the violation and the run can continue. If a known bug caused it and safety is
+  /// affected, adds the name of the bug to the violation.
+  [[nodiscard]] bool tolerates(Violation& violation, const Step& step, const CommittedHistory& committed);
+
+  /// True if the node has stopped searching for a leader without asking its bootstrap servers.
+  [[nodiscard]] bool ignores_bootstrap_servers(std::size_t node) const;
+  /// The bug that keeps this node from catching up with `leader`. `knows_no_voter`: no voter of its log is reachable.
+  [[nodiscard]] std::optional<KnownBugId> explain_lag(std::size_t node, kraft::raft::LeaderAndEpoch leader,
+                                                      bool knows_no_voter) const;
+
+  /// Counts an occurrence after which the run continues.
+  void record(KnownBugId bug, const Violation& violation, Time now);
+  [[nodiscard]] const std::vector<KnownBugHit>& hits() const { return hits_; }
+  [[nodiscard]] bool found_safety_violation() const;
+
+ private:
+  /// Of a node's running process, or of its last one.
+  struct Process {
+    VoterScan scan{};
+    LeaderSearch search{};
+    kraft::raft::Role role{};
+    kraft::raft::LeaderAndEpoch leader{};
+    bool is_voter = false;
+    bool is_only_voter = false;
+    bool leader_is_bootstrap_server = false;
+  };
+  struct Match {
+    KnownBugId bug{};
+    bool violates_safety = false;
+    bool is_new = true;  // false if an invariant has found the same occurrence again
+  };
+
+  [[nodiscard]] const Process* process(std::size_t node) const;
+  [[nodiscard]] std::optional<Match> match(const Violation& violation, const Step& step,
+                                           const CommittedHistory& committed) const;
+  [[nodiscard]] std::optional<Match> match_unsynced_commit(const Step& step, const CommittedHistory& committed) const;
+  [[nodiscard]] static std::optional<KnownBugId> match_busy_loop(const NodeView& node, const Process& process);
+  KnownBugHit& hit_of(KnownBugId bug, const Violation& violation, Time now);
+
+  std::string release_;
+  std::vector<std::optional<Process>> processes_;  // by the index of the node; empty for a native node
+  std::vector<KnownBugHit> hits_;
+};
+
+}  // namespace kraftsim::check

@@ -1,0 +1,42 @@
+// Records where a replica has sent its Fetch requests since a leader last answered one.
+// The signatures of the liveness bugs, and those that depend on the fetch timer, are stated in these terms.
+#pragma once
+
+#include "sim/check/view.hpp"
+
+namespace kraftsim::check {
+
+class LeaderSearch {
+ public:
+  /// Follows a step of a running process.
+  void observe(const Step& step);
+
+  /// The node has been a follower for a fetch timeout without a response from its leader.
+  [[nodiscard]] bool fetch_timer_expired() const { return fetch_timer_expired_; }
+  /// The node has had its present role and epoch for this long.
+  [[nodiscard]] bool has_waited(kraft::Duration timeout) const { return has_elapsed(role_since_, timeout); }
+  /// The node still has the role and epoch with which its process started.
+  [[nodiscard]] bool in_initial_state() const { return in_initial_state_; }
+  /// It had the opportunity to ask a bootstrap server for the leader, and has asked none.
+  [[nodiscard]] bool ignores_bootstrap_servers() const { return had_opportunity_ && !asked_bootstrap_server_; }
+  /// Since its fetch timer expired, it has repeatedly asked bootstrap servers and not its leader.
+  [[nodiscard]] bool ignores_leader() const { return fetches_past_leader_ >= kRepeatedly; }
+
+ private:
+  static constexpr int kRepeatedly = 3;
+
+  [[nodiscard]] bool has_elapsed(Time since, kraft::Duration timeout) const;
+  void note_fetch(const Message& fetch, const NodeView& node);
+
+  Time clock_{};  // the latest reading of the node's clock, because Kafka's timers do not run backwards
+  Time role_since_{};
+  Time fetch_timer_since_{};
+  bool fetch_timer_expired_ = false;
+  bool in_initial_state_ = true;
+  bool had_opportunity_ = false;
+  bool asked_bootstrap_server_ = false;
+  bool awaits_leader_ = false;  // its last Fetch went to its leader and has had no response
+  int fetches_past_leader_ = 0;
+};
+
+}  // namespace kraftsim::check
