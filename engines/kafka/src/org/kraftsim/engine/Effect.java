@@ -1,0 +1,29 @@
+// The kinds of effect in a response, with their codes in the engine protocol.
+package org.kraftsim.engine;
+
+public enum Effect {
+  HELLO(1),
+  SEND_REQUEST(2),
+  SEND_RESPONSE(3),
+  APPEND_BATCH(4),
+  TRUNCATE_LOG(5),
+  WRITE_SNAPSHOT(6),
+  TRIM_LOG(7),
+  RESET_LOG(8),
+  WRITE_QUORUM_STATE(9),
+  SYNC(10),
+  ROLE(11),
+  VOTERS(12),
+  RAFT_STATE(13),
+  APPEND_REFUSED(14),
+  LOG(15),
+  FAULT(16),
+  CONTROLLER_APPEND(17),
+  CONTROLLER_STATE(18);
+
+  final int code;
+
+  Effect(int code) {
+    this.code = code;
+  }
+}

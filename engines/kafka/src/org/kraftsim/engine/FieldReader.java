@@ -1,0 +1,83 @@
+// Decodes the fields of one request of the simulator.
+package org.kraftsim.engine;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+
+final class FieldReader {
+  private final ByteBuffer in;
+
+  FieldReader(ByteBuffer in) {
+    this.in = in;
+  }
+
+  boolean bool() {
+    return i8() != 0;
+  }
+
+  byte i8() {
+    return require(Byte.BYTES).get();
+  }
+
+  short i16() {
+    return require(Short.BYTES).getShort();
+  }
+
+  int i32() {
+    return require(Integer.BYTES).getInt();
+  }
+
+  long i64() {
+    return require(Long.BYTES).getLong();
+  }
+
+  Uuid uuid() {
+    return new Uuid(i64(), i64());
+  }
+
+  OffsetAndEpoch position() {
+    return new OffsetAndEpoch(i64(), i32());
+  }
+
+  /** Reads a length or the size of a list. Every element takes at least one byte. */
+  int count() {
+    int count = i32();
+    require(count);
+    return count;
+  }
+
+  /** Returns a view of the request, not a copy. */
+  ByteBuffer bytes() {
+    int length = count();
+    ByteBuffer bytes = in.slice(in.position(), length);
+    in.position(in.position() + length);
+    return bytes;
+  }
+
+  String string() {
+    return StandardCharsets.UTF_8.decode(bytes()).toString();
+  }
+
+  <T> List<T> list(Supplier<T> element) {
+    int count = count();
+    List<T> elements = new ArrayList<>(count);
+    while (elements.size() < count) elements.add(element.get());
+    return elements;
+  }
+
+  void expectEnd() {
+    if (in.hasRemaining()) throw new HostException("a request has " + in.remaining() + " bytes after its last field");
+  }
+
+  private ByteBuffer require(int bytes) {
+    if (bytes < 0 || bytes > in.remaining()) {
+      throw new HostException("expected " + bytes + " more bytes in a request, found " + in.remaining());
+    }
+    return in;
+  }
+}

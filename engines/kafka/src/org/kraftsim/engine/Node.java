@@ -1,0 +1,206 @@
+// One incarnation of a node: Kafka's Raft client, the parts that surround it, and optionally Kafka's controller.
+package org.kraftsim.engine;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.QuorumConfig;
+import org.apache.kafka.raft.QuorumState;
+import org.apache.kafka.raft.RaftAccess;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.server.common.serialization.RecordSerde;
+import org.apache.kafka.snapshot.SnapshotWriter;
+import org.kraftsim.engine.controller.KafkaController;
+
+/** {@code T} is the type of a record in the Raft client. */
+class Node<T> {
+  private final NodeConfig config;
+  private final RecordSerde<T> serde;
+  private final Effects effects;
+  private final NodeClock clock = new NodeClock();
+  private final Expirations expirations = new Expirations(clock);
+  private final Random raftRandom;
+  private final Random entropy;
+  private final StateReporter reporter;
+  private final Disk disk;
+  private final PollLoop loop;
+  private final OutboundRequests outbound;
+  private KafkaRaftClient<T> client;
+  private KRaftVersionUpgrades upgrades;
+  private RaftApis apis;
+
+  private Node(NodeConfig config, RecordSerde<T> serde, long now, Effects effects) {
+    this.config = config;
+    this.serde = serde;
+    this.effects = effects;
+    clock.set(now);
+    SplittableRandom seeds = new SplittableRandom(config.seed());
+    raftRandom = new Random(seeds.nextLong());
+    entropy = new Random(seeds.nextLong());
+    reporter = new StateReporter(effects);
+    disk = new Disk(effects, reporter);
+    loop = new PollLoop(clock, expirations, reporter, disk);
+    outbound = new OutboundRequests(config.id(), effects, reporter);
+  }
+
+  static Node<?> create(NodeConfig config, long now, Effects effects) {
+    if (config.runsController()) return new WithController(config, now, effects);
+    return new Node<>(config, new OpaqueSerde(), now, effects);
+  }
+
+  /** Creates the Raft client from the fields of Start that describe the disk. */
+  final void start(FieldReader in) {
+    Determinism.useEntropy(entropy);
+    QuorumStateFile quorumState = new QuorumStateFile(disk, in);
+    MemoryLog log = new MemoryLog(config, clock, disk, in);
+    client = RaftAccess.newClient(config, serde, Messaging.channel(outbound), Messaging.queue(loop), log,
+        new GrowingBufferPool(), clock, expirations, config.bootstrapServers().stream().map(Addresses::of).toList(),
+        Addresses.listenersOf(config.id()), SupportedVersions.kraftVersions(), raftRandom, quorumConfig());
+    reporter.observe(client);
+    upgrades = new KRaftVersionUpgrades(client, effects, reporter);
+    apis = new RaftApis(client, clock, effects, reporter, upgrades);
+    ClientInitializer.initialize(client, staticVoters(), quorumState, new Metrics(clock));
+    onInitialized(config, clock, effects, client);
+    loop.reportState(client, effects);
+  }
+
+  final void handle(Operation operation, long now, FieldReader in) {
+    clock.set(now);
+    Determinism.useEntropy(entropy);
+    switch (operation) {
+      case CONTROLLER_REQUEST -> controller().request(in.i64(), in.i64(), in.bytes());
+      case CONTROLLER_POLL -> controller().poll(in.i64(), in.i32(), in.i64());
+      default -> handleRaftOperation(operation, in);
+    }
+  }
+
+  void close() {}
+
+  void onInitialized(NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<T> client) {}
+
+  NodeController controller() {
+    throw new HostException("node " + config.id() + " does not run a controller");
+  }
+
+  List<List<T>> snapshotBatches(long endOffset, List<List<T>> proposed) {
+    return proposed;
+  }
+
+  private void handleRaftOperation(Operation operation, FieldReader in) {
+    boolean poll = true;
+    switch (operation) {
+      case POLL -> {
+      }
+      case REQUEST -> apis.handle(InboundRequest.parse(in.i64(), in.bytes()));
+      case RESPONSE -> outbound.onResponse(in.i32(), in.bytes());
+      case REQUEST_FAILED -> outbound.onFailure(in.i32());
+      case APPEND -> {
+        int epoch = in.i32();
+        poll = in.bool();
+        append(epoch, readRecords(in));
+      }
+      case RESIGN -> client.resign(in.i32());
+      case SHUTDOWN -> client.shutdown(in.i32());
+      case CREATE_SNAPSHOT -> createSnapshot(in.position(), in.i64(), in.list(() -> readRecords(in)));
+      default -> throw new HostException(operation + " is not a Raft operation");
+    }
+    if (poll) {
+      loop.run(client);
+      upgrades.completePending();
+    }
+    loop.reportState(client, effects);
+  }
+
+  private void append(int epoch, List<T> records) {
+    if (records.isEmpty()) return;
+    QuorumState quorum = RaftAccess.quorum(client);
+    if (!quorum.isLeader() || quorum.epoch() != epoch) {
+      effects.begin(Effect.APPEND_REFUSED).end();
+      return;
+    }
+    try {
+      client.prepareAppend(epoch, records);
+    } catch (RuntimeException e) {
+      // Kafka's controller survives this, so a Fault would report a crash that Kafka does not have.
+      throw new HostException("the Raft client rejected " + records.size() + " records: " + e, e);
+    }
+    client.schedulePreparedAppend();
+  }
+
+  private void createSnapshot(OffsetAndEpoch id, long lastTimestampMs, List<List<T>> proposed) {
+    client.createSnapshot(id, lastTimestampMs).ifPresent(created -> {
+      try (SnapshotWriter<T> writer = created) {
+        for (List<T> batch : snapshotBatches(id.offset(), proposed)) {
+          if (!batch.isEmpty()) writer.append(batch);
+        }
+        writer.freeze();
+      }
+    });
+  }
+
+  private List<T> readRecords(FieldReader in) {
+    return in.list(() -> {
+      ByteBuffer bytes = in.bytes();
+      try {
+        return serde.read(new ByteBufferAccessor(bytes), bytes.remaining());
+      } catch (RuntimeException e) {
+        throw new HostException("cannot parse a metadata record from the simulator", e);
+      }
+    });
+  }
+
+  private Map<Integer, InetSocketAddress> staticVoters() {
+    Map<Integer, InetSocketAddress> voters = new TreeMap<>();
+    for (int voter : config.staticVoters()) voters.put(voter, Addresses.of(voter));
+    return voters;
+  }
+
+  /** Keys that this release does not define are ignored. */
+  private QuorumConfig quorumConfig() {
+    try {
+      return new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, config.settings(), false));
+    } catch (ConfigException e) {
+      throw new HostException("Kafka rejects the settings of node " + config.id() + ": " + e.getMessage());
+    }
+  }
+
+  private static final class WithController extends Node<ApiMessageAndVersion> {
+    private NodeController controller;
+
+    WithController(NodeConfig config, long now, Effects effects) {
+      super(config, MetadataRecordSerde.INSTANCE, now, effects);
+    }
+
+    @Override
+    void onInitialized(
+        NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<ApiMessageAndVersion> client) {
+      controller = new KafkaController(new NodeContext(config, clock, effects, client));
+    }
+
+    @Override
+    NodeController controller() {
+      return controller;
+    }
+
+    @Override
+    List<List<ApiMessageAndVersion>> snapshotBatches(long endOffset, List<List<ApiMessageAndVersion>> proposed) {
+      return controller.snapshotBatches(endOffset, proposed);
+    }
+
+    @Override
+    void close() {
+      if (controller != null) controller.close();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+// The clock of one node. It moves only when a request of the simulator sets it.
+package org.kraftsim.engine;
+
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
+
+/** Wall-clock and monotonic time are the same: nanoseconds since 1970. */
+public final class NodeClock implements Time {
+  public static final long NEVER = Long.MAX_VALUE;
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private long nanos;
+
+  void set(long nanos) {
+    this.nanos = nanos;
+  }
+
+  @Override
+  public long milliseconds() {
+    return Math.floorDiv(nanos, NANOS_PER_MS);
+  }
+
+  @Override
+  public long nanoseconds() {
+    return nanos;
+  }
+
+  /** Returns the first instant at which {@link #milliseconds} has advanced by {@code delayMs}, or NEVER. */
+  long afterMs(long delayMs) {
+    long now = milliseconds();
+    return delayMs >= NEVER / NANOS_PER_MS - now ? NEVER : (now + delayMs) * NANOS_PER_MS;
+  }
+
+  @Override
+  public void sleep(long ms) {
+    throw new HostException("Kafka called Time.sleep, which the engine cannot simulate");
+  }
+
+  @Override
+  public void waitObject(Object monitor, Supplier<Boolean> condition, long deadlineMs) {
+    throw new HostException("Kafka called Time.waitObject, which the engine cannot simulate");
+  }
+}

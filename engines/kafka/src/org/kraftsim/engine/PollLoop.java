@@ -1,0 +1,83 @@
+// Runs KafkaRaftClient.poll in place of Kafka's Raft I/O thread, without ever blocking.
+package org.kraftsim.engine;
+
+import org.apache.kafka.raft.KafkaRaftClient;
+
+/**
+ * Where the client would wait for a message, the loop notes the timeout and the queue returns nothing. To the client
+ * that is a spurious wake-up.
+ */
+final class PollLoop {
+  private static final int BUSY_LOOP_POLLS = 20;
+  private static final long BUSY_LOOP_PAUSE_MS = 1;
+  private static final int MAX_POLLS_PER_STEP = 1_000_000;
+
+  private final NodeClock clock;
+  private final Expirations expirations;
+  private final StateReporter reporter;
+  private final Disk disk;
+
+  /** Messages and wake-ups in the client's queue. */
+  private int entries;
+  private int idlePolls;
+  private boolean waiting;
+  private long waitsUntil;
+
+  PollLoop(NodeClock clock, Expirations expirations, StateReporter reporter, Disk disk) {
+    this.clock = clock;
+    this.expirations = expirations;
+    this.reporter = reporter;
+    this.disk = disk;
+  }
+
+  void onEntryAdded() {
+    entries++;
+    waiting = false;
+  }
+
+  /** Called when the client polls its queue. Returns whether the queue has an entry. */
+  boolean takeEntry(long timeoutMs) {
+    reporter.reportChanges();
+    if (entries > 0) {
+      entries--;
+      idlePolls = 0;
+      return true;
+    }
+    if (timeoutMs > 0) {
+      waiting = true;
+      waitsUntil = clock.afterMs(timeoutMs);
+    } else {
+      idlePolls++;
+    }
+    return false;
+  }
+
+  /** Polls until the client would wait, spins or has stopped, or to the end of the call that synced the disk. */
+  void run(KafkaRaftClient<?> client) {
+    waiting = false;
+    idlePolls = 0;
+    disk.clearSynced();
+    for (int polls = 0; client.isRunning() && !waiting && !disk.hasSynced() && idlePolls < BUSY_LOOP_POLLS; polls++) {
+      if (polls == MAX_POLLS_PER_STEP) throw new HostException("the Raft client keeps waking itself up");
+      expirations.expireDue();
+      client.poll();
+      reporter.reportChanges();
+    }
+  }
+
+  /** Emits RaftState, which ends the response to a Raft operation. */
+  void reportState(KafkaRaftClient<?> client, Effects effects) {
+    reporter.reportChanges();
+    boolean busy = idlePolls >= BUSY_LOOP_POLLS;
+    idlePolls = 0;
+    boolean stopped = !client.isRunning();
+    long highWatermark = client.highWatermark().orElse(-1);
+    long wakeUp = stopped ? NodeClock.NEVER : Math.min(nextPoll(busy), expirations.nextDeadline());
+    effects.begin(Effect.RAFT_STATE).i64(highWatermark).i64(wakeUp).bool(busy).bool(stopped).end();
+  }
+
+  private long nextPoll(boolean busy) {
+    if (busy) return clock.afterMs(BUSY_LOOP_PAUSE_MS);
+    return waiting ? waitsUntil : clock.nanoseconds();
+  }
+}
