@@ -5,6 +5,7 @@
 // listens.
 #pragma once
 
+#include <concepts>
 #include <optional>
 #include <vector>
 
@@ -32,17 +33,21 @@ struct RaftEffects {
   void clear();
 };
 
-class RaftClient {
+/// `Replica` has the step function and the accessors of raft::Replica. The definitions are in raft_client_impl.hpp.
+template <class Replica>
+class BasicRaftClient {
  public:
   /// As Replica's constructor; step `Tick` right after.
-  RaftClient(const raft::Config& config, raft::ReplicaKey self, raft::VoterSet voters, raft::Durable durable, Rng rng,
-             Time now)
+  BasicRaftClient(const raft::Config& config, raft::ReplicaKey self, raft::VoterSet voters, raft::Durable durable,
+                  Rng rng, Time now)
+    requires std::same_as<Replica, raft::Replica>
       : replica_(config, self, std::move(voters), std::move(durable), rng, now) {}
+  explicit BasicRaftClient(Replica replica) : replica_(std::move(replica)) {}
 
   /// Steps the replica; `effects` must be clear.
   void step(Time now, raft::Input&& input, RaftEffects& effects);
 
-  [[nodiscard]] const raft::Replica& replica() const { return replica_; }
+  [[nodiscard]] const Replica& replica() const { return replica_; }
 
  private:
   struct Write {
@@ -56,7 +61,7 @@ class RaftClient {
   void note_committed(Time now, RaftEffects& effects);
   void tell_committed(RaftNews& news);
 
-  raft::Replica replica_;
+  Replica replica_;
   Offset told_{0};                     // everything before it that is committed
   std::optional<Offset> told_quorum_;  // since where that counts
   raft::LeaderAndEpoch told_leader_;
@@ -64,5 +69,8 @@ class RaftClient {
   std::optional<Time> first_queued_;  // of what lingers
   std::vector<Write> writes_;         // of this leader, not committed yet; by offset
 };
+
+using RaftClient = BasicRaftClient<raft::Replica>;
+extern template class BasicRaftClient<raft::Replica>;
 
 }  // namespace kraft::node

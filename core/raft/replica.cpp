@@ -382,11 +382,13 @@ void Replica::commit(Turn& turn, Offset high_watermark) {
   turn.out.notices.push_back(Committed{.high_watermark = high_watermark});
 }
 
-std::string line(const Replica& replica) {
-  return fmt::format("n{} {} e{} leader={} end={}@{} hw={}", line(replica.self().id), line(replica.role()),
-                     line(replica.epoch()), replica.leader_id() ? line(*replica.leader_id()) : "none",
-                     line(replica.log().end_offset()), line(replica.log().last_epoch()),
-                     replica.high_watermark() ? line(*replica.high_watermark()) : "none");
+std::string line(const Replica& replica) { return status_line(replica); }
+
+std::string status_line(NodeId id, Role role, const LeaderAndEpoch& leader, const Log& log,
+                        std::optional<Offset> high_watermark) {
+  return fmt::format("n{} {} e{} leader={} end={}@{} hw={}", line(id), line(role), line(leader.epoch),
+                     leader.leader_id ? line(*leader.leader_id) : "none", line(log.end_offset()),
+                     line(log.last_epoch()), high_watermark ? line(*high_watermark) : "none");
 }
 
 }  // namespace kraft::raft

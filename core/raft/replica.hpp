@@ -206,5 +206,13 @@ class Replica {
 
 /// "n2 follower e4 leader=1 end=120@4 hw=118".
 [[nodiscard]] std::string line(const Replica& replica);
+[[nodiscard]] std::string status_line(NodeId id, Role role, const LeaderAndEpoch& leader, const Log& log,
+                                      std::optional<Offset> high_watermark);
+/// The same line for any type with the accessors of Replica.
+template <class View>
+[[nodiscard]] std::string status_line(const View& replica) {
+  return status_line(replica.self().id, replica.role(), {.leader_id = replica.leader_id(), .epoch = replica.epoch()},
+                     replica.log(), replica.high_watermark());
+}
 
 }  // namespace kraft::raft

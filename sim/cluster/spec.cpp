@@ -128,4 +128,8 @@ std::optional<NodeId> partner_of(const ClusterSpec& spec, NodeId node) {
   return others[static_cast<std::size_t>(number)].id;
 }
 
+bool uses_external_engine(const ClusterSpec& spec) {
+  return std::ranges::any_of(spec.coordinators, [](const NodeSpec& node) { return node.engine != Engine::kNative; });
+}
+
 }  // namespace kraftsim::cluster

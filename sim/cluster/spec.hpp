@@ -15,6 +15,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "sim/cluster/engine_kind.hpp"
 #include "sim/engine/quantiles.hpp"
 #include "sim/world/profile.hpp"
 
@@ -112,6 +113,7 @@ struct NodeSpec {
   std::int32_t log_dirs = 1;  // KRaft: of a broker
   Duration clock_skew{};  // how far its clock is ahead
   std::int32_t clock_drift_ppm = 0;
+  Engine engine = Engine::kNative;  // of a KRaft controller
   // ---- of its files, where somebody made a mistake (KRaft) ----
   std::optional<std::vector<VoterAddress>> voters{};  // its own controller.quorum.voters
   std::string cluster_id{kClusterId};                 // that its disk was formatted for
@@ -241,7 +243,11 @@ struct ClusterSpec {
   std::vector<PauseSpec> pauses{};  // a recording that every process plays, each from a place of its own
   Workload workload;
   std::optional<RaftPaperPolicy> raft_paper;
+  std::string release{};  // the scenario's "kafka"; empty if it names none
 };
+
+/// Whether any controller runs Apache Kafka's code. Such a run cannot be copied.
+[[nodiscard]] bool uses_external_engine(const ClusterSpec& spec);
 
 /// The other node in this one's process (process.roles=broker,controller); none if it has a process of its own.
 [[nodiscard]] std::optional<NodeId> partner_of(const ClusterSpec& spec, NodeId node);

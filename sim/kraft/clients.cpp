@@ -139,7 +139,7 @@ void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<H
   }
   // The tool looks for the leader first, which any controller names; then it asks, with the voters' keys as the leader
   // describes them (DescribeQuorum).
-  const raft::Replica* leader = leader_of(hosts);
+  const HostedReplica* leader = leader_of(hosts);
   if (leader == nullptr) {
     effects.reasons.push_back({.kind = cluster::Reason::Kind::kUnreachable, .request = open.api()});
     return admin_.retry(now, id, std::nullopt);

@@ -37,10 +37,10 @@ kraft::raft::ReplicaKey key_of(NodeId id, std::uint64_t disk) {
   return {id, kraft::DirectoryId{0x6b72616674736964U, (disk << 32U) | static_cast<std::uint64_t>(id.value())}};
 }
 
-const kraft::raft::Replica* leader_of(const std::vector<Host>& hosts) {
-  const kraft::raft::Replica* best = nullptr;
+const HostedReplica* leader_of(const std::vector<Host>& hosts) {
+  const HostedReplica* best = nullptr;
   for (const Host& host : hosts) {
-    const kraft::raft::Replica* replica = host.replica();
+    const HostedReplica* replica = host.replica();
     if (replica == nullptr || replica->role() != kraft::raft::Role::kLeader) continue;
     if (best == nullptr || replica->epoch() > best->epoch()) best = replica;
   }

@@ -18,11 +18,11 @@
 
 #include "core/base/variant.hpp"
 #include "core/node/broker.hpp"
-#include "core/node/controller.hpp"
 #include "core/node/metadata_loader.hpp"
-#include "core/node/raft_client.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/kraft/hosted_controller.hpp"
+#include "sim/kraft/hosted_replica.hpp"
 #include "sim/kraft/service.hpp"
 #include "sim/kraft/stored_replica.hpp"
 #include "sim/world/happening.hpp"
@@ -79,8 +79,8 @@ struct Host {
 
   /// What goes with the process.
   struct Process {
-    std::optional<kraft::node::RaftClient> raft;
-    kraft::Variant<std::monostate, kraft::node::Controller, BrokerThreads> above;
+    std::optional<HostedReplica> raft;
+    kraft::Variant<std::monostate, HostedController, BrokerThreads> above;
     std::optional<kraft::raft::Persist> writing;       // the Raft thread is blocked on it
     std::vector<cluster::PhaseReached> when_durable;   // true once `writing` is done
     std::deque<kraft::raft::Input> for_raft;           // what waits for each thread's turn
@@ -105,11 +105,11 @@ struct Host {
     return process.asked_as_bootstrap.contains(peer) ? kRaftBootstrapChannel : kRaftChannel;
   }
   /// The Raft replica of the live process; nullptr while it is down.
-  [[nodiscard]] const kraft::raft::Replica* replica() const {
-    return process.raft ? &process.raft->replica() : nullptr;
+  [[nodiscard]] const HostedReplica* replica() const {
+    return process.raft ? &*process.raft : nullptr;
   }
-  [[nodiscard]] const kraft::node::Controller* controller() const {
-    return get_if<kraft::node::Controller>(&process.above);
+  [[nodiscard]] const HostedController* controller() const {
+    return get_if<HostedController>(&process.above);
   }
   [[nodiscard]] const kraft::node::Broker* broker() const {
     const auto* threads = get_if<BrokerThreads>(&process.above);
@@ -142,7 +142,7 @@ struct Host {
 /// kraft.version 0 are known by their node alone: one whose disk was wiped votes again, KAFKA-14077.)
 [[nodiscard]] kraft::raft::ReplicaKey key_of(NodeId id, std::uint64_t disk);
 /// Of the replicas that lead, the one in the largest epoch; nullptr if none does.
-[[nodiscard]] const kraft::raft::Replica* leader_of(const std::vector<Host>& hosts);
+[[nodiscard]] const HostedReplica* leader_of(const std::vector<Host>& hosts);
 /// A broker that serves clients.
 [[nodiscard]] bool runs(const Host& host);
 

@@ -88,6 +88,9 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
       clients_(*spec_),
       data_(std::move(data)),
       in_use_(*spec_, *data_) {
+  // Kafka's controller rejects a registration without a log directory.
+  const bool has_kafka_controller = std::ranges::any_of(
+      spec_->coordinators, [](const cluster::NodeSpec& node) { return node.engine == cluster::Engine::kKafka; });
   for (const auto* nodes : {&spec_->coordinators, &spec_->brokers}) {
     for (const cluster::NodeSpec& spec_of_node : *nodes) {
       Host host;
@@ -95,7 +98,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
       host.spec = &spec_of_node;
       host.service = ServiceTimer(spec_of_node.service, Rng::stream(seed_, host.id.value(), "service"));
       host.start_rng = Rng::stream(seed_, host.id.value(), "start");
-      host.names_log_dir = !world_.is_own();
+      host.names_log_dir = !world_.is_own() || has_kafka_controller;
       if (nodes == &spec_->coordinators) host.disk = StoredReplica(initial_disk(*spec_, hosts_.size()));
       world_->add_node(host.id, spec_of_node.disk);
       index_of_.resize(static_cast<std::size_t>(host.id.value()) + 1, SIZE_MAX);
@@ -104,6 +107,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
     }
   }
   world_->add_node(cluster::kClientNode, {});
+  if (cluster::uses_external_engine(*spec_)) engine_ = external::Unforkable(external::open_session(spec_->release));
 }
 
 /// Two in one process have one clock. If something is said of both, the controller's counts.
@@ -159,6 +163,10 @@ void KraftCluster::forget_last_event() {
   dropped_connections_ = false;
   sent_.clear();
   sent_payloads_.clear();
+  if (!engine_) return;
+  fatal_fault_.reset();
+  busy_loop_ = false;
+  update_engine_log_level();
 }
 
 void KraftCluster::handle(const world::Happening& happening) {
@@ -190,7 +198,9 @@ void KraftCluster::handle(const world::Happening& happening) {
               const std::string_view api = std::exchange(host.process.awaited[{c.peer, c.channel}], {});
               if (!api.empty()) report(c.node, reason_for(c, api));
               const auto ours = std::ranges::find(kNodeChannels, c.channel);
-              if (ours == kNodeChannels.end()) {
+              if (ours == kNodeChannels.end() && host.replica()->external_client() != nullptr) {
+                lose_external_connection(host, {.peer = c.peer, .bootstrap = c.channel == kRaftBootstrapChannel});
+              } else if (ours == kNodeChannels.end()) {
                 if (c.channel != host.raft_channel(c.peer)) return;  // nothing is in flight there
                 world_->occupy({c.node, kRaftThread}, host.service.sample(Service::kTimer));
                 step_raft(host, raft::Disconnected{c.peer});
@@ -268,7 +278,8 @@ void KraftCluster::start_process(Host& host) {
   world_->check_timer_first({host.id, kRaftThread});
   world_->set_setup_timeout(host.id, connection_setup_timeout(*spec_, *host.spec));
   const auto start_raft = [&](const raft::Config& config) {
-    host.process.raft.emplace(config, key, configured_voters(*host.spec), host.disk.contents(), Rng(raft_seed), now);
+    host.process.raft.emplace(
+        node::RaftClient(config, key, configured_voters(*host.spec), host.disk.contents(), Rng(raft_seed), now));
   };
   if (cluster::is_broker(host.id)) {
     node::BrokerConfig config = broker_config(*spec_, *host.spec);
@@ -296,8 +307,14 @@ void KraftCluster::start_process(Host& host) {
       const auto enabled = host.spec->config.find(cluster::kMigrationEnable);
       config.migration = enabled != host.spec->config.end() && enabled->second != 0;
     }
-    start_raft(config.raft);
-    host.process.above = node::Controller(config, host.id, Rng(other_seed), now);
+    if (host.spec->engine == cluster::Engine::kNative) {
+      start_raft(config.raft);
+    } else {
+      start_external(host, config, raft_seed, other_seed);
+    }
+    if (host.controller() == nullptr) {
+      host.process.above = HostedController(node::Controller(config, host.id, Rng(other_seed), now));
+    }
     note_loss_on_disks(host);
     emit(host.id, cluster::RoleChanged{line(host.replica()->role()), host.replica()->epoch().value()});
   }
@@ -584,7 +601,7 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
     state.node = host.id;
     state.process = world_->process(host.id);
     state.is_active_controller = active_ == host.id;
-    const raft::Replica* replica = host.replica();
+    const HostedReplica* replica = host.replica();
     if (replica == nullptr) continue;
     state.has_raft = true;
     state.epoch = replica->epoch().value();
@@ -639,7 +656,7 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
       if (wanted(host)) nodes.push_back(host.id);
     }
   };
-  const raft::Replica* const best = leader_of(hosts_);
+  const HostedReplica* const best = leader_of(hosts_);
   const std::optional<NodeId> leading = best == nullptr ? std::nullopt : std::optional(best->self().id);
   const auto pick = [&](auto&& wanted) {
     add_if(wanted);
@@ -684,7 +701,7 @@ void KraftCluster::take_observations(std::vector<cluster::Observation>& out) {
 std::vector<std::string> KraftCluster::describe() const {
   std::vector<std::string> lines;
   for (const Host& host : hosts_) {
-    const raft::Replica* replica = host.replica();
+    const HostedReplica* replica = host.replica();
     lines.push_back(replica == nullptr ? "n" + line(host.id) + " down" : line(*replica));
   }
   return lines;

@@ -133,6 +133,17 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] bool dropped_connections() const { return dropped_connections_; }
   /// Real votes that left a node in the last `handle`.
   [[nodiscard]] const std::vector<VoteCast>& votes_cast() const { return votes_cast_; }
+  /// The exception that halted an external engine's process in the last `handle`.
+  [[nodiscard]] const std::optional<std::string>& fatal_fault() const { return fatal_fault_; }
+  /// True if an external Raft client polled without waiting in the last `handle`.
+  [[nodiscard]] bool busy_loop() const { return busy_loop_; }
+
+  // ---- external engines ----
+  /// The release that the engine reports; empty if every node is native.
+  [[nodiscard]] std::string engine_release() const;
+  /// Keeps the engine's log lines from now on. A trace has them too, at INFO or this level.
+  void keep_engine_log(external::LogLevel level) { engine_log_level_ = level; }
+  [[nodiscard]] const std::vector<external::LogLine>& engine_log() const { return engine_log_; }
 
  private:
   static constexpr std::uint32_t kDueShutdown = cluster::kFirstCoordinationDue;
@@ -148,6 +159,13 @@ class KraftCluster final : public cluster::ControlPlane {
   void leave(Host& host);
   [[nodiscard]] static std::uint64_t name_of_process(const Host& host);
   void shut_down(Host& host);
+
+  // ---- external engines (external_nodes.cpp) ----
+  void start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
+                      std::uint64_t controller_seed);
+  void lose_external_connection(Host& host, external::Connection connection);
+  void update_engine_log_level();
+  [[nodiscard]] bool settle_incidents(Host& host);
 
   // ---- log directories of brokers ----
   [[nodiscard]] bool lacks_metadata_log(const Host& host) const;
@@ -168,6 +186,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<kraft::metadata::TopicPartition> lacking(const Host& host) const;
   [[nodiscard]] static std::int64_t begins_to_lead(kraft::NodeId broker, const kraft::node::RaftNews& news);
   void settle_raft(Host& host);
+  void close_timed_out(Host& host, NodeId peer, world::Channel channel);
   void settle(Host& host, world::ThreadNumber thread);
   void perform(Host& host, kraft::raft::Persist&& persist);
   void finish_write(Host& host);
@@ -204,6 +223,11 @@ class KraftCluster final : public cluster::ControlPlane {
   std::shared_ptr<const ClusterSpec> spec_;
   cluster::Common<world::World> world_;
   std::uint64_t seed_;
+  external::Unforkable<external::Session> engine_;  // empty if every node is native
+  external::LogLevel engine_log_level_ = external::LogLevel::kOff;
+  std::vector<external::LogLine> engine_log_;
+  std::optional<std::string> fatal_fault_;
+  bool busy_loop_ = false;
   std::vector<Host> hosts_;            // coordinators, then brokers, in order of id
   std::vector<std::size_t> index_of_;  // in `hosts_`, by id; SIZE_MAX where there is none
   kraft::metadata::ApplyCache applied_;

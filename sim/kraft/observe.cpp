@@ -44,7 +44,7 @@ void KraftCluster::note_loss_on_disks(const Host& starting) {
 }
 
 void KraftCluster::note_loss_on_leader(const Host& leader) {
-  const raft::Replica& replica = *leader.replica();
+  const HostedReplica& replica = *leader.replica();
   // Delayed votes can elect the leader of an epoch that has ended, which is harmless.
   if (replica.epoch() <= partition_events_.committed_epoch() && !leader.disk.forgot()) return;
   const auto lost = partition_events_.take_loss(replica.log(), replica.snapshots());
@@ -58,13 +58,13 @@ void KraftCluster::observe(Host& host, const raft::Notice& notice) {
   } else if (const auto* transition = get_if<raft::Transitioned>(&notice)) {
     observe_transition(host, *transition);
   } else if (holds_alternative<raft::ShutdownComplete>(notice)) {
-    const raft::Replica& replica = *host.replica();
+    const HostedReplica& replica = *host.replica();
     if (replica.is_voter() && replica.voters().size() > 1 && replica.leader_id().value_or(host.id) == host.id) {
       report(host.id,
              cluster::Reason{.request = "EndQuorumEpoch", .timeout = host.controller()->config().shutdown_timeout});
     }
   } else if (const auto* committed = get_if<raft::Committed>(&notice)) {
-    const raft::Replica& replica = *host.replica();
+    const HostedReplica& replica = *host.replica();
     if (replica.role() != raft::Role::kLeader) return;
     emit(host.id, cluster::CommitAdvanced{});
     if (replica.epoch() > writable_epoch_ && committed->high_watermark > replica.epoch_start_offset()) {
@@ -84,7 +84,7 @@ void KraftCluster::observe(Host& host, const node::BatchCommitted& batch) {
 void KraftCluster::observe(Host& host, const node::Notice& notice) {
   const auto decided = [&](NodeId broker, bool fenced) {
     if (active_ != host.id) return;
-    fence_changes_.decided({broker, fenced, active_epoch_, host.controller()->latest_image()->end_offset});
+    fence_changes_.decided({broker, fenced, active_epoch_, host.controller()->decided_end()});
   };
   visit(
       kraft::overloaded{
@@ -172,7 +172,7 @@ void KraftCluster::note_established(const raft::Transitioned& transition) {
   for (const Host& host : hosts_) {
     if (host.controller() == nullptr || world_->process(host.id) != world::ProcessState::kUp) continue;
     if (world_->is_cut(host.id, leader) || world_->is_cut(leader, host.id)) continue;
-    const raft::Replica& replica = *host.replica();
+    const HostedReplica& replica = *host.replica();
     if (!replica.is_voter()) continue;
     if (replica.epoch() != transition.epoch || replica.leader_id() != leader) return;
   }
@@ -196,12 +196,12 @@ void KraftCluster::note_served() {
 
 cluster::ControlPlane::Progress KraftCluster::progress() const {
   Progress progress;
-  const raft::Replica* best = leader_of(hosts_);
+  const HostedReplica* best = leader_of(hosts_);
   if (best == nullptr || !best->high_watermark()) return progress;
   progress.leader = best->self().id;
   progress.committed = best->high_watermark()->value();
   for (const Host& host : hosts_) {
-    const raft::Replica* replica = host.replica();
+    const HostedReplica* replica = host.replica();
     if (replica == nullptr || !best->voters().contains(host.id)) continue;
     progress.voters.emplace_back(host.id, replica->log().end_offset().value());
   }
@@ -217,7 +217,7 @@ void KraftCluster::set_active(std::optional<NodeId> controller) {
 
 /// Of the active controller's metadata.
 void KraftCluster::note_leaderships(bool directory_failed) {
-  const node::Controller* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
+  const HostedController* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
   const kraft::metadata::Image& image = *controller->committed_image();
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {

@@ -128,7 +128,18 @@ void KraftCluster::step_raft(Host& host, raft::Input&& input) {
   settle_raft(host);
 }
 
+void KraftCluster::close_timed_out(Host& host, NodeId peer, world::Channel channel) {
+  const kraft::Duration waited = host.replica()->config().request_timeout;
+  report(host.id, cluster::Reason{.request = std::string(host.process.awaited[{peer, channel}]),
+                                  .key = "controller.quorum.request.timeout.ms",
+                                  .timeout = waited,
+                                  .peer = peer});
+  world_->give_up(host.id, peer, channel, waited);
+  dropped_connections_ = true;
+}
+
 void KraftCluster::settle_raft(Host& host) {
+  if (engine_ && !settle_incidents(host)) return;
   raft::Effects& effects = raft_effects_.raft;
   if (world_->trace().enabled()) world_->note(host.id, line(effects, world_->local_now(host.id)));
   bool ended = false;
@@ -137,17 +148,9 @@ void KraftCluster::settle_raft(Host& host) {
     ended = ended || holds_alternative<raft::ShutdownComplete>(notice);
   }
   for (const node::BatchCommitted& batch : raft_effects_.committed) observe(host, batch);
-  for (const NodeId peer : effects.disconnects) {
-    const kraft::Duration waited = host.replica()->config().request_timeout;
-    report(host.id, cluster::Reason{.request = std::string(host.process.awaited[{peer, host.raft_channel(peer)}]),
-                                    .key = "controller.quorum.request.timeout.ms",
-                                    .timeout = waited,
-                                    .peer = peer});
-    world_->give_up(host.id, peer, host.raft_channel(peer), waited);
-    dropped_connections_ = true;
-  }
+  for (const NodeId peer : effects.disconnects) close_timed_out(host, peer, host.raft_channel(peer));
   for (raft::Message& message : effects.sends) send(host, std::move(message));
-  const raft::Replica& replica = *host.replica();
+  const HostedReplica& replica = *host.replica();
   const auto position = static_cast<std::uint64_t>(replica.log().end_offset().value()) * 0x9e3779b97f4a7c15U;
   const auto committed = static_cast<std::uint64_t>(replica.high_watermark().value_or(Offset(-1)).value());
   const auto role =
@@ -272,7 +275,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
                       host.broker()->state() == node::BrokerState::kStarting;
   std::optional<node::RaftNews> news;
   if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && !world_.is_own()) news = *heard;
-  if (auto* controller = get_if<node::Controller>(&host.process.above)) {
+  if (auto* controller = get_if<HostedController>(&host.process.above)) {
     controller->step(now, std::move(input), applied_, effects_);
     if (news) {
       for_migration_.push_back({host.id, node::MigrationNews{*std::move(news), controller->committed_image()}});
@@ -362,6 +365,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
 }
 
 void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
+  if (engine_ && !settle_incidents(host)) return;
   if (world_->trace().enabled()) world_->note(host.id, line(effects_, world_->local_now(host.id)));
   const kraft::Duration decided = host.service.sample(Service::kDecideRecord, effects_.work.records_decided);
   const kraft::Duration applied = host.service.sample(Service::kApplyRecord, effects_.work.records_applied);

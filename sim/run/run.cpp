@@ -21,6 +21,7 @@ namespace {
 constexpr Duration kStartLimit = std::chrono::minutes(10);  // a cluster that is not ready by then never will be
 constexpr Duration kMistakenStartLimit = std::chrono::seconds(30);  // and if its files are wrong, that is worth seeing
 constexpr std::uint64_t kAskEvery = 1U << 16U;
+constexpr std::uint64_t kAskEveryOnEngine = 1U << 9U;  // its events are much slower, above all in a new JVM
 constexpr std::uint64_t kAtOnce = 1'000'000;  // so many events at one moment, and time will never go on
 
 /// What a failed ENSURE becomes while a run is under way.
@@ -41,7 +42,11 @@ std::unique_ptr<cluster::ControlPlane> build(const cluster::ClusterSpec& spec, s
   world.seed = seed;
   world.shuffle_ties = options.shuffle_ties;
   world.trace = options.trace;
-  if (spec.coordination == Coordination::kKraft) return std::make_unique<kraft_host::KraftCluster>(spec, world);
+  if (spec.coordination == Coordination::kKraft) {
+    auto kraft = std::make_unique<kraft_host::KraftCluster>(spec, world);
+    kraft->keep_engine_log(options.engine_log);
+    return kraft;
+  }
   if (spec.coordination == Coordination::kMigration) return std::make_unique<migration::MigrationCluster>(spec, world);
   return std::make_unique<zookeeper::ZookeeperCluster>(spec, world);
 }
@@ -291,15 +296,20 @@ RunResult Run::result() const {
   judge_expectations(*scenario_, recovery, watched, result);
   if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
   if (!broken_assumption_.empty()) {
-    // A process may find out that its own disk forgot something, even where no two quorums could have missed it.
-    if (plane_->forgetful().empty() && plane_->misled().empty() && !cluster::disagree_about_voters(*spec_)) {
+    if (const auto exemption = check::assertion_exemption(*plane_, *spec_)) {
+      end_inconclusive(result, *exemption + "; then " + broken_assumption_);
+    } else {
       blame_assumption(result, broken_assumption_);
       result.violated_at = world.now();
-    } else {
-      const std::string lost = durability_lost().value_or("a disk lost synced writes");
-      end_inconclusive(result, lost + "; then " + broken_assumption_);
     }
   }
+  if (cluster::uses_external_engine(*spec_)) {
+    const auto& kraft = static_cast<const kraft_host::KraftCluster&>(*plane_);
+    result.engine_release = kraft.engine_release();
+    result.engine_log = kraft.engine_log();
+  }
+  for (external::LogLine& logged : result.engine_log) logged.at -= zero;
+  for (check::KnownBugHit& hit : result.known_bugs) hit.first_at -= zero;
   result.violated_at -= zero;
   if (result.liveness) result.liveness->began -= zero;
   return result;
@@ -308,8 +318,9 @@ RunResult Run::result() const {
 RunResult Run::finish(const RunOptions& options) {
   std::uint64_t steps = 0;
   interrupted_ = false;
+  const std::uint64_t ask_mask = (cluster::uses_external_engine(*spec_) ? kAskEveryOnEngine : kAskEvery) - 1;
   while (step()) {
-    if (++steps % kAskEvery != 0 || !options.keep_going) continue;
+    if ((++steps & ask_mask) != 0 || !options.keep_going) continue;
     const world::World& world = plane_->world();
     if (options.keep_going(world.events(), world.now())) continue;
     interrupted_ = true;

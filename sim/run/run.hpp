@@ -8,8 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/known_bug_hit.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/engine/trace.hpp"
+#include "sim/external/log_line.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -24,6 +26,7 @@ struct RunOptions {
   bool log_dirs = false;  // keep what the disks hold at the end
   /// Asked every 65,536 events with the simulated time; false ends the run (Ctrl-C), which is then inconclusive.
   std::function<bool(std::uint64_t events, Time now)> keep_going;
+  external::LogLevel engine_log = external::LogLevel::kOff;  // keep Kafka's own log lines up to this level
 };
 
 struct ExpectationResult {
@@ -67,9 +70,12 @@ struct RunResult {
   check::MarkerCounts markers{};
   engine::Trace trace;
   std::vector<LogDir> log_dirs;
+  std::string engine_release;                  // of the Kafka jars that ran; empty if every node was native
+  std::vector<check::KnownBugHit> known_bugs;  // in order of first occurrence
+  std::vector<external::LogLine> engine_log;
 };
 
-/// Throws nothing: a broken invariant or a failed ENSURE within the run is a verdict.
+/// A broken invariant or a failed ENSURE within the run is a verdict. Throws only external::EngineError.
 [[nodiscard]] RunResult run(const Scenario& scenario, Coordination coordination, std::uint64_t seed,
                             const RunOptions& options);
 

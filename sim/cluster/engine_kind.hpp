@@ -1,0 +1,25 @@
+// Which implementation of KRaft a controller runs.
+// Brokers and clients always run kraftsim's own.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace kraftsim::cluster {
+
+enum class Engine : std::uint8_t {
+  kNative,     // core/raft and core/metadata
+  kKafka,      // Apache Kafka's KafkaRaftClient and QuorumController
+  kKafkaRaft,  // Apache Kafka's KafkaRaftClient under the native controller
+};
+
+/// The names that scenarios and commands use, in the order of `Engine`.
+inline constexpr std::array<std::string_view, 3> kEngineNames{"native", "kafka", "kafka-raft"};
+
+[[nodiscard]] inline std::string line(Engine engine) {
+  return std::string(kEngineNames.at(static_cast<std::size_t>(engine)));
+}
+
+}  // namespace kraftsim::cluster

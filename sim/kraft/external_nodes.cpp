@@ -1,0 +1,67 @@
+// The parts of KraftCluster that only controllers on an external engine need: how they start, how they learn of a lost
+// connection, and what becomes of their timeouts, log lines and fatal faults.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::kraft_host {
+
+std::string KraftCluster::engine_release() const { return engine_ ? external::release_of(*engine_.shared()) : ""; }
+
+void KraftCluster::start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
+                                  std::uint64_t controller_seed) {
+  const external::NodeStart start{.config = config,
+                                  .self = host.key(),
+                                  .configured_voters = configured_voters(*host.spec),
+                                  .cluster_id = host.spec->cluster_id,
+                                  .seed = raft_seed ^ controller_seed,
+                                  .runs_controller = host.spec->engine == cluster::Engine::kKafka};
+  const Time now = world_->local_now(host.id);
+  const auto raft = external::start_raft_client(engine_.shared(), start, host.disk.contents(), now);
+  host.process.raft.emplace(raft);
+  if (!start.runs_controller) return;
+  host.process.above = HostedController(external::attach_controller(engine_.shared(), start, *raft, now));
+}
+
+void KraftCluster::lose_external_connection(Host& host, external::Connection connection) {
+  world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kTimer));
+  raft_effects_.clear();
+  host.process.known_leader = host.replica()->leader_id();
+  host.replica()->external_client()->lose_connection(world_->local_now(host.id), connection, raft_effects_);
+  settle_raft(host);
+}
+
+void KraftCluster::update_engine_log_level() {
+  const bool only_traces = engine_log_level_ == external::LogLevel::kOff && world_->trace().enabled();
+  external::set_log_level(*engine_.shared(), only_traces ? external::LogLevel::kInfo : engine_log_level_);
+}
+
+/// Returns false if the step halted the process, in which case its effects are discarded.
+bool KraftCluster::settle_incidents(Host& host) {
+  external::Incidents incidents = std::exchange(external::incidents_of(*engine_.shared()), {});
+  for (external::LogLine& logged : incidents.log) {
+    if (world_->trace().enabled()) {
+      const std::string_view level = external::kLogLevelNames.at(static_cast<std::size_t>(logged.level));
+      world_->note(host.id, fmt::format("kafka {} {}: {}", level, logged.logger, logged.text));
+    }
+    logged.at = world_->now();
+    if (engine_log_level_ != external::LogLevel::kOff) engine_log_.push_back(std::move(logged));
+  }
+  busy_loop_ = busy_loop_ || incidents.busy_loop;
+  if (incidents.fatal_fault) {
+    world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
+    report(host.id, exit_with(kraft::Error::kUnknownServerError));
+    fatal_fault_ = std::move(incidents.fatal_fault);
+    world_->stop(host.id);
+    return false;
+  }
+  for (const external::Connection& connection : incidents.timed_out) {
+    close_timed_out(host, connection.peer, connection.bootstrap ? kRaftBootstrapChannel : kRaftChannel);
+  }
+  return true;
+}
+
+}  // namespace kraftsim::kraft_host
