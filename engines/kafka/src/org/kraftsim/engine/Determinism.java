@@ -2,9 +2,7 @@
 package org.kraftsim.engine;
 
 import java.lang.reflect.Field;
-import java.security.Provider;
-import java.security.SecureRandomSpi;
-import java.security.Security;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -19,8 +17,10 @@ final class Determinism {
   private Determinism() {}
 
   static void install() {
-    pinCollectionSalt();
-    Security.insertProviderAt(new SeededProvider(), 1);
+    // The JDK draws the iteration order of Set.of, Set.copyOf and Map.of from the clock when it starts.
+    overwrite("java.util.ImmutableCollections", "SALT32L", "putLong", 0L);
+    overwrite("java.util.ImmutableCollections", "REVERSE", "putBoolean", true);
+    overwrite("java.util.UUID$Holder", "numberGenerator", "putReference", new SeededRandom());
     selfTest();
   }
 
@@ -29,23 +29,19 @@ final class Determinism {
     entropy = source;
   }
 
-  /** The JDK draws the iteration order of Set.of, Set.copyOf and Map.of from the clock when it starts. */
-  private static void pinCollectionSalt() {
+  /** Replaces a static final field of the JDK, which reflection alone cannot do. */
+  private static void overwrite(String className, String fieldName, String setter, Object value) {
     try {
-      Class<?> collections = Class.forName("java.util.ImmutableCollections");
-      overwrite(collections.getDeclaredField("SALT32L"), "putLong", 0L);
-      overwrite(collections.getDeclaredField("REVERSE"), "putBoolean", true);
+      Field constant = Class.forName(className).getDeclaredField(fieldName);
+      Class<?> valueType = constant.getType().isPrimitive() ? constant.getType() : Object.class;
+      Class<?> type = Class.forName("jdk.internal.misc.Unsafe");
+      Object unsafe = type.getMethod("getUnsafe").invoke(null);
+      Object base = type.getMethod("staticFieldBase", Field.class).invoke(unsafe, constant);
+      Object offset = type.getMethod("staticFieldOffset", Field.class).invoke(unsafe, constant);
+      type.getMethod(setter, Object.class, long.class, valueType).invoke(unsafe, base, offset, value);
     } catch (ReflectiveOperationException e) {
-      throw new HostException("cannot fix the iteration order of immutable sets" + ADVICE, e);
+      throw new HostException("cannot set " + className + "." + fieldName + ADVICE, e);
     }
-  }
-
-  private static void overwrite(Field constant, String setter, Object value) throws ReflectiveOperationException {
-    Class<?> type = Class.forName("jdk.internal.misc.Unsafe");
-    Object unsafe = type.getMethod("getUnsafe").invoke(null);
-    Object base = type.getMethod("staticFieldBase", Field.class).invoke(unsafe, constant);
-    Object offset = type.getMethod("staticFieldOffset", Field.class).invoke(unsafe, constant);
-    type.getMethod(setter, Object.class, long.class, constant.getType()).invoke(unsafe, base, offset, value);
   }
 
   private static void selfTest() {
@@ -63,36 +59,12 @@ final class Determinism {
     if (!first.equals(UUID.randomUUID())) throw new HostException("random UUIDs do not follow the seed" + ADVICE);
   }
 
-  private static final class SeededProvider extends Provider {
-    private static final long serialVersionUID = 1;
-
-    SeededProvider() {
-      super("kraftsim", "1", "Random bytes from the seed of the current node");
-      putService(new Service(this, "SecureRandom", "Seeded", SeededRandom.class.getName(), null, null) {
-        @Override
-        public Object newInstance(Object parameter) {
-          return new SeededRandom();
-        }
-      });
-    }
-  }
-
-  private static final class SeededRandom extends SecureRandomSpi {
+  private static final class SeededRandom extends SecureRandom {
     private static final long serialVersionUID = 1;
 
     @Override
-    protected void engineSetSeed(byte[] seed) {}
-
-    @Override
-    protected void engineNextBytes(byte[] bytes) {
+    public void nextBytes(byte[] bytes) {
       entropy.nextBytes(bytes);
-    }
-
-    @Override
-    protected byte[] engineGenerateSeed(int size) {
-      byte[] seed = new byte[size];
-      engineNextBytes(seed);
-      return seed;
     }
   }
 }

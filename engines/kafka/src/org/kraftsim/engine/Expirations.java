@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.raft.ExpirationService;
 
+/** Kafka's timer is monotonic, so setting the clock back does not extend a timeout. */
 final class Expirations implements ExpirationService {
   private record Deadline(long time, long sequence, long timeoutMs) implements Comparable<Deadline> {
     @Override
@@ -24,15 +25,17 @@ final class Expirations implements ExpirationService {
 
   @Override
   public <T> CompletableFuture<T> failAfter(long timeoutMs) {
-    Deadline deadline = new Deadline(clock.afterMs(timeoutMs), nextSequence++, timeoutMs);
     CompletableFuture<T> future = new CompletableFuture<>();
+    long time = clock.afterMs(timeoutMs);
+    if (time == NodeClock.NEVER) return future;
+    Deadline deadline = new Deadline(time + clock.setBackNanos(), nextSequence++, timeoutMs);
     pending.put(deadline, future);
     future.whenComplete((value, error) -> pending.remove(deadline));
     return future;
   }
 
   long nextDeadline() {
-    return pending.isEmpty() ? NodeClock.NEVER : pending.firstKey().time();
+    return pending.isEmpty() ? NodeClock.NEVER : pending.firstKey().time() - clock.setBackNanos();
   }
 
   void expireDue() {

@@ -10,9 +10,16 @@ public final class NodeClock implements Time {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private long nanos;
+  private long setBackNanos;
 
   void set(long nanos) {
+    if (nanos < this.nanos) setBackNanos += this.nanos - nanos;
     this.nanos = nanos;
+  }
+
+  /** The sum of all backward steps. Adding it to the clock gives a time that never decreases. */
+  long setBackNanos() {
+    return setBackNanos;
   }
 
   @Override
