@@ -13,7 +13,6 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/validation")
 from figures import ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge, ks_distance, quantile  # noqa: E402
 
-pytestmark = pytest.mark.long
 THESIS_SEEDS = 1_000
 PAPER_SEEDS = 300
 MATRIX_SEEDS = 100
@@ -27,6 +26,7 @@ def missed(judge: Judge) -> str:
     return "\n".join(f"{row.what}: theirs {row.theirs}, ours {row.ours}, bound {row.bound}" for row in judge.missed)
 
 
+@pytest.mark.long
 def test_thesis_wan(tmp_path):
     judge = Judge(reduced=True)
     curves = thesis_wan.run(judge, THESIS_SEEDS, jobs=2)
@@ -35,6 +35,7 @@ def test_thesis_wan(tmp_path):
     thesis_wan.plot(curves, tmp_path / "thesis_wan.png")
 
 
+@pytest.mark.long
 def test_raft_paper_lan(tmp_path):
     judge = Judge(reduced=True)
     curves = raft_paper_lan.run(judge, PAPER_SEEDS, jobs=2)
@@ -43,6 +44,7 @@ def test_raft_paper_lan(tmp_path):
     raft_paper_lan.plot(curves, tmp_path / "raft_paper_lan.png")
 
 
+@pytest.mark.long
 def test_raft_refloated(tmp_path):
     judge = Judge(reduced=True)
     curves = raft_refloated.run(judge, PAPER_SEEDS, jobs=2)
@@ -52,6 +54,7 @@ def test_raft_refloated(tmp_path):
     raft_refloated.plot(curves, tmp_path / "raft_refloated.png")
 
 
+@pytest.mark.nightly
 def test_kafka_loopback(tmp_path):
     judge = Judge(reduced=True)
     cases = kafka_loopback.run(judge, LOOPBACK_SEEDS, jobs=2)
@@ -60,6 +63,7 @@ def test_kafka_loopback(tmp_path):
     kafka_loopback.plot(cases, tmp_path / "kafka_loopback.png")
 
 
+@pytest.mark.nightly
 def test_kafka_data(tmp_path):
     judge = Judge(reduced=True)
     pairs = kafka_data.run(judge, DATA_SEEDS, jobs=2)
@@ -68,6 +72,7 @@ def test_kafka_data(tmp_path):
     kafka_data.plot(pairs, tmp_path / "kafka_data.png")
 
 
+@pytest.mark.nightly
 def test_kafka_zookeeper(tmp_path):
     judge = Judge(reduced=True)
     pairs = kafka_zookeeper.run(judge, ZOOKEEPER_SEEDS, jobs=2)
@@ -75,6 +80,7 @@ def test_kafka_zookeeper(tmp_path):
     kafka_zookeeper.plot(pairs, tmp_path / "kafka_zookeeper.png")
 
 
+@pytest.mark.long
 def test_ensemble_pause(tmp_path):
     judge = Judge(reduced=True)
     cases = ensemble_pause.run(judge, ENSEMBLE_PAUSE_SEEDS, jobs=2)
@@ -83,6 +89,7 @@ def test_ensemble_pause(tmp_path):
     ensemble_pause.plot(cases, tmp_path / "ensemble_pause.png")
 
 
+@pytest.mark.long
 def test_published(tmp_path):
     judge = Judge(reduced=True)
     pairs = published.run(judge, 1, jobs=2)
@@ -90,6 +97,7 @@ def test_published(tmp_path):
     published.plot(pairs, tmp_path / "published.png")
 
 
+@pytest.mark.nightly
 def test_outcome_matrix(tmp_path):
     cells = outcome_matrix.run(Judge(reduced=True), MATRIX_SEEDS, jobs=2)
     outcome = {(cell.case, cell.policy): cell.outcome for cell in cells}

@@ -130,7 +130,7 @@ def test_plan_migration_with_runs(cli: Cli) -> None:
     assert plan != kraftsim.plan_migration("zk.json", seeds=None).to_dict()
 
 
-@pytest.mark.long
+@pytest.mark.nightly
 def test_tune(cli: Cli) -> None:
     Path("quiet.json").write_text(json.dumps(QUIET))
     tuning = kraftsim.tune("quiet.json", "60/hour")
