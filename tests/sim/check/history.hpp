@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -26,6 +27,7 @@ template <class Invariant> class History {
     kraft::raft::Log log;
     kraft::raft::Log disk;
     std::optional<kraft::raft::VoterHistory> voters{};  // none: as configured
+    std::optional<kraft::raft::VoterSet> engine_voters{};  // of an external engine; none: as configured
   };
   /// What happens in the event that a look is about.
   struct Event {
@@ -34,6 +36,8 @@ template <class Invariant> class History {
     std::optional<Message> received{};
     std::vector<Message> sent{};
     bool disconnected = false;
+    bool busy_loop = false;
+    std::optional<std::string> fatal_fault{};
   };
 
   History() {
@@ -80,6 +84,8 @@ template <class Invariant> class History {
     step.received = event.received ? &*event.received : nullptr;
     step.sent = sent;
     step.disconnected = event.disconnected;
+    step.busy_loop = event.busy_loop;
+    step.fatal_fault = event.fatal_fault ? &*event.fatal_fault : nullptr;
     note_facets(step);
     static_cast<void>(votes_.check(step));
     Broken broken = judge(step);
@@ -135,6 +141,7 @@ template <class Invariant> class History {
     view.log = view.up ? &node.log : nullptr;
     view.disk_log = &node.disk;
     view.voter_set = view.up ? &voters_ : nullptr;
+    if (view.up && node.engine_voters) view.voter_set = &*node.engine_voters;
     view.config = view.up ? &config_ : nullptr;
     view.image = view.up ? image_.get() : nullptr;
     if (!node.voters) node.voters.emplace(voters_);

@@ -1,0 +1,83 @@
+// The conditions under which invariants treat a node on an external engine differently. Each test also shows that the
+// invariant still detects the error on such a node, and that it is unchanged for a native node.
+#include <doctest/doctest.h>
+
+#include <chrono>
+
+#include "sim/check/checker.hpp"
+#include "tests/sim/check/history.hpp"
+
+namespace kraftsim::check::external_nodes_test {
+
+using namespace std::chrono_literals;
+namespace raft = kraft::raft;
+using cluster::Engine;
+using raft::Role;
+
+TEST_CASE("NoFatalFault reports the exception") {
+  History<NoFatalFault> h;
+  CHECK_FALSE(h.broken(1, {.busy_loop = true}));
+  CHECK(h.look(1, {.fatal_fault = "java.lang.IllegalStateException"}) == "n1 halted: java.lang.IllegalStateException");
+}
+
+TEST_CASE("WaitsAreDrawn needs more equal waits of Kafka, which draws whole milliseconds") {
+  const auto waits_until_violation = [](Engine engine, kraft::Duration timeout) {
+    History<WaitsAreDrawn> h;
+    h[1].view.engine = engine;
+    h.config().election = raft::Config::kafka_policy(timeout, 2s);
+    for (int waits = 1; waits < 100; ++waits) {
+      h.be(1, Role::kProspective, 1);
+      REQUIRE_FALSE(h.broken(1));
+      h.pass(timeout);
+      h.be(1, Role::kFollower, 1);
+      if (h.broken(1, {.timer = true})) return waits;
+    }
+    return 0;
+  };
+  CHECK(waits_until_violation(Engine::kNative, 1s) == 3);
+  CHECK(waits_until_violation(Engine::kKafka, 1s) == 5);
+  CHECK(waits_until_violation(Engine::kKafka, 10ms) == 13);
+  CHECK(waits_until_violation(Engine::kKafka, 1ms) == 0);
+}
+
+TEST_CASE("VoteNotForgotten lets only Kafka without pre-vote replace a vote by the leader") {
+  const auto fires = [](Engine engine, bool pre_vote, std::optional<NodeId> leader) {
+    History<VoteNotForgotten> h;
+    h[1].view.engine = engine;
+    h.config().election.pre_vote = pre_vote;
+    h[1].view.disk_state = {.leader_epoch = Epoch(3), .voted_key = raft::ReplicaKey{NodeId(2), {}}};
+    REQUIRE_FALSE(h.broken(1));
+    h[1].view.disk_state = {.leader_epoch = Epoch(3), .leader_id = leader};
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(Engine::kKafka, false, NodeId(2)));
+  CHECK(fires(Engine::kKafka, false, std::nullopt));
+  CHECK(fires(Engine::kKafka, true, NodeId(2)));
+  CHECK(fires(Engine::kNative, false, NodeId(2)));
+}
+
+TEST_CASE("FetchWakesOnCommit lets a deposed Kafka leader hold a request until it expires or the node follows") {
+  const auto deposed = [](History<FetchWakesOnCommit>& h, Engine engine, Role role) {
+    h[1].view.engine = engine;
+    h.lead(1, 1);
+    raft::FetchRequest request{};
+    request.max_wait = 500ms;
+    REQUIRE_FALSE(h.broken(1, {.received = Message{NodeId(2), NodeId(1), kraft::CorrelationId(1), request}}));
+    h.be(1, role, 2);
+    return h.broken(1);
+  };
+  History<FetchWakesOnCommit> native;
+  CHECK(deposed(native, Engine::kNative, Role::kUnattached));
+  History<FetchWakesOnCommit> resigned;
+  CHECK(deposed(resigned, Engine::kKafka, Role::kResigned));
+  History<FetchWakesOnCommit> expires;
+  CHECK_FALSE(deposed(expires, Engine::kKafka, Role::kUnattached));
+  expires.pass(501ms);
+  CHECK(expires.broken(1, {.timer = true}));
+  History<FetchWakesOnCommit> follows;
+  CHECK_FALSE(deposed(follows, Engine::kKafka, Role::kUnattached));
+  follows.be(1, Role::kFollower, 2);
+  CHECK(follows.broken(1));
+}
+
+}  // namespace kraftsim::check::external_nodes_test

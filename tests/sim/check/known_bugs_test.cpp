@@ -1,0 +1,322 @@
+// The table of known Kafka bugs, and each signature against a constructed history: it matches on an affected release,
+// and not on a fixed release, a native node or a similar history with another cause.
+#include "sim/check/known_bugs.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/check/checker.hpp"
+#include "sim/external/releases.hpp"
+#include "tests/sim/check/history.hpp"
+
+namespace kraftsim::check::known_bugs_test {
+namespace {
+
+using namespace std::chrono_literals;
+namespace raft = kraft::raft;
+namespace records = kraft::records;
+using cluster::Engine;
+using raft::Role;
+
+/// The invariants that detect known bugs, combined with the detector as in Checker.
+struct Detecting {
+  static constexpr Facets kLooksAt = ~Facets{0};
+
+  Broken check(const Step& step, const CommittedHistory& committed) {
+    if (step.after->is_external()) detector.observe(step);
+    Broken first;
+    const auto ask = [&]<class Invariant>(Invariant& invariant, const auto&... facts) {
+      if (first || !step.is_about(Invariant::kLooksAt)) return;
+      const Broken broken = invariant.check(step, facts...);
+      if (!broken) return;
+      Violation violation{Invariant::kCard.name, *broken};
+      if (!detector.tolerates(violation, step, committed)) first = violation.detail;
+    };
+    ask(no_busy_loop);
+    ask(snapshot_tells_voters);
+    ask(voters_match_log);
+    ask(committed_is_durable, committed);
+    return first;
+  }
+
+  KnownBugDetector detector;
+  NoBusyLoop no_busy_loop;
+  SnapshotTellsVoters snapshot_tells_voters;
+  VotersMatchLog voters_match_log;
+  CommittedIsDurable committed_is_durable;
+};
+
+raft::VoterSet voter_set(const std::vector<int>& ids) {
+  std::vector<raft::ReplicaKey> keys;
+  keys.reserve(ids.size());
+  for (const int id : ids) keys.push_back({NodeId(id), {}});
+  return raft::VoterSet(keys);
+}
+
+records::BatchRef voters_batch(int offset, int epoch, const std::vector<int>& ids) {
+  return records::make_batch(Offset(offset), Epoch(epoch), Time{}, records::ControlRecords{to_record(voter_set(ids))});
+}
+
+/// Node 1 runs the engine.
+struct Cluster : History<Detecting> {
+  explicit Cluster(const std::string& release, Engine engine = Engine::kKafka) {
+    invariant().detector = KnownBugDetector(release);
+    node().view.engine = engine;
+  }
+  Node& node() { return (*this)[1]; }
+  KnownBugDetector& detector() { return invariant().detector; }
+  /// The names of the bugs that were hit.
+  std::string hits() {
+    std::string names;
+    for (const KnownBugHit& hit : detector().hits()) names += (names.empty() ? "" : " ") + hit.name;
+    return names;
+  }
+  Broken start(Role role, const std::vector<int>& voter_ids) {
+    voters() = voter_set(voter_ids);
+    node().voters.reset();
+    be(1, role, 1);
+    if (role == Role::kFollower) node().view.leader_id = NodeId(2);
+    ++node().view.incarnation;
+    return look(1);
+  }
+  /// Shows node 1 with the voter history of its log, and with these voters in its engine.
+  Broken look_with(const std::vector<int>& engine_voters) {
+    node().voters.emplace(voters(), node().view.snapshot, node().log);
+    node().engine_voters = voter_set(engine_voters);
+    node().view.kraft_version = 1;
+    return look(1);
+  }
+  /// Starts node 1 with the voters 1, 2 and 3 in a log that ends at offset 5.
+  void start_dynamic_quorum() {
+    node().log.append(records::make_batch(Offset(0), Epoch(1), Time{},
+                                          records::ControlRecords{records::KRaftVersionRecord{.kraft_version = 1}}));
+    node().log.append(voters_batch(1, 1, {1, 2, 3}));
+    for (int offset = 2; offset < 5; ++offset) node().log.append(batch(offset, 1));
+    ++node().view.incarnation;
+    REQUIRE_FALSE(look_with({1, 2, 3}));
+  }
+  void take_snapshot(int end, const std::vector<int>& ids) {
+    snapshot = records::make_snapshot(
+        {.end_offset = Offset(end), .epoch = Epoch(2), .kraft_version = 1, .voters = to_record(voter_set(ids))}, {});
+    node().view.snapshot = snapshot.get();
+  }
+  void send_fetch(int to, bool as_bootstrap) {
+    const Message fetch{NodeId(1), NodeId(to), kraft::CorrelationId(1), raft::FetchRequest{}, as_bootstrap};
+    REQUIRE_FALSE(look(1, {.sent = {fetch}}));
+  }
+  bool spins_unexplained() { return broken(1, {.busy_loop = true}); }
+
+  records::SnapshotRef snapshot;
+};
+
+/// Truncates the log to offset 3 and then appends a new voter set at `offset`.
+Broken grow_after_truncation(Cluster& cluster, int offset, const std::vector<int>& engine_voters) {
+  cluster.start_dynamic_quorum();
+  cluster.node().log.truncate_to(Offset(3));
+  REQUIRE_FALSE(cluster.look_with({1, 2, 3}));
+  for (int filler = 3; filler < offset; ++filler) cluster.node().log.append(batch(filler, 2));
+  cluster.node().log.append(voters_batch(offset, 2, {1, 2, 3, 4}));
+  return cluster.look_with(engine_voters);
+}
+
+Broken commit_before_sync(Cluster& cluster, const std::vector<int>& voter_ids, bool writing = true) {
+  REQUIRE_FALSE(cluster.start(Role::kLeader, voter_ids));
+  cluster.node().log.append(batch(0, 1));
+  cluster.node().view.high_watermark = Offset(1);
+  cluster.node().view.writing = writing;
+  return cluster.look(1);
+}
+
+}  // namespace
+
+TEST_CASE("the table of known bugs is in the order of its IDs and names supported releases and invariants") {
+  std::set<std::string_view> names;
+  const std::vector<Card> cards = promises();
+  for (const KnownBug& bug : known_bugs()) {
+    CAPTURE(bug.name);
+    CHECK(&known_bug(bug.id) == &bug);
+    CHECK(names.insert(bug.name).second);
+    CHECK(std::ranges::any_of(cards, [&](const Card& card) { return card.name == bug.invariant; }));
+    for (const ReleaseRange& range : bug.releases) {
+      CHECK(std::ranges::count(external::kReleases, range.first) == 1);
+      CHECK((range.last.empty() || std::ranges::count(external::kReleases, range.last) == 1));
+    }
+  }
+}
+
+TEST_CASE("an unknown release or a snapshot build has only the bugs without a fix") {
+  const KnownBug& fixed = known_bug(KnownBugId::kUpdateVoterBusyLoop);
+  CHECK(affected_releases(fixed) == "4.1.0 to 4.1.2");
+  for (const char* release : {"4.1.0", "4.1.2"}) CHECK(affects(fixed, release));
+  for (const char* release : {"4.0.2", "4.2.0", "4.1.1-SNAPSHOT", "5.0.0"}) CHECK_FALSE(affects(fixed, release));
+  const KnownBug& open = known_bug(KnownBugId::kStaleVoterSet);
+  CHECK(affected_releases(open) == "3.9.0 and later");
+  for (const char* release : {"3.9.0", "4.4.0", "4.5.0-SNAPSHOT", "5.0.0"}) CHECK(affects(open, release));
+  CHECK(affected_releases(known_bug(KnownBugId::kVoterIgnoresBootstrapServers)) == "3.9.0");
+}
+
+TEST_CASE("stale_voter_set is a violation that names the bug") {
+  Cluster cluster("4.4.0");
+  CHECK(grow_after_truncation(cluster, 4, {1, 2, 3}).value_or("").ends_with("(known Kafka bug stale_voter_set)"));
+  CHECK(cluster.hits() == "stale_voter_set");
+  CHECK(cluster.detector().found_safety_violation());
+}
+
+TEST_CASE("stale_voter_set does not explain a record beyond the former log end, or another voter set") {
+  Cluster beyond("4.4.0");
+  CHECK(grow_after_truncation(beyond, 5, {1, 2, 3}));
+  CHECK(beyond.hits().empty());
+  Cluster other("4.4.0");
+  CHECK(grow_after_truncation(other, 4, {1, 2}));
+  CHECK(other.hits().empty());
+  Cluster correct("4.4.0");
+  CHECK_FALSE(grow_after_truncation(correct, 4, {1, 2, 3, 4}));
+}
+
+TEST_CASE("stale_voter_set explains a snapshot that lists a voter set from before the missed one") {
+  Cluster cluster("4.4.0");
+  cluster.start_dynamic_quorum();
+  cluster.node().log.truncate_to(Offset(3));
+  REQUIRE_FALSE(cluster.look_with({1, 2, 3}));
+  for (const auto& next : {voters_batch(3, 2, {1, 2, 3, 4}), batch(4, 2), voters_batch(5, 2, {1, 2, 4})}) {
+    cluster.node().log.append(next);
+  }
+  REQUIRE_FALSE(cluster.look_with({1, 2, 4}));
+  cluster.take_snapshot(5, {1, 2, 3});
+  CHECK(cluster.broken(1));
+  CHECK(cluster.hits() == "stale_voter_set");
+}
+
+TEST_CASE("stale_voter_set_after_snapshot needs a snapshot that does not end beyond the former log") {
+  for (const int end : {4, 5, 6}) {
+    Cluster cluster("4.4.0");
+    cluster.start_dynamic_quorum();
+    cluster.take_snapshot(end, {1, 2, 3, 4});
+    cluster.node().log.reset_to({Offset(end), Epoch(2)});
+    const Broken broken = cluster.look_with({1, 2, 3});
+    REQUIRE(broken);
+    CHECK(broken->ends_with("seen in simulation only)") == (end <= 5));
+    CHECK(cluster.hits() == (end <= 5 ? "stale_voter_set_after_snapshot" : ""));
+  }
+}
+
+TEST_CASE("commit_before_fsync lets the run continue if the fsync completes") {
+  Cluster cluster("4.4.0");
+  CHECK_FALSE(commit_before_sync(cluster, {1}));
+  cluster[2].view.up = false;
+  CHECK_FALSE(cluster.broken(2));
+  cluster.node().disk.append(cluster.node().log.batches().back());
+  cluster.node().view.synced_end = Offset(1);
+  cluster.node().view.writing = false;
+  CHECK_FALSE(cluster.broken(1));
+  cluster.node().view.up = false;
+  CHECK_FALSE(cluster.broken(1));
+  REQUIRE(cluster.hits() == "commit_before_fsync");
+  CHECK(cluster.detector().hits().front().count == 1);
+  CHECK_FALSE(cluster.detector().found_safety_violation());
+}
+
+TEST_CASE("commit_before_fsync is a violation if a crash loses the records") {
+  Cluster cluster("4.4.0");
+  CHECK_FALSE(commit_before_sync(cluster, {1}));
+  cluster.node().view.up = false;
+  CHECK(cluster.look(1).value_or("").find("commit_before_fsync") != std::string::npos);
+  CHECK(cluster.detector().found_safety_violation());
+}
+
+TEST_CASE("commit_before_fsync does not explain several voters, a missing fsync or a native node") {
+  Cluster several("4.4.0");
+  CHECK(commit_before_sync(several, {1, 2}));
+  Cluster unsynced("4.4.0");
+  CHECK(commit_before_sync(unsynced, {1}, false));
+  Cluster native("4.4.0", Engine::kNative);
+  CHECK(commit_before_sync(native, {1}));
+  for (Cluster* cluster : {&several, &unsynced, &native}) CHECK(cluster->hits().empty());
+}
+
+TEST_CASE("observer_busy_loop needs an observer whose election timer has expired") {
+  Cluster cluster("4.4.0");
+  REQUIRE_FALSE(cluster.start(Role::kUnattached, {2, 3}));
+  CHECK(cluster.spins_unexplained());
+  cluster.pass(1s);
+  CHECK_FALSE(cluster.spins_unexplained());
+  CHECK(cluster.hits() == "observer_busy_loop");
+  cluster.be(1, Role::kUnattached, 2);  // without a timer
+  REQUIRE_FALSE(cluster.broken(1));
+  cluster.pass(2s);
+  CHECK(cluster.spins_unexplained());
+  REQUIRE_FALSE(cluster.start(Role::kUnattached, {1, 2, 3}));
+  cluster.pass(2s);
+  CHECK(cluster.spins_unexplained());
+}
+
+TEST_CASE("a known busy loop does not hide another violation in the same step") {
+  Cluster cluster("4.4.0");
+  REQUIRE_FALSE(cluster.start(Role::kUnattached, {2, 3}));
+  cluster.pass(1s);
+  cluster.node().log.append(batch(0, 1));
+  cluster.node().engine_voters = voter_set({2});
+  CHECK(cluster.look(1, {.busy_loop = true}).value_or("").starts_with("n1 has the voters [2]"));
+  CHECK(cluster.hits() == "observer_busy_loop");
+}
+
+TEST_CASE("the busy loops of a follower depend on the release, the voter set and the fetch timeout") {
+  const auto bug_of = [](const char* release, const std::vector<int>& voter_ids, kraft::Duration wait,
+                         Engine engine = Engine::kKafkaRaft) {
+    Cluster cluster(release, engine);
+    REQUIRE_FALSE(cluster.start(Role::kFollower, voter_ids));
+    cluster.pass(wait);
+    const bool unexplained = cluster.spins_unexplained();
+    CHECK(unexplained == cluster.hits().empty());
+    return cluster.hits();
+  };
+  CHECK(bug_of("4.1.1", {1, 2, 3}, 2s) == "KAFKA-19605");
+  CHECK(bug_of("4.2.0", {1, 2, 3}, 2s).empty());
+  CHECK(bug_of("4.1.1", {1, 2, 3}, 1s).empty());
+  CHECK(bug_of("4.1.1", {1, 2, 3}, 2s, Engine::kNative).empty());
+  CHECK(bug_of("4.4.0", {2, 3}, 2s) == "fetch_timeout_busy_loop");
+  CHECK(bug_of("4.4.0", {2, 3}, 1s).empty());
+  CHECK(bug_of("4.1.1", {2, 3}, 2s).empty());
+}
+
+TEST_CASE("KAFKA-17030 needs a voter that became a candidate without asking a bootstrap server") {
+  const auto explains = [](const char* release, bool asks, bool knows_no_voter) {
+    Cluster cluster(release);
+    REQUIRE_FALSE(cluster.start(Role::kUnattached, {1, 2, 3}));
+    if (asks) cluster.send_fetch(4, true);
+    CHECK_FALSE(cluster.detector().ignores_bootstrap_servers(0));
+    cluster.be(1, Role::kCandidate, 2);
+    REQUIRE_FALSE(cluster.broken(1, {.timer = true}));
+    CHECK(cluster.detector().ignores_bootstrap_servers(0) == !asks);
+    return cluster.detector().explain_lag(0, {NodeId(4), Epoch(1)}, knows_no_voter) ==
+           KnownBugId::kVoterIgnoresBootstrapServers;
+  };
+  CHECK(explains("3.9.0", false, true));
+  CHECK_FALSE(explains("3.9.1", false, true));
+  CHECK_FALSE(explains("3.9.0", true, true));
+  CHECK_FALSE(explains("3.9.0", false, false));
+}
+
+TEST_CASE("KAFKA-19354 needs an observer that asks only bootstrap servers, none of which is its leader") {
+  const auto explains = [](const char* release, int last_asked, int bootstrap_server, Engine engine = Engine::kKafka) {
+    Cluster cluster(release, engine);
+    cluster.config().bootstrap_servers = {NodeId(3), NodeId(bootstrap_server)};
+    REQUIRE_FALSE(cluster.start(Role::kFollower, {2, 3, 4}));
+    cluster.pass(2s);
+    for (const int to : {3, 3, 3, last_asked}) cluster.send_fetch(to, to != 2);
+    CHECK_FALSE(cluster.detector().explain_lag(0, {NodeId(2), Epoch(2)}, false));
+    return cluster.detector().explain_lag(0, {NodeId(2), Epoch(1)}, false) == KnownBugId::kObserverIgnoresLeader;
+  };
+  CHECK(explains("4.1.2", 3, 4));
+  CHECK_FALSE(explains("4.2.0", 3, 4));
+  CHECK_FALSE(explains("4.1.2", 2, 4));
+  CHECK_FALSE(explains("4.1.2", 3, 2));
+  CHECK_FALSE(explains("4.1.2", 3, 4, Engine::kNative));
+}
+
+}  // namespace kraftsim::check::known_bugs_test
