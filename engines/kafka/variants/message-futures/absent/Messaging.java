@@ -28,13 +28,13 @@ final class Messaging {
 
       @Override
       public void add(RaftMessage message) {
-        loop.onEntryAdded();
+        loop.onMessage();
         super.add(message);
       }
 
       @Override
       public void wakeup() {
-        loop.onEntryAdded();
+        loop.onWakeUp();
         super.wakeup();
       }
     };

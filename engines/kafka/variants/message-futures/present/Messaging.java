@@ -29,13 +29,13 @@ final class Messaging {
 
       @Override
       public CompletionStage<RaftMessage> add(RaftMessage message) {
-        loop.onEntryAdded();
+        loop.onMessage();
         return super.add(message);
       }
 
       @Override
       public void wakeup() {
-        loop.onEntryAdded();
+        loop.onWakeUp();
         super.wakeup();
       }
     };

@@ -159,6 +159,7 @@ final class MemoryLog implements KafkaLog {
     highWatermark = Math.max(startOffset(), Math.min(offset.offset(), batches.endOffset()));
   }
 
+  /** Inside a batch, which only a violation of log matching asks for, Kafka would leave a gap up to the offset. */
   @Override
   public void truncateTo(long offset) {
     if (offset < highWatermark) {
@@ -214,9 +215,10 @@ final class MemoryLog implements KafkaLog {
 
   @Override
   public boolean deleteBeforeSnapshot(OffsetAndEpoch id) {
+    boolean deletesSnapshots = snapshots.lowerKey(id) != null;
     if (!trimTo(id)) return false;
     persistTrim();
-    return true;
+    return deletesSnapshots;
   }
 
   private boolean exceedsRetention() {

@@ -11,10 +11,20 @@ public final class NodeClock implements Time {
 
   private long nanos;
   private long setBackNanos;
+  private long lagNanos;
 
   void set(long nanos) {
     if (nanos < this.nanos) setBackNanos += this.nanos - nanos;
     this.nanos = nanos;
+  }
+
+  /** Shows an earlier time until {@link #catchUp} is called. */
+  void rewindTo(long earlier) {
+    lagNanos = Math.max(0, nanos - earlier);
+  }
+
+  void catchUp() {
+    lagNanos = 0;
   }
 
   /** The sum of all backward steps. Adding it to the clock gives a time that never decreases. */
@@ -24,12 +34,12 @@ public final class NodeClock implements Time {
 
   @Override
   public long milliseconds() {
-    return Math.floorDiv(nanos, NANOS_PER_MS);
+    return Math.floorDiv(nanoseconds(), NANOS_PER_MS);
   }
 
   @Override
   public long nanoseconds() {
-    return nanos;
+    return nanos - lagNanos;
   }
 
   /** Returns the first instant at which {@link #milliseconds} has advanced by {@code delayMs}, or NEVER. */

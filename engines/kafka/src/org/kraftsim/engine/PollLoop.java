@@ -6,6 +6,9 @@ import org.apache.kafka.raft.KafkaRaftClient;
 /**
  * Where the client would wait for a message, the loop notes the timeout and the queue returns nothing. To the client
  * that is a spurious wake-up.
+ *
+ * <p>A real client handles the message that ends its wait before it checks its timers again, but {@code poll} checks
+ * them first. That part of the call therefore runs at the time when the wait began, and finds nothing new.
  */
 final class PollLoop {
   private static final int BUSY_LOOP_POLLS = 20;
@@ -21,7 +24,9 @@ final class PollLoop {
   private int entries;
   private int idlePolls;
   private boolean waiting;
+  private long waitsSince;
   private long waitsUntil;
+  private boolean messageEndsWait;
 
   PollLoop(NodeClock clock, Expirations expirations, StateReporter reporter, Disk disk) {
     this.clock = clock;
@@ -30,13 +35,19 @@ final class PollLoop {
     this.disk = disk;
   }
 
-  void onEntryAdded() {
+  void onMessage() {
+    messageEndsWait = waiting && clock.nanoseconds() < waitsUntil;
+    onWakeUp();
+  }
+
+  void onWakeUp() {
     entries++;
     waiting = false;
   }
 
   /** Called when the client polls its queue. Returns whether the queue has an entry. */
   boolean takeEntry(long timeoutMs) {
+    clock.catchUp();
     reporter.reportChanges();
     if (entries > 0) {
       entries--;
@@ -45,6 +56,7 @@ final class PollLoop {
     }
     if (timeoutMs > 0) {
       waiting = true;
+      waitsSince = clock.nanoseconds();
       waitsUntil = clock.afterMs(timeoutMs);
     } else {
       idlePolls++;
@@ -60,7 +72,10 @@ final class PollLoop {
     for (int polls = 0; client.isRunning() && !waiting && !disk.hasSynced() && idlePolls < BUSY_LOOP_POLLS; polls++) {
       if (polls == MAX_POLLS_PER_STEP) throw new HostException("the Raft client keeps waking itself up");
       expirations.expireDue();
+      if (messageEndsWait) clock.rewindTo(waitsSince);
+      messageEndsWait = false;
       client.poll();
+      clock.catchUp();
       reporter.reportChanges();
     }
   }
