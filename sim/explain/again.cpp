@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "sim/external/error.hpp"
 #include "sim/run/runner.hpp"
 
 namespace kraftsim::scenario {
@@ -73,7 +74,8 @@ class Line {
        const AgainOptions& options)
       : run_(calm, coordination, seed, {.shuffle_ties = options.shuffle_ties, .keep_going = {}}),
         faults_(&faults),
-        options_(&options) {}
+        options_(&options),
+        steps_per_poll_(cluster::uses_external_engine(calm.spec(coordination)) ? 1U << 8U : 1U << 14U) {}
 
   /// To the moment before that time of the scenario; false if it is to end.
   bool go_to(Time at) {
@@ -119,18 +121,60 @@ class Line {
 
  private:
   bool go_on() {
-    constexpr std::uint32_t kStepsPerPoll = 1U << 14U;
-    if (++steps_ % kStepsPerPoll == 0 && options_->keep_going && !options_->keep_going()) stopped_ = true;
+    if (++steps_ % steps_per_poll_ == 0 && options_->keep_going && !options_->keep_going()) stopped_ = true;
     return !stopped_;
   }
 
   Run run_;
   const std::vector<Settled>* faults_;
   const AgainOptions* options_;
+  std::uint32_t steps_per_poll_;
   Parts parts_;
   std::uint32_t steps_ = 0;
   bool stopped_ = false;
 };
+
+/// Supplies runs that have had all faults before a given one. Native runs are copies of one shared run. On an external
+/// engine each is replayed from the seed and no shared run is kept, so a caller needs only one engine process.
+class ForkSource {
+ public:
+  ForkSource(std::function<Line()> start, const std::vector<Settled>& faults, bool replays)
+      : start_(std::move(start)), faults_(faults), replays_(replays) {}
+
+  /// A run just before this fault, or after the last one for the number of faults. `fault` must not decrease between
+  /// calls. None if interrupted.
+  std::optional<Line> before(std::size_t fault) {
+    if (!shared_) {
+      shared_.emplace(start_());
+      injected_ = 0;
+    }
+    for (; injected_ < faults_.size(); ++injected_) {
+      if (!shared_->go_to(faults_[injected_].fault.at)) return {};
+      if (injected_ == fault) break;
+      shared_->strike(injected_);
+    }
+    if (replays_ || fault == faults_.size()) return std::exchange(shared_, std::nullopt);
+    return shared_;
+  }
+
+ private:
+  std::function<Line()> start_;
+  const std::vector<Settled>& faults_;
+  bool replays_;
+  std::optional<Line> shared_;
+  std::size_t injected_ = 0;
+};
+
+/// Returns the result of `work`, or an empty one if Ctrl-C arrives while it waits for the engine.
+template <class Work> auto unless_interrupted(const AgainOptions& options, Work work) -> decltype(work()) {
+  try {
+    return work();
+  } catch (const external::EngineError& error) {
+    const bool interrupted = error.kind() == external::EngineError::Kind::kInterrupted;
+    if (interrupted && options.keep_going && !options.keep_going()) return {};
+    throw;
+  }
+}
 
 }  // namespace
 
@@ -170,47 +214,52 @@ Scenario without_faults(const Scenario& scenario) {
 std::optional<RunResult> look_again(const Scenario& scenario, Coordination coordination, std::uint64_t seed,
                                     std::vector<Settled>& faults, Time trace_from, Time until,
                                     const AgainOptions& options) {
-  Line line(scenario, coordination, seed, faults, options);
-  std::size_t next = 0;
-  const auto go_to = [&](Time at) {
-    for (; next < faults.size() && faults[next].fault.at <= at; ++next) {
-      if (!line.go_to(faults[next].fault.at)) return false;
-      faults[next].roles = line.roles();
-    }
-    return line.go_to(at);
-  };
-  if (!go_to(trace_from)) return {};
-  line.trace();
-  if (!go_to(until)) return {};
-  return line.result();
+  return unless_interrupted(options, [&]() -> std::optional<RunResult> {
+    Line line(scenario, coordination, seed, faults, options);
+    std::size_t next = 0;
+    const auto go_to = [&](Time at) {
+      for (; next < faults.size() && faults[next].fault.at <= at; ++next) {
+        if (!line.go_to(faults[next].fault.at)) return false;
+        faults[next].roles = line.roles();
+      }
+      return line.go_to(at);
+    };
+    if (!go_to(trace_from)) return {};
+    line.trace();
+    if (!go_to(until)) return {};
+    return line.result();
+  });
 }
 
 std::optional<NodeId> first_controller(const Scenario& calm, Coordination coordination, std::uint64_t seed,
                                        const AgainOptions& options) {
   const std::vector<Settled> none;
-  Line line(calm, coordination, seed, none, options);
-  return line.go_to(Time{}) ? line.roles().controller : std::nullopt;
+  return unless_interrupted(options, [&] {
+    Line line(calm, coordination, seed, none, options);
+    return line.go_to(Time{}) ? line.roles().controller : std::nullopt;
+  });
 }
 
 bool run_again(const Scenario& calm, Coordination coordination, std::uint64_t seed, const std::vector<Settled>& faults,
                const std::vector<std::set<std::size_t>>& without, const AgainOptions& options,
                const std::function<void(std::size_t, const RunResult&, const Parts&)>& on_result) {
-  Line all(calm, coordination, seed, faults, options);
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    if (!all.go_to(faults[i].fault.at)) return false;
-    for (std::size_t which = 0; which < without.size(); ++which) {
-      if (without[which].empty() || *without[which].begin() != i) continue;
-      Line fork = all;
-      const auto result = fork.finish(i, without[which]);
-      if (!result) return false;
-      on_result(which, *result, fork.parts());
+  ForkSource forks([&] { return Line(calm, coordination, seed, faults, options); }, faults,
+                   options.always_replay || cluster::uses_external_engine(calm.spec(coordination)));
+  const auto run_from = [&](std::size_t fault, std::size_t which, const std::set<std::size_t>& left_out) {
+    std::optional<Line> fork = forks.before(fault);
+    const auto result = fork ? fork->finish(fault, left_out) : std::nullopt;
+    if (result) on_result(which, *result, fork->parts());
+    return result.has_value();
+  };
+  return unless_interrupted(options, [&] {
+    for (std::size_t i = 0; i < faults.size(); ++i) {
+      for (std::size_t which = 0; which < without.size(); ++which) {
+        if (without[which].empty() || *without[which].begin() != i) continue;
+        if (!run_from(i, which, without[which])) return false;
+      }
     }
-    all.strike(i);
-  }
-  const auto result = all.finish(faults.size(), {});
-  if (!result) return false;
-  on_result(without.size(), *result, all.parts());
-  return true;
+    return !options.with_baseline || run_from(faults.size(), without.size(), {});
+  });
 }
 
 }  // namespace kraftsim::scenario

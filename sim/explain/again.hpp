@@ -5,6 +5,7 @@
 // (and the leader of a ZooKeeper ensemble) from fault to fault, and every fault is read through it.
 //
 // Runs that differ only by what is left out share their past: they fork where the first such fault would strike.
+// A run on an external engine cannot be copied, so each fork replays that past from the seed.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +53,8 @@ class Parts {
 struct AgainOptions {
   bool shuffle_ties = false;
   std::function<bool()> keep_going{};  // false: results are missing
+  bool always_replay = false;          // native runs replay instead of forking too; the results are the same
+  bool with_baseline = true;           // `run_again` includes the run with all faults
 };
 
 /// The run that `faults` are of, up to `until`, with a trace from `trace_from` on; both count from the scenario's time

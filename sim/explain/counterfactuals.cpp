@@ -71,12 +71,16 @@ void Explainer::try_all() {
 void Explainer::try_setting(Tried& setting) {
   const Scenario scenario = calm_with(setting);
   Sizes sizes(options_.lucks);
+  std::uint64_t done = 0;
+  Mutex mutex;
   Workers workers(options_.lucks, options_.keep_going);
   workers.work(options_.jobs, [&](std::uint64_t luck) {
     AgainOptions options = again();
     options.keep_going = [&] { return workers.keep_going(); };
     const auto note = [&](std::size_t, const RunResult& run, const Parts& parts) {
       sizes[luck] = size_with_setting(run, *result_.effect, parts, whenever_);  // each luck has a place of its own
+      const std::lock_guard lock(mutex);
+      if (options_.on_progress) options_.on_progress(++done, options_.lucks);
     };
     static_cast<void>(run_again(scenario, result_.coordination, result_.seeds[luck], result_.faults, {},
                                 options, note));
@@ -114,14 +118,20 @@ void Explainer::name_tickets(Tried& release) {
 Explainer::Count Explainer::count_without(const std::vector<std::set<std::size_t>>& left_out) {
   Count count{.still = std::vector<std::uint64_t>(left_out.size())};
   const Scenario scenario = calm(scenario_);
+  const auto per_seed = std::ranges::count_if(left_out, [](const auto& faults) { return !faults.empty(); });
+  const std::uint64_t total = options_.lucks * static_cast<std::uint64_t>(per_seed);
+  std::uint64_t done = 0;
   Mutex mutex;
   Workers workers(options_.lucks, options_.keep_going);
   workers.work(options_.jobs, [&](std::uint64_t luck) {
     AgainOptions options = again();
     options.keep_going = [&] { return workers.keep_going(); };
+    options.with_baseline = false;
     std::vector<bool> there(left_out.size());
     const auto note = [&](std::size_t lacks, const RunResult& run, const Parts& parts) {
-      if (lacks < there.size()) there[lacks] = is_there(size_in(run, *result_.effect, parts, whenever_));
+      there[lacks] = is_there(size_in(run, *result_.effect, parts, whenever_));
+      const std::lock_guard lock(mutex);
+      if (options_.on_progress) options_.on_progress(++done, total);
     };
     const std::uint64_t seed = result_.seeds[luck];
     if (!run_again(scenario, result_.coordination, seed, result_.faults, left_out, options, note)) return;

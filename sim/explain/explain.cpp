@@ -46,7 +46,10 @@ Explanation Explainer::explain(const Question& question) {
     result_.tried.push_back(std::move(setting));
   }
   const std::size_t release = result_.tried.size();
-  if (auto setting = release_to_try(document_, result_.coordination)) result_.tried.push_back(*std::move(setting));
+  // Another release of an external engine needs its own installation, and has no switches for single tickets.
+  if (!cluster::uses_external_engine(scenario_.spec(result_.coordination))) {
+    if (auto setting = release_to_try(document_, result_.coordination)) result_.tried.push_back(*std::move(setting));
+  }
   const bool has_release = result_.tried.size() > release;
   for (Tried& setting : surroundings_to_try(document_, scenario_.spec(result_.coordination))) {
     result_.tried.push_back(std::move(setting));
@@ -87,11 +90,13 @@ void Explainer::choose_seeds() {
   constexpr std::uint64_t kMostAttempts = 20;  // per rerun
   result_.leading = distinguished_controller(document_, result_.run, *result_.effect);
   const Scenario scenario = calm(scenario_);
+  AgainOptions options = again();
+  options.keep_going = [this] { return keep_going(); };
   std::uint64_t seed = options_.seed;
   for (std::uint64_t attempt = 0; result_.seeds.size() < options_.lucks; ++attempt) {
     ++seed;
     if (attempt == kMostAttempts * options_.lucks || !keep_going()) result_.leading.reset();
-    if (result_.leading && first_controller(scenario, result_.coordination, seed, again()) != result_.leading)
+    if (result_.leading && first_controller(scenario, result_.coordination, seed, options) != result_.leading)
       continue;
     result_.seeds.push_back(seed);
   }

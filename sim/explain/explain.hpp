@@ -110,11 +110,12 @@ struct ExplainOptions {
   int jobs = 1;
   bool shuffle_ties = false;
   std::function<bool()> keep_going{};
-  /// Told now and then, from any thread, how many of how many runs are done.
+  /// Called after each rerun, from one thread at a time. Reruns come in batches, and `done` restarts at 1 in each.
   std::function<void(std::uint64_t done, std::uint64_t of)> on_progress{};
+  bool always_replay = false;  // as in AgainOptions
 };
 
-/// `document` is a scenario whose first coordination counts, `path` its name. Throws ScenarioError; and
+/// `document` is a scenario whose first coordination counts, `path` its name. Throws ScenarioError, EngineError, and
 /// std::invalid_argument if nothing in the run fits the question.
 [[nodiscard]] Explanation explain(const Document& document, const std::string& path, const Question& question,
                                   const ExplainOptions& options);

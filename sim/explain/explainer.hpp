@@ -42,7 +42,9 @@ class Explainer {
   [[nodiscard]] Scenario calm(const Scenario& scenario) const;
   [[nodiscard]] Scenario calm_with(const Tried& setting) const;
   std::optional<RunResult> look_closer();
-  [[nodiscard]] AgainOptions again() const { return {.shuffle_ties = options_.shuffle_ties}; }
+  [[nodiscard]] AgainOptions again() const {
+    return {.shuffle_ties = options_.shuffle_ties, .always_replay = options_.always_replay};
+  }
 
   // counterfactuals.cpp
   static bool split(const RunResult& run, const Effect& effect);

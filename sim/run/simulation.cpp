@@ -50,26 +50,37 @@ Document or_null(const std::optional<Value>& value) {
 }  // namespace
 
 Simulation::Simulation(Source source, std::uint64_t seed, const std::optional<std::string>& coordination,
-                       const Stop& stop)
+                       const Stop& stop, external::LogLevel engine_log)
     : source_(open_ended(std::move(source))),
       scenario_(std::make_shared<const Scenario>(read(source_))),
       faults_(scenario_->faults.size()),
       coordination_(choose(*scenario_, coordination)),
-      run_(*scenario_, coordination_, seed, {}) {
-  while (!run_.began() && run_.step()) {
+      run_(*scenario_, coordination_, seed, {.keep_going = {}, .engine_log = engine_log}) {
+  while (!run_->began()) {
+    run_.step_until(kraft::kNever);
+    if (run_->is_over()) break;
     if (stop && stop()) return;
   }
   run_to(zero(), stop);
 }
 
+Simulation::Simulation(const Simulation& other, const Stop& stop)
+    : source_(other.source_),
+      scenario_(other.scenario_),
+      faults_(other.faults_),
+      coordination_(other.coordination_),
+      run_(other.run_, stop),
+      next_(other.next_),
+      wall_(other.wall_) {}
+
 void Simulation::run_to(Time until, const Stop& stop) {
   const auto began = std::chrono::steady_clock::now();
   bool stopped = false;
   while (!stopped && run_.step_until(until - kNext)) {
-    next_ = run_.plane().world().now() + kNext;
+    next_ = run_->plane().world().now() + kNext;
     stopped = stop && stop();
   }
-  if (!stopped && !run_.is_over()) next_ = std::max(next_, until);
+  if (!stopped && !run_->is_over()) next_ = std::max(next_, until);
   wall_ += std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
 }
 
@@ -80,8 +91,8 @@ void Simulation::run_until(std::int64_t time_ns, const Stop& stop) {
 
 std::string Simulation::step() {
   run_.trace();
-  run_.step();
-  next_ = std::max(next_, run_.plane().world().now() + kNext);
+  run_.step_until(kraft::kNever);
+  next_ = std::max(next_, run_->plane().world().now() + kNext);
   std::string text;
   for (const engine::TraceEntry& entry : run_.take_trace()) {
     text += (text.empty() ? "" : "\n") + line(entry, zero());
@@ -108,8 +119,9 @@ cluster::Fault Simulation::read_fault(const std::string& text) const {
 }
 
 std::string Simulation::inject(const std::string& text, const Stop& stop) {
-  if (run_.is_over()) throw mistake({}, "cannot inject a fault: the run has ended");
-  if (run_.is_healing()) throw mistake({}, "cannot inject a fault: the cluster has been healed for the liveness check");
+  if (run_->is_over()) throw mistake({}, "cannot inject a fault: the run has ended");
+  if (run_->is_healing())
+    throw mistake({}, "cannot inject a fault: the cluster has been healed for the liveness check");
   const Document stated = Document::parse(text, nullptr, /*allow_exceptions=*/false);
   if (stated.is_discarded()) throw mistake({}, "expected a fault in JSON, got invalid JSON");
   if (stated.contains("between"))
@@ -130,7 +142,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
   run_.add(fault);
   if (strikes > next_) return fmt::format("at {}: {}", kraft::line(fault.at.time_since_epoch()), line(fault.action));
   run_to(next_ + kNext, stop);
-  const cluster::Injected* done = run_.last_stroke();
+  const cluster::Injected* done = run_->last_stroke();
   if (done == nullptr) return {};  // stopped before
   return done->nodes.empty() ? done->text : tell(done->action, cluster::Telling(done->nodes, coordination_));
 }
@@ -138,7 +150,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
 // ---- looking ----
 
 std::optional<std::string> Simulation::active_controller() const {
-  for (const auto& node : run_.plane().states()) {
+  for (const auto& node : run_->plane().states()) {
     if (node.is_active_controller) return cluster::name(node.node, coordination_);
   }
   return std::nullopt;
@@ -147,7 +159,7 @@ std::optional<std::string> Simulation::active_controller() const {
 std::string Simulation::state() const {
   const auto name = [this](cluster::NodeId node) { return cluster::name(node, coordination_); };
   Document nodes = Document::object();
-  for (const auto& node : run_.plane().states()) {
+  for (const auto& node : run_->plane().states()) {
     Document& state = nodes[name(node.node)];
     state["process"] = name_of(node.process);
     state["role"] = node.role.empty() ? Document() : Document(node.role);
@@ -158,7 +170,7 @@ std::string Simulation::state() const {
     state["metadata_offset"] = or_null(node.metadata);
     state["fenced"] = or_null(node.fenced);
   }
-  const std::string broken = run_.broken();
+  const std::string broken = run_->broken();
   const Document state{{"time_ns", time_ns()},
                        {"over", is_over()},
                        {"broken", broken.empty() ? Document() : Document(broken)},
@@ -171,7 +183,7 @@ std::string Simulation::state() const {
 
 RunResult Simulation::finish(const Stop& stop) {
   run_to(kraft::kNever, stop);
-  RunResult result = run_.result();
+  RunResult result = run_->result();
   result.wall = wall_;
   return result;
 }

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/runner.hpp"
+#include "sim/run/forkable_run.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {
@@ -34,12 +34,16 @@ class Simulation {
   /// Starts the cluster and runs it to time 0. Nobody knows here which fault is the last: a scenario that ends with its
   /// first failover, or turns to liveness after its last fault, goes on to the end of its duration instead, and its
   /// source says so. `coordination`: as `choose` has it. Throws ScenarioError.
-  Simulation(Source source, std::uint64_t seed, const std::optional<std::string>& coordination, const Stop& stop = {});
+  Simulation(Source source, std::uint64_t seed, const std::optional<std::string>& coordination, const Stop& stop = {},
+             external::LogLevel engine_log = external::LogLevel::kOff);
+  /// A fork. On an external engine it replays the run so far, and throws EngineError if `stop` ends the replay.
+  Simulation(const Simulation& other, const Stop& stop = {});
+  Simulation(Simulation&&) = default;
 
   /// Everything before this moment has happened; what is put in next strikes at it.
   [[nodiscard]] std::int64_t time_ns() const { return (next_ - zero()).count(); }
   /// The run has come to its end, or a promise was broken.
-  [[nodiscard]] bool is_over() const { return run_.is_over(); }
+  [[nodiscard]] bool is_over() const { return run_->is_over(); }
   /// By name, "controller 2"; none: nobody is.
   [[nodiscard]] std::optional<std::string> active_controller() const;
   /// {"time_ns", "over", "broken", "active_controller", "nodes": {"controller 1": {...}}}.
@@ -52,16 +56,19 @@ class Simulation {
   /// A fault as a scenario has it. Without a time it strikes now, and what it did is returned. Throws ScenarioError.
   std::string inject(const std::string& fault, const Stop& stop = {});
   /// What came of it until now. Expectations are judged as if this were the end.
-  [[nodiscard]] RunResult so_far() const { return run_.result(); }
+  [[nodiscard]] RunResult so_far() const { return run_->result(); }
   /// To its end. Can be asked for again.
   [[nodiscard]] RunResult finish(const Stop& stop = {});
 
   /// The scenario with every fault that was put in, for `read_text`.
   [[nodiscard]] const Source& source() const { return source_; }
   [[nodiscard]] Coordination coordination() const { return coordination_; }
+  [[nodiscard]] bool uses_external_engine() const {
+    return cluster::uses_external_engine(scenario_->spec(coordination_));
+  }
 
  private:
-  [[nodiscard]] Time zero() const { return run_.began().value_or(Time{}); }
+  [[nodiscard]] Time zero() const { return run_->began().value_or(Time{}); }
   void run_to(Time until, const Stop& stop);
   [[nodiscard]] cluster::Fault read_fault(const std::string& text) const;
 
@@ -69,7 +76,7 @@ class Simulation {
   std::shared_ptr<const Scenario> scenario_;  // as it was at the beginning; copies share it
   std::size_t faults_;                        // so many are in the source now
   Coordination coordination_;
-  Run run_;
+  ForkableRun run_;
   Time next_{};
   Duration wall_{};  // spent on simulating
 };

@@ -67,9 +67,31 @@ Document coordinations(const std::vector<scenario::Coordination>& all) {
   return names;
 }
 
+bool needs_external_engine(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.clusters, cluster::uses_external_engine);
+}
+
+/// Throws ScenarioError, also for a valid scenario that a browser cannot run.
+Scenario read_for_browser(const std::string& text) {
+  Scenario scenario = scenario::read_text(text, kPath);
+  if (!needs_external_engine(scenario)) return scenario;
+  throw scenario::ScenarioError({{kPath, 0, 0, "/engine",
+                                  "the playground cannot run the Kafka engine, which needs Java; remove \"engine\" to "
+                                  "use the native engine, or run this scenario with 'kraftsim run'",
+                                  ""}});
+}
+
+bool runs_in_browser(const scenario::BuiltIn& one) {
+  const std::string text(one.text);
+  // Reading every scenario would delay the page, and the default engine is native.
+  return text.find("\"engine\"") == std::string::npos || !needs_external_engine(scenario::read_text(text, kPath));
+}
+
 Document list() {
   Document scenarios = Document::array();
-  for (const scenario::BuiltIn& one : scenario::built_in_scenarios()) scenarios.push_back(one.name);
+  for (const scenario::BuiltIn& one : scenario::built_in_scenarios()) {
+    if (runs_in_browser(one)) scenarios.push_back(one.name);
+  }
   Document faults = Document::array();
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
     const cluster::FaultCard& card = cluster::card(kind);
@@ -87,7 +109,7 @@ Document built_in(const std::string& name) {
 
 Document check(const std::string& text) {
   try {
-    const Scenario scenario = scenario::read_text(text, kPath);
+    const Scenario scenario = read_for_browser(text);
     return {{"problems", problems(scenario.warnings)},
             {"coordination", coordinations(scenario.coordination)},
             {"duration_ns", scenario.duration.count()}};
@@ -97,14 +119,14 @@ Document check(const std::string& text) {
 }
 
 std::string whole(const std::string& text, std::uint64_t seed) {
-  const Scenario scenario = scenario::read_text(text, kPath);
+  const Scenario scenario = read_for_browser(text);
   std::vector<RunResult> runs;
   for (const scenario::Coordination one : scenario.coordination) runs.push_back(scenario::run(scenario, one, seed, {}));
   return report::run_json(report::this_build(), scenario, runs);
 }
 
 Document measure(const std::string& text, std::uint64_t seed, const std::string& coordination) {
-  const Scenario scenario = scenario::read_text(text, kPath);
+  const Scenario scenario = read_for_browser(text);
   const auto found = std::ranges::find(scenario.coordination, coordination,
                                        [](scenario::Coordination one) { return line(one); });
   if (found == scenario.coordination.end()) {
@@ -118,7 +140,7 @@ Document measure(const std::string& text, std::uint64_t seed, const std::string&
 }
 
 Document replay(const std::string& text) {
-  const Scenario scenario = scenario::read_text(text, kPath);
+  const Scenario scenario = read_for_browser(text);
   scenario::RunOptions options;
   options.shuffle_ties = scenario.replay.shuffle_ties;
   const RunResult run = scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options);
@@ -208,7 +230,7 @@ std::string Playground::answer(std::string_view request) {
     }
     if (what == "start") {
       const std::string text = text_at(asked, "text");
-      const Scenario scenario = scenario::read_text(text, kPath);
+      const Scenario scenario = read_for_browser(text);
       Simulation started({text, kPath, sampling_for(scenario)}, seed_of(asked), text_at(asked, "coordination"));
       Document state = Document::parse(started.state());
       state["racks"] = racks_of(scenario.spec(started.coordination()));

@@ -16,7 +16,8 @@ class Playground {
  public:
   /// `request` is an object. Its "do" says what is asked for:
   ///   list                             {"scenarios": [name], "faults": [{"name", "example"}],
-  ///                                    "metrics": [{"name", "what", "unit", "per"}]}: all there are
+  ///                                    "metrics": [{"name", "what", "unit", "per"}]}: all there are,
+  ///                                    except scenarios for the Kafka engine, which every request to run refuses
   ///   scenario name                    {"text"}: one that comes with kraftsim
   ///   check    text                    {"problems", "coordination", "duration_ns"}; null: it cannot be read
   ///   whole    text seed               as `kraftsim run --format json` prints it

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -12,6 +13,8 @@
 #include "sim/cli/seed.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/engine_choice.hpp"
+#include "sim/scenario/engine_document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -64,13 +67,16 @@ scenario::Question question(const Arguments& arguments) {
 /// The scenario as it is run: with --set, and on one coordination.
 scenario::Document document(const Arguments& arguments, const std::string& path, const scenario::Scenario& scenario) {
   scenario::Document document = scenario::Document::parse(scenario::scenario_text(path));
+  bool names_engine = scenario::selects_kafka_engine(scenario);
   for (const scenario::Override& set : overrides(arguments)) {
+    names_engine = names_engine || set.pointer == scenario::kEnginePointer;
     scenario::Document value = scenario::Document::parse(set.value, nullptr, /*allow_exceptions=*/false);
     if (value.is_discarded()) value = set.value;
     document[scenario::Document::json_pointer(set.pointer)] = std::move(value);
   }
   const std::string coordination = line(scenario.coordination.front());
   document["coordination"] = coordination;
+  if (names_engine) scenario::write_engine(scenario, document);
   if (document.contains("expect")) {  // what is expected of the other side is a mistake in a scenario without it
     std::erase_if(document["expect"].get_ref<scenario::Document::array_t&>(), [&](const scenario::Document& expected) {
       return expected.value("coordination", coordination) != coordination;
@@ -82,11 +88,13 @@ scenario::Document document(const Arguments& arguments, const std::string& path,
 int explain_sweep(const Arguments& arguments, const std::string& path) {
   scenario::Scenario scenario = load(arguments, path);
   scenario.coordination.resize(1);
+  scenario.clusters.resize(1);
   const std::string said = fmt::format("{} --coordination {}{}", scenario::shell_word(path),
                                        line(scenario.coordination.front()), scenario.arguments);
   announce(arguments, fmt::format("kraftsim explain sweep {} --seeds {}-{}", said, seeds(arguments).first,
                                   seeds(arguments).last));
   warn(arguments, scenario);
+  prepare_engines(arguments, {&scenario});
   scenario::SweepResult sweep;
   {
     Tally tally(seeds(arguments).count(), arguments);
@@ -101,6 +109,7 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
               ? report::in_common_json(report::this_build(), scenario, found)
               : report::in_common_text(found, "kraftsim explain " + said, text_options(arguments)));
   }
+  if (sweep.engine_error) throw external::EngineError(*sweep.engine_error);
   if (!sweep.interrupted) return kHeld;
   std::fprintf(stderr, "kraftsim: interrupted after %zu of %llu runs\n", runs.size(),
                static_cast<unsigned long long>(sweep.planned));
@@ -130,12 +139,16 @@ int explain_main(const Arguments& arguments) {
   announce(arguments, "kraftsim explain " + run);
   warn(arguments, scenario);
   watch_for_interrupt();
+  scenario::Scenario one_mode = scenario;
+  one_mode.coordination.resize(1);
+  one_mode.clusters.resize(1);
+  prepare_engines(arguments, {&one_mode});
   scenario::Explanation explanation;
   {
     std::optional<Progress> progress;
     options.keep_going = [] { return !interrupted(); };
     options.on_progress = [&](std::uint64_t done, std::uint64_t of) {
-      if (!progress) progress.emplace("runs", of, flag(arguments, "quiet"));
+      if (done == 1) progress.emplace("runs", of, flag(arguments, "quiet"));
       progress->update(done);
     };
     try {
@@ -167,6 +180,7 @@ Command explain_command() {
           "unusual setting reset to its default, each with 20 additional seeds.\n\n"
           "A fault is a cause if removing it removes the symptom. A symptom absent from most seeds is\n"
           "timing-dependent.\n\n"
+          "On the Kafka engine every rerun starts from the beginning; fewer --reruns save time.\n\n"
           "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"
           "  kraftsim explain demo --coordination kraft\n"
           "  kraftsim explain demo --seed 7 --at 11.9s --reruns 50\n"

@@ -146,3 +146,16 @@ TEST_CASE("everything that can be chosen can be had") {
   }
   CHECK(page.start("zookeeper").contains("error"));  // this scenario is for KRaft alone
 }
+
+TEST_CASE("a scenario for the Kafka engine is refused by every request that would run it") {
+  Page page;
+  for (const char* engine : {R"("engine": "kafka")", R"("cluster": {"nodes": {"controller:2": {"engine": "kafka"}}})"}) {
+    const std::string text = R"({"version": 1, "description": "d", "duration": "5s", )" + std::string(engine) + "}";
+    for (const char* what : {"check", "whole", "replay", "measure", "start"}) {
+      const Document answer = page.ask({{"do", what}, {"text", text}, {"seed", "1"}, {"coordination", "kraft"}});
+      REQUIRE(answer.at("problems").size() == 1);
+      CHECK(answer["problems"][0].at("message").get<std::string>().starts_with("the playground cannot run the Kafka"));
+      CHECK(answer.contains("error") == (std::string(what) != "check"));
+    }
+  }
+}
