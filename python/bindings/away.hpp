@@ -15,7 +15,15 @@
 #include <type_traits>
 #include <utility>
 
+#include "sim/external/error.hpp"
+
 namespace kraftsim::python {
+
+/// The number of calls that a signal is stopping. Meanwhile, threads give up waiting for the engine's processes.
+inline std::atomic<int>& signalled_calls() {
+  static std::atomic<int> count{0};  // tidy: allow(static) because signals concern the whole process
+  return count;
+}
 
 /// Returns work(going). What the work throws is thrown here. What a signal handler or `on_tick` throws ends the work
 /// and is left in `stopped`; returned is then what the work had done.
@@ -25,17 +33,29 @@ auto away_from_python(Work work, Tick on_tick, std::exception_ptr& stopped) {
   std::atomic<bool> going{true};
   const pybind11::gil_scoped_release released;
   auto done = std::async(std::launch::async, [&] { return work(going); });
+  bool signalled = false;
   try {
     while (done.wait_for(50ms) != std::future_status::ready) {
       const pybind11::gil_scoped_acquire held;
-      if (PyErr_CheckSignals() != 0) throw pybind11::error_already_set();
+      signalled = PyErr_CheckSignals() != 0;
+      if (signalled) throw pybind11::error_already_set();
       on_tick();
     }
   } catch (...) {
     stopped = std::current_exception();
     going = false;
   }
-  return done.get();
+  if (signalled) {
+    ++signalled_calls();
+    done.wait();
+    --signalled_calls();
+  }
+  try {
+    return done.get();
+  } catch (const external::EngineError&) {
+    if (stopped) std::rethrow_exception(stopped);  // the engine was interrupted, so there is no partial result
+    throw;
+  }
 }
 
 /// The same for work that is worth nothing unless it is whole: all is thrown.

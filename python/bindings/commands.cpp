@@ -5,6 +5,7 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/ops/calibrate/calibrate.hpp"
 #include "sim/ops/import/import.hpp"
 #include "sim/ops/migration/plan_simulation.hpp"
@@ -28,12 +29,14 @@ using Going = const std::atomic<bool>&;
 using SeedStretch = std::pair<std::uint64_t, std::uint64_t>;
 
 scenario::RunResult run_released(const scenario::Scenario& subject, scenario::Coordination coordination,
-                                 std::uint64_t seed, bool shuffle_ties, bool trace) {
+                                 std::uint64_t seed, bool shuffle_ties, bool trace,
+                                 external::LogLevel engine_log = external::LogLevel::kOff) {
   return away_from_python(
       [&](Going going) {
         const auto keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); };
-        return scenario::run(subject, coordination, seed,
-                             {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going});
+        return scenario::run(
+            subject, coordination, seed,
+            {.shuffle_ties = shuffle_ties, .trace = trace, .keep_going = keep_going, .engine_log = engine_log});
       },
       [] {});
 }
@@ -62,7 +65,7 @@ py::tuple tune_timeouts(const std::string& text, const std::string& path, const 
       },
       [] {}, stopped);
   return py::make_tuple(report::tuning_text(subject, tuned, how, {}), report::tuning_json(subject, tuned, how),
-                        exception_of(stopped));
+                        exception_of(stopped, tuned.engine_error));
 }
 
 py::tuple diff_scenarios(const ScenarioPtr& first, std::uint64_t first_seed, const ScenarioPtr& second,
@@ -79,11 +82,11 @@ py::tuple diff_scenarios(const ScenarioPtr& first, std::uint64_t first_seed, con
   return py::make_tuple(found.same, found.first_difference, found.text);
 }
 
-py::tuple replay_saved(const ScenarioPtr& saved, bool trace) {
+py::tuple replay_saved(const ScenarioPtr& saved, bool trace, const OptionalText& engine_log) {
   scenario::Scenario subject = *saved;
   if (subject.replay.shuffle_ties) subject.arguments += " --shuffle-ties";
-  const scenario::RunResult result =
-      run_released(subject, subject.coordination.front(), subject.replay.seed, subject.replay.shuffle_ties, trace);
+  const scenario::RunResult result = run_released(subject, subject.coordination.front(), subject.replay.seed,
+                                                  subject.replay.shuffle_ties, trace, log_level_named(engine_log));
   return py::make_tuple(shown(subject, result), report::replay_outcome_text(subject, result),
                         report::digest_change_text(subject, result));
 }
@@ -106,6 +109,7 @@ py::tuple explain_seeds(const ScenarioPtr& source, const std::vector<SeedStretch
   const scenario::SweepResult result = away_from_python(
       [&](Going going) { return scenario::sweep(subject, ranges, jobs, {.keep_going = [&] { return going.load(); }}); },
       [] {});
+  if (result.engine_error) throw external::EngineError(*result.engine_error);
   std::vector<const scenario::RunResult*> runs;
   runs.reserve(result.runs.size());
   for (const scenario::RunResult& one : result.runs) runs.push_back(&one);

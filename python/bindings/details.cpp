@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/experiment/caveats.hpp"
 #include "sim/experiment/fault_roles.hpp"
 #include "sim/run/expect.hpp"
@@ -105,7 +106,11 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
   DetailTable roles("_roles", {}, {"_fault", "_times", "_broker", "_dedicated_controller", "_active_controller"});
   DetailTable samples("_expectation_samples", {}, {"_expectation", "_value", "_open"});
   DetailTable values("_run_values", {"_values"}, {});
+  DetailTable engines("_engines", {"_engine", "_release", "_known_bugs"}, {});
   for (const scenario::RunResult& run : runs) {
+    std::string bugs;
+    for (const check::KnownBugHit& bug : run.known_bugs) bugs += (bugs.empty() ? "" : " ") + bug.name;
+    engines.add(run, {engine_name(scenario.spec(run.coordination)), run.engine_release, bugs});
     values.add(run, {encode_run_values(run)});
     for (const report::Caveat& caveat : report::caveats_of(run.measures, run.seed)) {
       caveats.add(run, {caveat.name, caveat.text}, caveat.is_loss, caveat.amount.value_or(0));
@@ -120,7 +125,7 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
       }
     }
   }
-  return {caveats.take(), roles.take(), samples.take(), values.take()};
+  return {caveats.take(), roles.take(), samples.take(), values.take(), engines.take()};
 }
 
 void bind_details(py::module_& module) {

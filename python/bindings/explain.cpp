@@ -4,8 +4,12 @@
 #include <fmt/format.h>
 #include <pybind11/stl.h>
 
+#include <mutex>
+#include <utility>
+
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/shell_word.hpp"
@@ -18,17 +22,30 @@ namespace py = pybind11;
 py::tuple explain(const std::string& text, const std::string& path, std::optional<std::uint64_t> stated_seed,
                   const std::optional<std::string>& coordination, const std::optional<std::string>& what,
                   const std::optional<std::int64_t>& at_ns, const std::optional<std::string>& metric,
-                  std::uint64_t lucks, int jobs) {
+                  std::uint64_t lucks, int jobs, const std::string& arguments, const py::object& told) {
   const scenario::Scenario scenario = scenario::read_text(text, path);
   const std::uint64_t seed = stated_seed.value_or(scenario.replay.seed);
   const bool shuffle_ties = !stated_seed && scenario.replay.shuffle_ties;
   scenario::Document document = scenario::Document::parse(text);
   const std::string chosen = line(choose(scenario, coordination));
   document["coordination"] = chosen;
+  write_engine_of_mode(text, path, choose(scenario, coordination), document);
   scenario::Question question{.kind = {}, .at = {}, .metric = metric};
   if (what) question.kind = scenario::kind_named(*what);
   if (at_ns) question.at = kraft::Time(kraft::Duration(*at_ns));
   std::exception_ptr stopped;
+  std::mutex mutex;
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> untold;  // the completed and the planned reruns
+  const auto note = [&](std::uint64_t done, std::uint64_t of) {
+    const std::lock_guard lock(mutex);
+    untold.emplace(done, of);
+  };
+  const auto tell = [&] {
+    std::unique_lock lock(mutex);
+    const auto counts = std::exchange(untold, std::nullopt);
+    lock.unlock();
+    if (counts && !told.is_none()) told(counts->first, counts->second);
+  };
   const scenario::Explanation found = away_from_python(
       [&](const std::atomic<bool>& going) {
         return scenario::explain(document, path, question,
@@ -36,11 +53,13 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                                   .lucks = lucks,
                                   .jobs = jobs,
                                   .shuffle_ties = shuffle_ties,
-                                  .keep_going = [&] { return going.load(); }});
+                                  .keep_going = [&] { return going.load(); },
+                                  .on_progress = note});
       },
-      [] {}, stopped);
-  const std::string command = fmt::format("kraftsim run {} --seed {} --coordination {}{}", scenario::shell_word(path),
-                                          seed, chosen, shuffle_ties ? " --shuffle-ties" : "");
+      tell, stopped);
+  if (!stopped) tell();
+  const std::string command = fmt::format("kraftsim run {} --seed {} --coordination {}{}{}", scenario::shell_word(path),
+                                          seed, chosen, arguments, shuffle_ties ? " --shuffle-ties" : "");
   return py::make_tuple(report::explanation_text(found, command, {}),
                         report::explanation_json(report::this_build(), scenario, found), exception_of(stopped));
 }
@@ -50,6 +69,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
 void bind_explain(py::module_& module) {
   module.def("explain", &explain, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),
              py::arg("what"), py::arg("at_ns"), py::arg("metric"), py::arg("lucks"), py::arg("jobs"),
+             py::arg("arguments"), py::arg("progress"),
              "The explanation as text and as JSON, and what stopped it early.");
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/report/build.hpp"
 
 namespace {
@@ -23,6 +24,7 @@ PYBIND11_MODULE(_core, module) {
   module.attr("SIMULATOR") = kraftsim::report::simulator_id();
   kraftsim::python::bind_column(module);
   kraftsim::python::bind_details(module);
+  kraftsim::python::bind_engine(module);
   kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);
   kraftsim::python::bind_run(module);

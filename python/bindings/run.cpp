@@ -3,6 +3,7 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
@@ -17,12 +18,13 @@ namespace py = pybind11;
 using scenario::RunResult;
 
 py::tuple run(const ScenarioPtr& scenario, std::uint64_t seed, const std::optional<std::string>& coordination,
-              bool trace) {
+              bool trace, const std::optional<std::string>& engine_log) {
+  const external::LogLevel level = log_level_named(engine_log);
   const scenario::Coordination chosen = choose(*scenario, coordination);
   const RunResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
         const auto keep_going = [&going](std::uint64_t, kraft::Time) { return going.load(); };
-        return scenario::run(*scenario, chosen, seed, {.trace = trace, .keep_going = keep_going});
+        return scenario::run(*scenario, chosen, seed, {.trace = trace, .keep_going = keep_going, .engine_log = level});
       },
       [] {});
   return shown(*scenario, result);
@@ -37,13 +39,14 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
                         report::reproduce_line(scenario, result), shown(std::move(frames)),
                         report::not_modelled_text(result.measures) + report::story_text(result.measures.story),
-                        result.trace.enabled() ? report::packed_events(result) : "");
+                        result.trace.enabled() ? report::packed_events(result) : "", engine_facts(result));
 }
 
 void bind_run(py::module_& module) {
   module.def("run", &run, py::arg("scenario"), py::arg("seed"), py::arg("coordination"), py::arg("trace"),
-             "Returns the result as JSON, the command that reproduces the run, its tables, its timeline as text and, "
-             "if it was traced, its events for the HTML report.");
+             py::arg("engine_log"),
+             "Returns the result as JSON, the command that reproduces the run, its tables, its timeline as text, "
+             "its events for the HTML report if it was traced, and what the engine reported.");
   module.def(
       "page",
       [](const ScenarioPtr& scenario, const std::string& result, const std::string& command,

@@ -5,13 +5,16 @@
 
 #include "core/base/digest.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/output/output_file.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/schema.hpp"
 #include "sim/support/document.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::python {
 namespace {
@@ -45,6 +48,21 @@ scenario::Document document_with(const std::string& text, const Settings& settin
   return document;
 }
 
+/// Removes the engines of single controllers that the reader discarded because "/engine" was overridden.
+void remove_discarded_engines(const Scenario& checked, scenario::Document& document) {
+  const scenario::Document::json_pointer nodes("/cluster/nodes");
+  if (!document.contains(nodes)) return;
+  for (const auto& node : document[nodes].items()) {
+    const std::string pointer = scenario::pointer_to(nodes.to_string(), node.key()) + "/engine";
+    if (!checked.stated.contains(pointer)) node.value().erase("engine");
+  }
+}
+
+std::string kraft_engine(const Scenario& scenario) {
+  const auto external = std::ranges::find_if(scenario.clusters, cluster::uses_external_engine);
+  return engine_name(external == scenario.clusters.end() ? scenario.clusters.front() : *external);
+}
+
 std::optional<std::size_t> list_length(const std::string& text, const Settings& settings, const std::string& pointer) {
   try {
     const scenario::Document list = document_with(text, settings)[scenario::Document::json_pointer(pointer)];
@@ -75,6 +93,9 @@ void bind_scenario(py::module_& module) {
                                                   "What a scenario says, with every default filled in.")
       .def_readonly("name", &Scenario::name)
       .def_readonly("description", &Scenario::description)
+      .def_readonly("arguments", &Scenario::arguments)
+      .def_property_readonly("engine", &kraft_engine)
+      .def_property_readonly("engine_release", &scenario::engine_release)
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
@@ -94,19 +115,23 @@ void bind_scenario(py::module_& module) {
       "The text of a file, or of a built-in scenario.");
   module.def(
       "read",
-      [](const std::string& text, const std::string& path, const Settings& settings) {
+      [](const std::string& text, const std::string& path, const Settings& settings,
+         const std::optional<std::pair<std::string, std::string>>& home) {
         scenario::ReadOptions options;
-        for (const auto& [pointer, value] : settings) options.overrides.push_back({pointer, value});
+        options.overrides = overrides_of(settings);
+        if (home) options.overrides.push_back(scenario::kafka_home_override(home->second, home->first));
         return scenario::read_text(text, path, options);
       },
-      py::arg("text"), py::arg("path"), py::arg("settings"),
+      py::arg("text"), py::arg("path"), py::arg("settings"), py::arg("home") = py::none(),
       "Checks a scenario. `settings` are put in the places that JSON pointers name, as JSON.");
   module.def(
       "document",
-      [](const std::string& text, const Settings& settings) {
-        return scenario::text_of(document_with(text, settings));
+      [](const std::string& text, const Settings& settings, const ScenarioPtr& checked) {
+        scenario::Document document = document_with(text, settings);
+        remove_discarded_engines(*checked, document);
+        return scenario::text_of(document);
       },
-      py::arg("text"), py::arg("settings"), "A scenario that was read, as one text.");
+      py::arg("text"), py::arg("settings"), py::arg("checked"), "A scenario that was read, as one text.");
   module.def("list_length", &list_length, py::arg("text"), py::arg("settings"), py::arg("pointer"),
              "The length of a list in a scenario: 0 if it is absent, None if the value is not a list.");
   module.def(

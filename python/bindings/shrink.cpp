@@ -7,6 +7,7 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/swarm/materialise.hpp"
 
@@ -25,6 +26,7 @@ Document for_one_run(const std::string& text, const std::string& path, Seed seed
   if (document.contains("coordination") || coordination) {
     document["coordination"] = line(choose(scenario, coordination));
   }
+  write_engine_of_mode(text, path, choose(scenario, coordination), document);
   if (seed || !document.contains("replay")) document["replay"] = {{"seed", std::to_string(seed.value_or(1))}};
   return document;
 }
@@ -48,7 +50,8 @@ py::tuple shrink(const std::string& text, const std::string& path, Seed seed,
   scenario::Scenario scenario = scenario::read_text(smaller, path);
   if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
   return py::make_tuple(smaller, shown(scenario, result.run), numbers(result.before),
-                        numbers(result.after), result.minimal, result.runs, result.decided, exception_of(stopped));
+                        numbers(result.after), result.minimal, result.runs, result.decided,
+                        exception_of(stopped, result.engine_error));
 }
 
 std::string materialise(const std::string& text, const std::string& path, Seed seed,

@@ -9,6 +9,7 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/support/duration_text.hpp"
@@ -23,14 +24,15 @@ using Settings = std::vector<std::pair<std::string, std::string>>;
 class Live {
  public:
   Live(const std::string& text, const std::string& path, const Settings& settings, std::uint64_t seed,
-       const std::optional<std::string>& coordination)
+       const std::optional<std::string>& coordination, const std::optional<std::string>& engine_log)
       : simulation_(away_from_python(
-            [&](const std::atomic<bool>& going) {
+            [&, level = log_level_named(engine_log)](const std::atomic<bool>& going) {
               Simulation::Source source{text, path, {}};
               for (const auto& [pointer, value] : settings) source.overrides.push_back({pointer, value});
-              return Simulation(std::move(source), seed, coordination, [&] { return !going.load(); });
+              return Simulation(std::move(source), seed, coordination, [&] { return !going.load(); }, level);
             },
             [] {})) {}
+  explicit Live(Simulation simulation) : simulation_(std::move(simulation)) {}
 
   [[nodiscard]] const Simulation& see() const {
     if (busy_) throw std::runtime_error("this simulation is already running in another thread");
@@ -42,16 +44,32 @@ class Live {
   template <class Work>
   auto away(Work work) {
     Simulation& simulation = take();
-    struct Busy {
-      bool& flag;
-      explicit Busy(bool& busy) : flag(busy) { flag = true; }
-      ~Busy() { flag = false; }
-    } const busy(busy_);
+    const Busy busy(busy_, true);
     return away_from_python(
         [&](const std::atomic<bool>& going) { return work(simulation, [&] { return !going.load(); }); }, [] {});
   }
 
+  /// Simulation::run_until with a `stop` that calls Python. The GIL is released while an external engine works.
+  void run_until_python_stops(std::int64_t time_ns, const Simulation::Stop& stop) {
+    Simulation& simulation = take();
+    if (!simulation.uses_external_engine()) return simulation.run_until(time_ns, stop);
+    const Busy busy(busy_, true);
+    const py::gil_scoped_release released;
+    simulation.run_until(time_ns, [&] {
+      const py::gil_scoped_acquire held;
+      const Busy idle(busy_, false);
+      return stop();
+    });
+  }
+
  private:
+  /// Sets the flag for a scope.
+  struct Busy {
+    bool& flag;
+    Busy(bool& busy, bool value) : flag(busy) { flag = value; }
+    ~Busy() { flag = !flag; }
+  };
+
   Simulation simulation_;
   bool busy_ = false;  // changes with the GIL held
 };
@@ -63,7 +81,7 @@ bool run_until_it_holds(Live& live, std::int64_t latest_ns, const std::function<
     if (PyErr_CheckSignals() != 0) throw py::error_already_set();
     return holds = condition();
   };
-  if (!holds) live.take().run_until(latest_ns, ask);
+  if (!holds) live.run_until_python_stops(latest_ns, ask);
   return holds;
 }
 
@@ -85,8 +103,9 @@ void bind_simulation(py::module_& module) {
   module.def("nanoseconds", &nanoseconds, py::arg("text"), "Of a duration as scenarios have it, \"150ms\".");
   py::class_<Live>(module, "Live", "A run in progress; kraftsim.Simulation is made of it.")
       .def(py::init<const std::string&, const std::string&, const Settings&, std::uint64_t,
-                    const std::optional<std::string>&>(),
-           py::arg("text"), py::arg("path"), py::arg("settings"), py::arg("seed"), py::arg("coordination"))
+                    const std::optional<std::string>&, const std::optional<std::string>&>(),
+           py::arg("text"), py::arg("path"), py::arg("settings"), py::arg("seed"), py::arg("coordination"),
+           py::arg("engine_log"))
       .def_property_readonly("time_ns", [](const Live& live) { return live.see().time_ns(); })
       .def_property_readonly("over", [](const Live& live) { return live.see().is_over(); })
       .def_property_readonly("coordination", [](const Live& live) { return line(live.see().coordination()); })
@@ -99,15 +118,18 @@ void bind_simulation(py::module_& module) {
            },
            py::arg("time_ns"))
       .def("run_until_it_holds", &run_until_it_holds, py::arg("latest_ns"), py::arg("condition"))
-      .def("step", [](Live& live) { return live.take().step(); })
+      .def("step", [](Live& live) {
+        if (!live.see().uses_external_engine()) return live.take().step();
+        return live.away([](Simulation& simulation, const auto&) { return simulation.step(); });
+      })
       .def("inject",
            [](Live& live, const std::string& fault) {
              return live.away([&](Simulation& simulation, const auto& stop) { return simulation.inject(fault, stop); });
            },
            py::arg("fault"))
-      .def("fork", [](const Live& live) {
-        (void)live.see();
-        return Live(live);
+      .def("fork", [](Live& live) {
+        if (!live.see().uses_external_engine()) return Live(live);
+        return Live(live.away([](Simulation& simulation, const auto& stop) { return Simulation(simulation, stop); }));
       })
       .def("so_far",
            [](const Live& live, const ScenarioPtr& scenario) {

@@ -1,12 +1,18 @@
 // The swarm in Python: many seeds, a scenario drawn for each.
 #include "sim/swarm/swarm.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <pybind11/stl.h>
 
+#include <algorithm>
 #include <chrono>
+#include <map>
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/swarm/draw.hpp"
@@ -24,11 +30,26 @@ scenario::Coordination named(const std::string& coordination) {
   throw py::value_error("coordination: expected \"kraft\" or \"zookeeper\", got '" + coordination + "'");
 }
 
+/// Raises ValueError unless a swarm can run with these arguments.
+scenario::SwarmEngine swarm_engine(const std::string& coordination, const std::string& name,
+                                   const std::string& release) {
+  const auto* const found = std::ranges::find(scenario::kSwarmEngineNames, name);
+  if (found == scenario::kSwarmEngineNames.end()) {
+    throw py::value_error(
+        fmt::format("engine: expected one of {}, got '{}'", fmt::join(scenario::kSwarmEngineNames, ", "), name));
+  }
+  const auto engine = static_cast<scenario::SwarmEngine>(found - scenario::kSwarmEngineNames.begin());
+  if (const auto error = swarm_usage_error(named(coordination), engine, release)) throw py::value_error(*error);
+  return engine;
+}
+
 py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::optional<double>& seconds,
-                bool stop_at_first, const std::string& coordination, const py::object& told) {
+                bool stop_at_first, const std::string& coordination, const py::object& told,
+                const std::string& engine_name, const std::string& release) {
   using Clock = std::chrono::steady_clock;
   const auto began = Clock::now();
   const scenario::Coordination wanted = named(coordination);
+  const scenario::SwarmEngine engine = swarm_engine(coordination, engine_name, release);
   const auto passed = [began] { return std::chrono::duration<double>(Clock::now() - began).count(); };
   Progress progress(told, last - first + 1);
   std::exception_ptr stopped;
@@ -36,7 +57,7 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
       [&](const std::atomic<bool>& going) {
         const scenario::SwarmOptions options{.coordination = wanted, .stop_at_first = stop_at_first, .keep_going = [&] {
                                                return going && (!seconds || passed() < *seconds);
-                                             }};
+                                             }, .engine = engine, .release = release};
         return scenario::swarm({first, last}, jobs, options,
                                [&](std::uint64_t ended, const scenario::SwarmFailure*) { progress.done = ended; });
       },
@@ -45,21 +66,38 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
   report::SwarmFacts facts;
   facts.seeds = {first, seconds ? std::max(first, result.last) : last};
   facts.wall_ns = static_cast<std::int64_t>(passed() * 1e9);
-  return py::make_tuple(report::swarm_json(report::this_build(), facts, result), exception_of(stopped));
+  std::map<std::string, std::uint64_t> runs_by_bug;
+  for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
+  std::map<std::uint64_t, std::string> bug_by_seed;
+  for (const scenario::SwarmFailure& failure : result.failures) {
+    if (!failure.known_bug.empty()) bug_by_seed[failure.seed] = failure.known_bug;
+  }
+  return py::make_tuple(report::swarm_json(report::this_build(), facts, result), runs_by_bug, bug_by_seed,
+                        exception_of(stopped, result.engine_error));
 }
 
 }  // namespace
 
 void bind_swarm(py::module_& module) {
   module.def("swarm", &swarm, py::arg("first"), py::arg("last"), py::arg("jobs"), py::arg("seconds"),
-             py::arg("stop_at_first"), py::arg("coordination"), py::arg("progress"),
-             "The result object as JSON, and what stopped it early.");
+             py::arg("stop_at_first"), py::arg("coordination"), py::arg("progress"), py::arg("engine"),
+             py::arg("release"),
+             "The result object as JSON, the runs by known bug, the known bug by failing seed, and what stopped it "
+             "early.");
+  module.def(
+      "swarm_release",
+      [](const std::string& coordination, const std::string& engine, const std::string& release) {
+        const bool native = swarm_engine(coordination, engine, release) == scenario::SwarmEngine::kNative;
+        return native ? "" : external::full_release(release);
+      },
+      "Checks the arguments of a swarm, and returns the release that it needs; empty for the native engine.");
   module.def(
       "draw",
-      [](std::uint64_t seed, const std::string& coordination) {
-        return scenario::text_of(scenario::draw_scenario(seed, named(coordination)));
+      [](std::uint64_t seed, const std::string& coordination, const std::string& engine, const std::string& release) {
+        return scenario::text_of(
+            scenario::draw_scenario(seed, named(coordination), swarm_engine(coordination, engine, release), release));
       },
-      py::arg("seed"), py::arg("coordination"),
+      py::arg("seed"), py::arg("coordination"), py::arg("engine") = "native", py::arg("release") = "",
       "The text of the scenario that a seed draws.");
 }
 

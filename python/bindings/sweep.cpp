@@ -10,6 +10,7 @@
 #include "core/base/digest.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
 #include "sim/experiment/sweep_plan.hpp"
 
 namespace kraftsim::python {
@@ -42,12 +43,14 @@ py::tuple sweep(const ScenarioPtr& scenario, const Stretches& seeds, int jobs,
 
   Progress progress(told, planned);
   std::exception_ptr stopped;
+  std::optional<external::EngineError> engine_error;
   std::vector<report::Frame> frames = away_from_python(
       [&](const std::atomic<bool>& going) {
         const scenario::SweepOptions options{.keep_going = [&going] { return going.load(); }};
-        std::vector<RunResult> runs =
-            whole_seeds(scenario::sweep(*subject, ranges, jobs, options, [&](const RunResult&) { ++progress.done; }),
-                        subject->coordination.size());
+        scenario::SweepResult result =
+            scenario::sweep(*subject, ranges, jobs, options, [&](const RunResult&) { ++progress.done; });
+        engine_error = result.engine_error;
+        std::vector<RunResult> runs = whole_seeds(std::move(result), subject->coordination.size());
         std::vector<report::Frame> tables;
         for (const measure::TableCard& table : measure::tables()) tables.push_back(report::frame(table, runs));
         std::ranges::move(detail_frames(*subject, runs), std::back_inserter(tables));
@@ -55,7 +58,7 @@ py::tuple sweep(const ScenarioPtr& scenario, const Stretches& seeds, int jobs,
       },
       [&] { progress.tell(); }, stopped);
   if (!stopped) progress.tell();
-  return py::make_tuple(shown(std::move(frames)), exception_of(stopped));
+  return py::make_tuple(shown(std::move(frames)), exception_of(stopped, engine_error));
 }
 
 std::vector<std::tuple<std::size_t, std::uint64_t, std::uint64_t>> shard(std::size_t points, std::uint64_t seeds,

@@ -15,12 +15,14 @@ line. `replay` and `diff` use the seed and tie order in a scenario's "replay" se
 Durations in results are integer nanoseconds of simulated time, and times are relative to the scenario's time 0.
 Functions release the GIL while they simulate, and Ctrl-C interrupts them with KeyboardInterrupt.
 """
+from . import engine
 from ._core import VERSION as __version__
 from ._core import Column
 from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Report, RunDiff, Tuning, calibrate, diff,
                        explain_sweep, import_cluster, plan_migration, replay, tune)
 from .comparison import Comparison, Difference, compare
 from .deprecated import module_attribute as __getattr__  # noqa: F401
+from .engine import EngineError
 from .explaining import Explanation, explain
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
@@ -36,4 +38,5 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep", "Table", "Timeline", "Unfinished",
            "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep",
            "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report", "RunDiff", "Tuning", "calibrate", "diff",
-           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune", "CheckFailed"]
+           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune", "CheckFailed",
+           "EngineError", "engine"]

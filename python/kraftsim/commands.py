@@ -10,9 +10,12 @@ from typing import Any, Literal, NamedTuple
 
 from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
+from .engine import EngineError
+from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
+from .kafka_home import Directory
 from .plan import checked, stretches
 from .results import Interrupted, Run
-from .scenarios import Scenario, Source, load, load_for
+from .scenarios import Scenario, Source, load_for
 from .simulate import checked_jobs
 
 FilePath = str | os.PathLike[str]
@@ -96,19 +99,25 @@ def tune(
     metric: str = "controller_failover",
     coordination: str | None = None,
     jobs: int | None = None,
+    engine: str | None = None,
+    kafka_home: Directory | None = None,
 ) -> Tuning:
     """Finds the lowest timeouts that meet a false-failover target, as `kraftsim tune` does.
 
     - false_failovers: the highest acceptable rate, from "1/week" to "60/hour".
     - metric: settings are ranked by their effect on this metric.
+    - engine, kafka_home: as for `run`.
 
     Raises ValueError if the scenario's faults stop early or kill a node, and KeyError for an unknown metric. Ctrl-C
-    raises Interrupted with the partial result.
+    raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
-    loaded = load_for(scenario, coordination)
-    text, result, stopped = _core.tune(
-        loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs)
-    )
+    loaded = load_to_run(scenario, coordination, engine, kafka_home)
+    with engine_for(one_mode(loaded, coordination)):
+        text, result, stopped = _core.tune(
+            loaded.text, loaded.path, coordination, false_failovers, metric, checked_jobs(jobs)
+        )
+    if isinstance(stopped, EngineError):
+        raise with_result(stopped, "the tuning is incomplete", Tuning(text, result))
     if stopped:
         raise Interrupted("the tuning is incomplete", Tuning(text, result)) from stopped
     return Tuning(text, result)
@@ -121,25 +130,41 @@ def diff(
     seed: int | None = None,
     against_seed: int | None = None,
     coordination: str | None = None,
+    engine: str | None = None,
+    kafka_home: Directory | None = None,
 ) -> RunDiff:
     """Finds the first event at which two runs differ, as `kraftsim diff` does.
 
     - against: the scenario of the second run. Default: the same scenario.
     - seed: the seed of both runs. Default: the seed in each scenario's "replay" section, or 1.
     - against_seed: a different seed for the second run.
+    - engine, kafka_home: as for `run`, for both runs.
     """
     first = load_for(scenario, coordination)
     second = first if against is None else load_for(against, coordination)
+    first, second = choose([one_mode(first, coordination), one_mode(second, coordination)], engine, kafka_home)
     seeds = [one._checked.replay_seed if seed is None else checked(seed) for one in (first, second)]
     if against_seed is not None:
         seeds[1] = checked(against_seed)
-    return RunDiff(*_core.diff(first._checked, seeds[0], second._checked, seeds[1], coordination))
+    with engine_for(one_mode(first, coordination), one_mode(second, coordination)):
+        return RunDiff(*_core.diff(first._checked, seeds[0], second._checked, seeds[1], coordination))
 
 
-def replay(scenario: Source, *, trace: bool = False) -> Replay:
-    """Reproduces a saved run, using the seed and tie order in the scenario's "replay" section."""
-    loaded = load(scenario)
-    run, outcome, change = _core.replay(loaded._checked, trace)
+def replay(
+    scenario: Source,
+    *,
+    trace: bool = False,
+    engine: str | None = None,
+    kafka_home: Directory | None = None,
+    engine_log: str | None = None,
+) -> Replay:
+    """Reproduces a saved run, using the seed and tie order in the scenario's "replay" section.
+
+    The other arguments are the same as for `run`.
+    """
+    loaded = load_to_run(scenario, None, engine, kafka_home)
+    with engine_for(one_mode(loaded, None)):
+        run, outcome, change = _core.replay(loaded._checked, trace, engine_log)
     return Replay(Run(loaded, *run, shuffle_ties=loaded._checked.replay_shuffles_ties), outcome, bool(change))
 
 
@@ -150,6 +175,8 @@ def explain_sweep(
     metric: str | None = None,
     coordination: str | None = None,
     jobs: int | None = None,
+    engine: str | None = None,
+    kafka_home: Directory | None = None,
 ) -> Report:
     """Runs many seeds and reports what the worst 1 % of runs have in common, as `kraftsim explain sweep` does.
 
@@ -159,8 +186,9 @@ def explain_sweep(
     ranges = list(stretches(seeds))
     if not ranges:
         raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
-    loaded = load_for(scenario, coordination)
-    return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
+    loaded = load_to_run(scenario, coordination, engine, kafka_home)
+    with engine_for(one_mode(loaded, coordination)):
+        return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
 
 
 def import_cluster(

@@ -8,6 +8,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, sides
+from .engine_choice import all_modes, choose, engine_for, one_mode
+from .kafka_home import Directory
 from .results import Shown
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
@@ -193,7 +195,8 @@ class Comparison:
                 for name, side in self._sides()]
         notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
                  *self.different_roles]
-        return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
+        with engine_for(*(one_mode(side.scenario, side.coordination) for _, side in self._sides())):
+            return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -210,7 +213,8 @@ class Comparison:
 
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
             coordination: str | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
-            progress: Callable[[int, int], object] | None = None) -> Comparison:
+            progress: Callable[[int, int], object] | None = None, engine: str | None = None,
+            kafka_home: Directory | None = None) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
         kraftsim.compare("demo")["controller_failover"].mean
@@ -224,6 +228,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     - find: the smallest relevant difference, as a fraction of the mean.
     - coordination: the metadata mode, "kraft" or "zookeeper", for scenarios that list both.
     - jobs, executor, progress: as for `sweep`. `progress` counts each configuration separately.
+    - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
+      with `Scenario.with_engine`.
 
     Fault times are randomised relative to the nodes' timers. Raises ValueError if there is no variant, and any
     exception that `sweep` raises.
@@ -247,7 +253,8 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
             if len(one.coordination) > 1 and not coordination:
                 raise ValueError(f"{one.name}: expected one metadata mode, got {' and '.join(one.coordination)}; "
                                  "choose one with coordination=")
-    designs = {name: (random_start(one), of) for name, (one, of) in designs.items()}
+    chosen = choose([all_modes(one, of) for one, of in designs.values()], engine, kafka_home)
+    designs = {name: (random_start(one), of) for (name, (_, of)), one in zip(designs.items(), chosen)}
     deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)
 

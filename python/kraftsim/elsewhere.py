@@ -11,6 +11,8 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from . import _core
+from .engine import EngineError
+from .engine_choice import all_modes, engine_for
 from .plan import Gap, Plan, Stretch
 from .scenarios import Scenario
 from .sweeps import Part
@@ -33,14 +35,16 @@ def work(version: str, scenario: Scenario, seeds: list[Stretch], coordination: s
     """One unit, in a worker."""
     if version != _BUILD:
         raise RuntimeError(f"expected kraftsim {version} on the worker, got {_BUILD}; install the same build there")
-    frames, stopped = _core.sweep(scenario._checked, seeds, 1, coordination, None)
+    with engine_for(all_modes(scenario, coordination)):
+        frames, stopped = _core.sweep(scenario._checked, seeds, 1, coordination, None)
     if stopped:
         raise stopped
     return frames
 
 
 def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tell: Callable[[int], object]) -> None:
-    """Makes these runs and adds them to `parts`, in any order. Raises ExecutorError, and whatever `tell` does."""
+    """Makes these runs and adds them to `parts`, in any order. Raises ExecutorError, EngineError, and whatever `tell`
+    does."""
     ended: queue.SimpleQueue[Any] = queue.SimpleQueue()
     under_way: dict[Any, tuple[Gap, int]] = {}
     pace: dict[int, int] = {}  # ns for one seed, by point
@@ -72,6 +76,8 @@ def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tel
             try:
                 frames = future.result()
             except Exception as error:
+                if isinstance(error, EngineError) and (error.kind != "failed" or attempt == _ATTEMPTS):
+                    raise
                 if attempt == _ATTEMPTS:
                     raise ExecutorError(f"a worker failed {attempt} times: {error!r}") from error
                 submit(unit, attempt + 1)

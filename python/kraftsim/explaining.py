@@ -2,13 +2,16 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from typing import Any
 
 from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds
+from .engine_choice import engine_for, load_to_run, one_mode
+from .kafka_home import Directory
 from .plan import checked
 from .results import Interrupted
-from .scenarios import Source, load_for
+from .scenarios import Source
 from .simulate import checked_jobs
 
 _DEFAULT_RERUNS = 20
@@ -38,7 +41,8 @@ class Explanation:
 
 def explain(scenario: Source, seed: int | None = None, *, what: str | None = None, at: Duration | None = None,
             metric: str | None = None, coordination: str | None = None, reruns: int | None = None,
-            lucks: int | None = None, jobs: int | None = None) -> Explanation:
+            lucks: int | None = None, jobs: int | None = None, engine: str | None = None,
+            kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None) -> Explanation:
     """Finds the root cause of a symptom in a run by rerunning the scenario without each fault.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
@@ -55,6 +59,8 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
     - reruns: the number of additional seeds for each counterfactual. Default: 20.
     - lucks: an earlier name for `reruns`.
     - jobs: the number of threads. Default: one per CPU.
+    - engine, kafka_home: as for `run`. On the Kafka engine, every rerun starts from the beginning.
+    - progress: called with the completed and the planned reruns of the current batch.
 
     Raises ValueError if the run has no such symptom, TypeError if both `reruns` and `lucks` are given, and
     ScenarioError for an invalid scenario. Ctrl-C raises Interrupted with the partial explanation.
@@ -63,12 +69,17 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
         raise TypeError("expected either reruns or its alias lucks, got both")
     if reruns is None:
         reruns = _DEFAULT_RERUNS if lucks is None else lucks
-    scenario = load_for(scenario, coordination)
+    scenario = load_to_run(scenario, coordination, engine, kafka_home)
     at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
     seed = None if seed is None else checked(seed)
-    text, result, stopped = _core.explain(
-        scenario.text, scenario.path, seed, coordination, what, at_ns, metric, reruns, checked_jobs(jobs))
+    planned = one_mode(scenario, coordination)
+    arguments = scenario._checked.arguments if planned.release else ""
+    with engine_for(planned):
+        text, result, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, what, at_ns, metric,
+                                              reruns, checked_jobs(jobs), arguments, progress)
     found = Explanation(text, result)
-    if stopped:
+    if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the explanation is incomplete", found) from stopped
+    if stopped:
+        raise stopped
     return found

@@ -21,7 +21,7 @@ from typing import Any
 import pytest
 
 import kraftsim
-from kraftsim import _core
+from kraftsim import _core, engine_choice, kafka_home
 
 SEEDS = 100  #: the default number of seeds per scenario
 
@@ -39,14 +39,25 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "time limit for shrinking the scenario of each failed test; 0 disables shrinking. Default: 10"))
     group.addoption("--kraftsim-out", metavar="FOLDER", default=".kraftsim", help=(
         "directory for the scenarios and reports of failed tests. Default: .kraftsim in pytest's rootdir"))
+    group.addoption("--kraftsim-engine", metavar="NAME", help=(
+        "engine for every KRaft scenario that does not specify one, also in test functions: native, kafka or "
+        "kafka-raft. A test fails if the engine is unavailable. Default: native"))
+    group.addoption("--kraftsim-kafka", metavar="RELEASE", help=(
+        "Kafka release for scenarios on the Kafka engine that do not specify one. Default: the newest"))
+    group.addoption("--kraftsim-kafka-home", metavar="DIR", help=(
+        "unpacked Kafka distribution or built source tree to use instead of an installed release"))
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.stash[SESSION] = Session(config)
+    before, engine_choice.defaults = engine_choice.defaults, _engine_defaults(config)
+    config.add_cleanup(lambda: setattr(engine_choice, "defaults", before))
 
 
 def pytest_report_header(config: pytest.Config) -> str:
-    return f"kraftsim: {config.stash[SESSION].described}"
+    labels = ("engine", "Kafka", "Kafka home")
+    engine = "".join(f", {label} {value}" for label, value in zip(labels, engine_choice.defaults) if value)
+    return f"kraftsim: {config.stash[SESSION].described}{engine}"
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFile | None:
@@ -113,9 +124,10 @@ class Session:
         commands = failure.commands
         if run.scenario.path.startswith("<"):  # it is in no file yet
             failure.commands = [f"kraftsim run {_add(files, folder / 'failed.json', run.scenario)} "
-                                f"--coordination {run.coordination} --seed {run.seed}"]
+                                f"--coordination {run.coordination} --seed {run.seed}{run._engine_arguments}"]
         if shrunk:
-            failure.commands = [f"kraftsim replay {_add(files, folder / 'shrunk.json', shrunk)}", *failure.commands]
+            home = kafka_home.argument(shrunk._home)  # the file specifies the engine
+            failure.commands = [f"kraftsim replay {_add(files, folder / 'shrunk.json', shrunk)}{home}", *failure.commands]
         files[folder / "result.json"] = json.dumps(run.to_dict(), indent=2) + "\n"
         files[folder / "story.txt"] = f"{failure}\n"
         files[folder / "run.html"] = _traced(run).to_html()
@@ -133,6 +145,9 @@ class Session:
             found = kraftsim.shrink(run.scenario, run.seed, coordination=run.coordination, seconds=seconds)
         except TimeoutError:
             failure.shrunk = f"No smaller scenario was found within {seconds:g} s; increase --kraftsim-shrink."
+            return None
+        except kraftsim.EngineError as error:
+            failure.shrunk = f"The scenario was not shrunk: {error}"
             return None
         hurried = "" if found.minimal else f" It may not be minimal: --kraftsim-shrink timed out after {seconds:g} s."
         failure.shrunk = (f"The shrunk scenario has {found.after} (originally {found.before}).{hurried}\n"
@@ -169,7 +184,11 @@ class ScenarioTest(pytest.Item):
     def runtest(self) -> None:
         session = self.config.stash[SESSION]
         seeds = None if self.seeds == session.seeds else self.seeds
-        kraftsim.check(session.sweep(self.scenario, seeds, coordination=self.coordination))
+        sweep = session.sweep(self.scenario, seeds, coordination=self.coordination)
+        for name in ("engine", "engine_release", "known_bugs"):
+            if values := sorted({word for text in sweep.runs.get(name, ()) for word in text.split()}):
+                self.user_properties.append((name, " ".join(values)))
+        kraftsim.check(sweep)
         if missing := self._never_met():
             pytest.fail(f"Inconclusive: no run with seeds {_text(self.seeds)} hit these coverage markers, which the "
                         f"scenario lists under \"sometimes\": {', '.join(missing)}", pytrace=False)
@@ -185,7 +204,7 @@ class ScenarioTest(pytest.Item):
         return missing
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        if not isinstance(excinfo.value, kraftsim.NotHeld):
+        if not isinstance(excinfo.value, (kraftsim.NotHeld, kraftsim.EngineError, kraftsim.ScenarioError)):
             return super().repr_failure(excinfo, style)
         # The story alone, since no line of Python is to blame; pytest's summary gets its first line.
         told = super().repr_failure(excinfo, "value")
@@ -211,8 +230,31 @@ def _traced(run: kraftsim.Run) -> kraftsim.Run:
     """The same run with every event, for its page, unless there are too many of them to look at."""
     if run.events > 1_000_000:
         return run
-    again = kraftsim.run(run.scenario, run.seed, coordination=run.coordination, trace=True)
+    try:
+        again = kraftsim.run(run.scenario, run.seed, coordination=run.coordination, trace=True)
+    except kraftsim.EngineError:  # the test has failed anyway, and its report does not need a trace
+        return run
     return again if again.digest == run.digest else run
+
+
+def _engine_defaults(config: pytest.Config) -> engine_choice.Defaults:
+    """The engine options. Raises UsageError."""
+    engine, kafka, home = (config.getoption(f"kraftsim_{name}") for name in ("engine", "kafka", "kafka_home"))
+    if kafka is not None and home is not None:
+        raise pytest.UsageError("expected either --kraftsim-kafka or --kraftsim-kafka-home, got both")
+    if engine in (None, "native") and (kafka is not None or home is not None):
+        option = "--kraftsim-kafka" if home is None else "--kraftsim-kafka-home"
+        raise pytest.UsageError(f"{option} requires --kraftsim-engine kafka or kafka-raft")
+    try:
+        if engine is not None:
+            _core.check_engine(engine)
+        if home is not None:
+            home = kafka_home.locate(config.invocation_params.dir / home).path
+    except ValueError as error:
+        raise pytest.UsageError(f"--kraftsim-{error}") from None
+    except kraftsim.EngineError as error:
+        raise pytest.UsageError(f"--kraftsim-kafka-home: {error}") from None
+    return engine_choice.Defaults(engine, kafka, home)
 
 
 def _seeds(asked: str | None, folder: Path) -> tuple[range, str]:

@@ -9,8 +9,10 @@ from functools import cached_property
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _core, deprecated
+from . import _core, deprecated, kafka_home
 from .arguments import Duration, in_seconds
+from .engine import KnownBug, LogLine
+from .engine_choice import engine_for, one_mode
 from .scenarios import Scenario
 from .tables import Column, Table, Timeline
 
@@ -69,10 +71,12 @@ class Run:
     """
 
     _shuffle_ties = False  # in a run that an earlier release pickled
+    _engine: _core.EngineFacts = ("", [], [])  # likewise
 
     def __init__(self, scenario: Scenario, result: str, reproduce: str, tables: list[tuple[str, str, list[Column]]],
-                 told: str, events: str = "", *, shuffle_ties: bool = False) -> None:
+                 told: str, events: str = "", engine: _core.EngineFacts = _engine, *, shuffle_ties: bool = False) -> None:
         self.scenario = scenario
+        self._engine = engine
         self._shuffle_ties = shuffle_ties
         self._result = result
         self._reproduce = reproduce
@@ -92,6 +96,26 @@ class Run:
     def coordination(self) -> Literal["kraft", "zookeeper", "migration"]:
         """The metadata mode: "kraft", "zookeeper" or "migration"."""
         return self._facts["coordination"]
+
+    @property
+    def engine(self) -> str:
+        """The engine that the controllers ran: "native", "kafka", "kafka-raft", or "mixed" if they differ."""
+        return self.scenario.engine if self.coordination == "kraft" else "native"
+
+    @property
+    def engine_release(self) -> str | None:
+        """The release of the Kafka jars that ran, such as "4.4.0", or None for the native engine."""
+        return self._engine[0] or None
+
+    @property
+    def known_bugs(self) -> list[KnownBug]:
+        """The known Kafka bugs that the run triggered, in order of first occurrence. A run that passed can have some."""
+        return [KnownBug(*bug) for bug in self._engine[1]]
+
+    @property
+    def engine_log(self) -> list[LogLine]:
+        """Kafka's own log lines. Empty unless the run was started with a level, such as `engine_log="INFO"`."""
+        return [LogLine(*line) for line in self._engine[2]]
 
     @property
     def seed(self) -> int:
@@ -249,11 +273,15 @@ class Run:
 
     def to_perfetto(self) -> str:
         """Repeats the run and returns a trace for ui.perfetto.dev, as `kraftsim run --format perfetto` does."""
-        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, True)
+        return self._export(perfetto=True)
 
     def to_openmetrics(self) -> str:
         """Repeats the run and returns Kafka's metrics, as `kraftsim run --format openmetrics` does."""
-        return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, False)
+        return self._export(perfetto=False)
+
+    def _export(self, perfetto: bool) -> str:
+        with engine_for(one_mode(self.scenario, self.coordination)):
+            return _core.export_trace(self.scenario._checked, self.coordination, self.seed, self._shuffle_ties, perfetto)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -264,14 +292,31 @@ class Run:
         """A shell command that reproduces this run."""
         if not os.path.basename(self.scenario.path).startswith("<"):
             return self._reproduce
-        ties = " --shuffle-ties" * self._shuffle_ties
-        return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{ties} <<'END'\n"
+        options = " --shuffle-ties" * self._shuffle_ties + self._engine_arguments
+        return (f"kraftsim run /dev/stdin --coordination {self.coordination} --seed {self.seed}{options} <<'END'\n"
                 f"{self.scenario.text}END")
+
+    @property
+    def _engine_arguments(self) -> str:
+        """The options for a command that reads `scenario.text`. Only that text can express a mixed quorum."""
+        if self.engine == "native":
+            return ""
+        return f" --engine {self.engine}" * (self.engine != "mixed") + kafka_home.argument(self.scenario._home)
+
+    @property
+    def _engine_text(self) -> str:
+        return f"engine {self.engine}, Kafka {self.engine_release}" if self.engine_release else ""
+
+    @property
+    def _known_bug_texts(self) -> list[str]:
+        return [f"Known Kafka bug {bug.name}{'' if bug.affects_safety else ' (the run continued)'}: {bug.summary}"
+                for bug in self.known_bugs]
 
     @property
     def _headline(self) -> str:
         invariant = f" ({self.invariant})" if self.invariant else ""
-        return f"{_MODE_TITLES[self.coordination]}: {'passed' if self.passed else self.verdict}{invariant}"
+        engine = f" ({self._engine_text})" if self.engine_release else ""
+        return f"{_MODE_TITLES[self.coordination]}{engine}: {'passed' if self.passed else self.verdict}{invariant}"
 
     @property
     def _impact_rows(self) -> list[tuple[str, str]]:
@@ -288,7 +333,8 @@ class Run:
         told = self._told.splitlines()  # the caveats, then the indented timeline
         caveats = list(takewhile(lambda line: not line.startswith(" "), told))
         timeline = told[len(caveats):]
-        sections = [[self._headline, *_paragraph(self.detail, "  ")], ["Impact", *impact], caveats,
+        bugs = [line for text in self._known_bug_texts for line in _paragraph(text, "")]
+        sections = [[self._headline, *_paragraph(self.detail, "  ")], bugs, ["Impact", *impact], caveats,
                     ["Timeline", *timeline] if timeline else []]
         return "\n\n".join("\n".join(section) for section in sections if section)
 
@@ -301,6 +347,7 @@ class Run:
         parts = [f"<p><b>{html.escape(self._headline)}</b></p>"]
         if self.detail:
             parts.append(f"<p>{html.escape(self.detail)}</p>")
+        parts += [f"<p>{html.escape(text)}</p>" for text in self._known_bug_texts]
         parts += ["<p><b>Impact</b></p>", _html_table(self._impact_rows)]
         parts += [f"<p>Not modelled: {html.escape(gap['text'])}</p>" for gap in self.not_modelled]
         if self.story:

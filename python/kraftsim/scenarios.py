@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, Union
 
 from . import _core
 from .arguments import plain
+from .kafka_home import Directory, KafkaHome, locate
 
 
 class Diagnostic(NamedTuple):
@@ -36,12 +37,20 @@ class ScenarioError(ValueError):
 class Scenario:
     """A validated, immutable scenario. `load` creates one, and `with_` returns a modified copy."""
 
-    def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...] = ()) -> None:
-        self._text, self._path, self._settings = text, path, settings
-        self._checked = _core.read(text, path, settings)
+    def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...] = (),
+                 home: KafkaHome | None = None) -> None:
+        self._text, self._path, self._settings, self._home = text, path, settings, home
+        self._checked = _core.read(text, path, settings, home)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return Scenario, (self._text, self._path, self._settings)
+        return Scenario, (self._text, self._path, self._settings, *([self._home] if self._home else []))
+
+    @property
+    def _all_settings(self) -> tuple[tuple[str, str], ...]:
+        """The settings, and the release that the Kafka home directory implies."""
+        if self._home is None:
+            return self._settings
+        return (*self._settings, ("/kafka", json.dumps(_core.known_release(self._home.release))))
 
     @property
     def name(self) -> str:
@@ -74,6 +83,25 @@ class Scenario:
         return self._checked.coordination
 
     @property
+    def engine(self) -> str:
+        """The engine of the KRaft controllers: "native", "kafka", "kafka-raft", or "mixed" if they differ."""
+        return self._checked.engine
+
+    @property
+    def kafka_home(self) -> str | None:
+        """The directory that supplies Kafka's jars, or None for the engine cache. It is not part of `text`."""
+        return self._home.path if self._home else None
+
+    @property
+    def _node_engines(self) -> dict[str, str]:
+        nodes = self.to_dict().get("cluster", {}).get("nodes", {})
+        return {name: node["engine"] for name, node in nodes.items() if "engine" in node}
+
+    @property
+    def _names_engine(self) -> bool:
+        return "engine" in self.to_dict() or bool(self._node_engines)
+
+    @property
     def warnings(self) -> list[str]:
         """Warnings about settings that are inconsistent with each other or with the network."""
         return self._checked.warnings
@@ -81,7 +109,7 @@ class Scenario:
     @property
     def text(self) -> str:
         """The scenario as JSON text, ready to be written to a file."""
-        return _core.document(self._text, self._settings)
+        return _core.document(self._text, self._all_settings, self._checked)
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the scenario as a dict, as `json.load` would."""
@@ -98,19 +126,46 @@ class Scenario:
         try:
             for pointer, value in values.items():
                 settings += (_appended(self._text, settings, pointer, json.dumps(plain(value))),)
-            return Scenario(self._text, self._path, settings)
+            return Scenario(self._text, self._path, settings, self._home)
         except ScenarioError as error:  # the reader names a setting as the command line writes it
             errors = [one._replace(path=one.path.replace("--set /", "with_ /", 1)) for one in error.errors]
             raise ScenarioError(str(error).replace("--set /", "with_ /"), errors) from None
 
+    def with_engine(self, engine: str | None = None, *, controllers: Mapping[int, str] | None = None,
+                    kafka: str | None = None, kafka_home: Directory | None = None) -> Scenario:
+        """Returns a copy of the scenario that runs on another engine. An argument that is None changes nothing.
+
+        - engine: the engine of all controllers: "native", "kafka" or "kafka-raft".
+        - controllers: the engines of single controllers, by number, as in `{2: "kafka"}`.
+        - kafka: the Kafka release, such as "4.1.1".
+        - kafka_home: an unpacked distribution or a built source tree to use instead of an installed release.
+
+        Raises ValueError for an unknown engine, ScenarioError if the engine does not support the scenario, and
+        EngineError if `kafka_home` has no usable jars.
+        """
+        values = {} if engine is None else {"/engine": engine}
+        # "/engine" replaces the controllers' engines in the text, but not those in earlier settings.
+        if engine is not None and any(pointer.startswith("/cluster") for pointer, _ in self._settings):
+            values |= {f"/cluster/nodes/{name}/engine": engine for name in self._node_engines}
+        values |= {f"/cluster/nodes/controller:{number}/engine": name for number, name in (controllers or {}).items()}
+        for name in values.values():
+            _core.check_engine(name)
+        if kafka is not None:
+            values["/kafka"] = kafka
+        if kafka_home is None:
+            return self.with_(values) if values else self
+        settings = (*self._settings, *((pointer, json.dumps(value)) for pointer, value in values.items()))
+        return Scenario(self._text, self._path, settings, locate(kafka_home))
+
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Scenario) and self.to_dict() == other.to_dict()
+        return isinstance(other, Scenario) and self.to_dict() == other.to_dict() and self._home == other._home
 
     def __hash__(self) -> int:
         return hash(self.hash)
 
     def __repr__(self) -> str:
-        return f"<scenario {self.name} {self.duration_ns / 1e9:g}s for {', '.join(self.coordination)}>"
+        engine = f", engine {self.engine}" * (self.engine != "native")
+        return f"<scenario {self.name} {self.duration_ns / 1e9:g}s for {', '.join(self.coordination)}{engine}>"
 
 
 def _appended(text: str | bytes, settings: tuple[tuple[str, str], ...], pointer: str, value: str) -> tuple[str, str]:

@@ -7,8 +7,11 @@ from typing import NamedTuple
 
 from . import _core
 from .arguments import Duration, in_seconds
+from .engine import EngineError
+from .engine_choice import engine_for, load_to_run, one_mode, with_result
+from .kafka_home import Directory
 from .results import Interrupted, Run
-from .scenarios import Scenario, Source, load_for
+from .scenarios import Scenario, Source
 
 
 class Size(NamedTuple):
@@ -39,29 +42,35 @@ class Shrunk:
 
 
 def shrink(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
-           seconds: Duration | None = 60) -> Shrunk:
+           seconds: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None) -> Shrunk:
     """Reduces a failing scenario to the faults, nodes and settings that its failure requires.
 
     - scenario: any source that `load` accepts.
     - seed: a failing seed. Default: the seed in the scenario's "replay" section, or 1.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
     - seconds: the time limit. None continues until nothing more can be removed.
+    - engine, kafka_home: as for `run`.
 
     A smaller scenario has the same failure if it violates the same invariant, or fails the same expectation with the
     same cause. The cause is the reason for the longest controller outage (the column "why" of
     `run.timeline.unavailable`). If there was no such outage, failing the same expectation is sufficient.
 
     Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `seconds`, and ScenarioError for
-    an invalid scenario. Ctrl-C raises Interrupted with the smallest scenario found so far.
+    an invalid scenario. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the smallest
+    scenario found so far.
     """
-    scenario = load_for(scenario, coordination)
+    scenario = load_to_run(scenario, coordination, engine, kafka_home)
     path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
-    text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
-        scenario.text, path, seed, coordination, seconds)
-    small = Scenario(text, path)
+    planned = one_mode(scenario, coordination)
+    with engine_for(planned):
+        text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
+            scenario.text, path, seed, coordination, seconds)
+    small = Scenario(text, path, home=scenario._home if planned.release else None)
     again = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)
     found = Shrunk(small, again, Size(*before), Size(*after), minimal, runs)
     if found.run.verdict == "violated":
+        if isinstance(stopped, EngineError):
+            raise with_result(stopped, f"shrunk so far: {found.before} -> {found.after}", found)
         if stopped:
             raise Interrupted(f"shrunk so far: {found.before} -> {found.after}", found) from stopped
         return found
@@ -73,15 +82,18 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
                      f"got one that {'passed' if found.run.passed else 'is inconclusive'}")
 
 
-def materialise(scenario: Source, seed: int | None = None, *, coordination: str | None = None) -> Scenario:
+def materialise(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
+                engine: str | None = None, kafka_home: Directory | None = None) -> Scenario:
     """Returns a scenario in which each fault has the time, nodes and duration that it had in one run.
 
     With the same seed, the new scenario reproduces that run, and it can be edited. The arguments are the same as for
     `shrink`. Raises ScenarioError for an invalid scenario.
     """
-    scenario = load_for(scenario, coordination)
-    path = _beside(scenario, "<materialised>")
-    return Scenario(_core.materialise(scenario.text, path, seed, coordination), path)
+    scenario = load_to_run(scenario, coordination, engine, kafka_home)
+    path, planned = _beside(scenario, "<materialised>"), one_mode(scenario, coordination)
+    with engine_for(planned):
+        text = _core.materialise(scenario.text, path, seed, coordination)
+    return Scenario(text, path, home=scenario._home if planned.release else None)
 
 
 def _beside(scenario: Scenario, name: str) -> str:

@@ -6,6 +6,9 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, elsewhere, precision
+from .engine import EngineError
+from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, with_result
+from .kafka_home import Directory
 from .plan import Gap, Grid, Plan, checked
 from .results import Interrupted, Run
 from .scenarios import Source, load_for
@@ -30,25 +33,33 @@ def metrics() -> list[Metric]:
     return [Metric(*metric) for metric in _core.metrics()]
 
 
-def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, trace: bool = False) -> Run:
+def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, trace: bool = False,
+        engine: str | None = None, kafka_home: Directory | None = None, engine_log: str | None = None) -> Run:
     """Runs a scenario once.
 
     - scenario: any source that `load` accepts.
     - seed: an integer from 0 to 2**64 - 1.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
     - trace: record every event in `Run.trace`, which can be large.
+    - engine: the code that the KRaft controllers run: "native", "kafka" (Apache Kafka's Raft client and controller) or
+      "kafka-raft" (only its Raft client). Default: the scenario's "engine". See `kraftsim.engine`.
+    - kafka_home: an unpacked Kafka distribution or a built source tree to use instead of an installed release.
+    - engine_log: keep Kafka's log lines up to this level, such as "INFO", in `Run.engine_log`.
 
     An invariant violation does not raise an exception; check `Run.passed` or `Run.verdict`. Raises ScenarioError for an
-    invalid scenario, and ValueError for a seed out of range or an unknown metadata mode.
+    invalid scenario, ValueError for a seed out of range or an unknown metadata mode, and EngineError if the Kafka engine
+    is unavailable or fails.
     """
-    scenario = load_for(scenario, coordination)
-    return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace))
+    scenario = load_to_run(scenario, coordination, engine, kafka_home)
+    with engine_for(one_mode(scenario, coordination)):
+        return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace, engine_log))
 
 
 def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: Grid | None = None,
           jobs: int | None = None, coordination: str | None = None, progress: Callable[[int, int], object] | None = None,
           until: Mapping[str, float] | None = None, executor: Executor | None = None,
-          shard: tuple[int, int] | None = None, resume: Sweep | None = None) -> Sweep:
+          shard: tuple[int, int] | None = None, resume: Sweep | None = None, engine: str | None = None,
+          kafka_home: Directory | None = None) -> Sweep:
     """Runs a scenario with many seeds, optionally for every combination of values in a parameter grid.
 
         kraftsim.sweep("demo", "1-200", grid={"/cluster/controllers/count": [3, 5]})
@@ -61,6 +72,7 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     - grid: a mapping of JSON pointers to lists of values. Every combination runs with the same seeds. The tables get a
       column for each pointer, named after its last segment, or after the whole pointer if that name is taken.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
+    - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
     - until: stop when quantiles reach a target precision in every mode and at every grid point.
       `{"controller_failover": 0.05}` requires the median within 5 %, and `{"commit_latency p99": 0.1}` the 99th
       percentile within 10 %. `seeds` is then an upper limit, by default "1-100000". The 95 % confidence level accounts
@@ -80,12 +92,14 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
 
     An invariant violation does not raise an exception; check `sweep.runs["verdict"]`. Raises ScenarioError for an
     invalid scenario, and ValueError for empty seeds, a seed out of range, `jobs` below 1 or an unknown metadata mode.
-    Ctrl-C raises Interrupted, and an executor failure raises Unfinished. The `result` of either holds the completed
-    runs and can be passed as `resume`.
+    Ctrl-C raises Interrupted, an executor failure Unfinished, and a failure of the Kafka engine EngineError. The
+    `result` of each holds the completed runs and can be passed as `resume`.
     """
     scenario = load_for(scenario, coordination)
     if coordination is not None and coordination not in scenario.coordination:
         raise ValueError(f"coordination: expected {' or '.join(scenario.coordination)}, got '{coordination}'")
+    [scenario] = choose([all_modes(scenario, coordination)], engine, kafka_home,
+                        engine_varies=any(pointer.endswith("/engine") for pointer in grid or ()))
     deprecated.warn_of_seed_pair(seeds)
     if until and shard:
         raise ValueError("expected either until or shard, got both; until needs the results of all seeds")
@@ -119,6 +133,9 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
         except KeyboardInterrupt as stopped:
             sweep = Sweep(plan, parts)
             raise Interrupted(f"{len(sweep):,} of {planned:,} runs completed", sweep) from stopped
+        except EngineError as error:
+            sweep = Sweep(plan, parts)
+            raise with_result(error, f"{len(sweep):,} of {planned:,} runs completed", sweep) from None
         except elsewhere.ExecutorError as error:
             sweep = Sweep(plan, parts)
             raise Unfinished(f"{error}; {len(sweep):,} of {planned:,} runs completed; missing {sweep.missing_text()}",
@@ -131,6 +148,9 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
 
 def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Callable[[int], object]) -> None:
     """Makes these runs here and adds them to `parts`. Raises what interrupts it, and what `tell` does."""
+    for point in dict.fromkeys(gap.point for gap in gaps):
+        with engine_for(all_modes(plan.points[point].scenario, plan.coordination)):
+            pass  # an unavailable release fails before the first run
     for gap in gaps:
         told = 0
 
@@ -139,8 +159,9 @@ def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Calla
             told, new = done, done - told
             tell(new)
 
-        frames, stopped = _core.sweep(plan.points[gap.point].scenario._checked, plan.some(gap), jobs, plan.coordination,
-                                      progress)
+        scenario = plan.points[gap.point].scenario
+        with engine_for(all_modes(scenario, plan.coordination)):
+            frames, stopped = _core.sweep(scenario._checked, plan.some(gap), jobs, plan.coordination, progress)
         tables = plan.labelled(gap.point, frames)
         [runs] = [table.rows for table in tables if table.name == "runs"]
         seeds = runs // plan.runs(Gap(gap.point, 0, 1))

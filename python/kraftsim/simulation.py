@@ -8,9 +8,11 @@ from typing import Any, NamedTuple
 
 from . import _core
 from .arguments import Duration, nanoseconds, plain
+from .engine_choice import engine_for, load_to_run, one_mode
+from .kafka_home import Directory
 from .plan import checked
 from .results import Run
-from .scenarios import Scenario, Source, load_for
+from .scenarios import Scenario, Source
 
 
 class Node(NamedTuple):
@@ -58,15 +60,19 @@ class Simulation:
     - scenario: any source that `load` accepts.
     - seed: an integer from 0 to 2**64 - 1.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - engine, kafka_home, engine_log: as for `run`. On the Kafka engine, a simulation holds a JVM until it is deleted.
 
     Raises ScenarioError for an invalid scenario, and ValueError for a seed out of range or an unknown metadata mode.
+    If the Kafka engine fails, this and every later call raise EngineError, except that `fork` continues the run.
     """
 
-    def __init__(self, scenario: Source, seed: int = 1, *, coordination: str | None = None) -> None:
-        self._scenario = load_for(scenario, coordination)
+    def __init__(self, scenario: Source, seed: int = 1, *, coordination: str | None = None, engine: str | None = None,
+                 kafka_home: Directory | None = None, engine_log: str | None = None) -> None:
+        self._scenario = scenario = load_to_run(scenario, coordination, engine, kafka_home)
         self.seed = checked(seed)
-        text, path, settings = self._scenario.__reduce__()[1]
-        self._live = _core.Live(text, path, settings, seed, coordination)
+        with engine_for(one_mode(scenario, coordination)):
+            self._live = _core.Live(scenario._text, scenario._path, scenario._all_settings, seed, coordination,
+                                    engine_log)
         self._panels: list[Any] = []
 
     # ---- where it stands ----
@@ -114,8 +120,7 @@ class Simulation:
     @property
     def scenario(self) -> Scenario:
         """The scenario, including all injected faults. Running it reproduces this run."""
-        text, path, _ = self._scenario.__reduce__()[1]
-        return Scenario(text, path, tuple(self._live.settings))
+        return Scenario(self._scenario._text, self._scenario._path, tuple(self._live.settings), self._scenario._home)
 
     # ---- going on ----
     def run_until(self, end: Duration | Callable[[Simulation], object], *, most: Duration | None = None) -> bool:
@@ -154,9 +159,13 @@ class Simulation:
         return self._told(self._live.inject(json.dumps(_with_targets(plain(fault)), allow_nan=False)))
 
     def fork(self) -> Simulation:
-        """Returns an independent copy of the simulation. Both continue with the same random number sequence."""
+        """Returns an independent copy of the simulation. Both continue with the same random number sequence.
+
+        On the Kafka engine the copy replays the run so far in another JVM, which takes as long as the run has taken.
+        """
         other = object.__new__(Simulation)
-        other._scenario, other.seed, other._live = self._scenario, self.seed, self._live.fork()
+        with engine_for(one_mode(self._scenario, self.coordination)):
+            other._scenario, other.seed, other._live = self._scenario, self.seed, self._live.fork()
         other._panels = []
         return other
 

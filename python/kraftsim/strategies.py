@@ -25,6 +25,7 @@ from typing import Any
 from hypothesis import strategies as st
 
 from . import _core
+from .engine_choice import all_modes, choose
 from .scenarios import ScenarioError, Source, load
 
 Dicts = st.SearchStrategy[dict[str, Any]]
@@ -63,7 +64,8 @@ def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), mos
            lost_writes: bool = False) -> list[dict[str, Any]]:
     """Generates the "faults" section of a scenario, in chronological order.
 
-    - scenario: any source that `kraftsim.load` accepts. Its own faults are ignored.
+    - scenario: any source that `kraftsim.load` accepts. Its own faults are ignored. Only faults that its engine
+      supports are generated.
     - acts: the fault types to generate, such as ["crash", "pause"]. Default: all types in `kraftsim list faults`.
     - most: the maximum number of faults.
     - lost_writes: also generate faults in which a disk loses acknowledged writes. Raft's guarantees do not cover these
@@ -72,9 +74,12 @@ def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), mos
     Raises ScenarioError for an invalid scenario, and ValueError for an unknown fault type.
     """
     checked = load(scenario)
+    [checked] = choose([all_modes(checked, None)], None, None)
     document = checked.to_dict()
-    frame = json.dumps({key: document[key] for key in ("version", "description", "duration", "coordination", "cluster")
-                        if key in document})
+    keys = ["version", "description", "duration", "coordination", "cluster"]
+    if checked.engine != "native":
+        keys += ["engine", "kafka"]
+    frame = json.dumps({key: document[key] for key in keys if key in document})
     last_ms = (checked.duration_ns - 1) // 1_000_000
     strokes = draw(st.lists(st.tuples(st.integers(0, last_ms), _acts(frame, tuple(acts))), max_size=most))
     return [{"at": _duration(at_ms), **act} for at_ms, act in sorted(strokes, key=itemgetter(0))
@@ -82,16 +87,20 @@ def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), mos
 
 
 @st.composite
-def scenarios(draw: st.DrawFn, given: Mapping[str, Any] = {}, **options: Any) -> dict[str, Any]:
+def scenarios(draw: st.DrawFn, given: Mapping[str, Any] = {}, *, engine: str | None = None,
+              **options: Any) -> dict[str, Any]:
     """Generates a complete scenario, 30 s long by default.
 
     - given: the fixed parts of the scenario, such as `{"cluster": {...}, "duration": "1m"}`. The other parts are
       generated to match them.
+    - engine: the scenario's "engine", such as "kafka".
     - options: keyword arguments for `faults`.
 
     Unless `given` has its own "liveness" section, a KRaft cluster must also recover after the faults end.
     """
     scenario = {"version": 1, "name": "drawn", "description": "Drawn by kraftsim.strategies.", "duration": "30s", **given}
+    if engine is not None:
+        scenario["engine"] = engine
     if "cluster" not in given:
         scenario["cluster"] = draw(clusters(coordination=given.get("coordination", "kraft")))
     if "workload" not in given:

@@ -3,10 +3,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any, NamedTuple
 
-from . import _core
+from . import _core, engine_choice
 from .arguments import Duration, in_seconds
+from .engine import EngineError
+from .kafka_home import Directory, KafkaHome, locate, selected
 from .plan import stretches
 from .results import Interrupted
 from .scenarios import Scenario
@@ -27,13 +30,46 @@ class Failure(NamedTuple):
         """The scenario generated from this seed, which can be passed to `shrink`."""
         return Scenario(_core.draw(self.seed, self.coordination), f"<swarm seed {self.seed}>")
 
+    @property
+    def known_bug(self) -> str | None:
+        """The name of the known Kafka bug that caused the violation, or None if the violation is unexplained."""
+        return None
+
+
+class _Engine(NamedTuple):
+    """The engine of a swarm, and the known bugs that it found."""
+
+    name: str = "native"
+    release: str = ""
+    home: KafkaHome | None = None
+    runs_by_bug: dict[str, int] = {}
+    bug_by_seed: dict[int, str] = {}
+
+
+class _EngineFailure(Failure):
+    """A subclass, so that the tuple keeps its fields."""
+
+    _engine: _Engine
+
+    @property
+    def scenario(self) -> Scenario:
+        text = _core.draw(self.seed, self.coordination, self._engine.name, self._engine.release)
+        return Scenario(text, f"<swarm seed {self.seed}>", home=self._engine.home)
+
+    @property
+    def known_bug(self) -> str | None:
+        return self._engine.bug_by_seed.get(self.seed)
+
 
 class Swarm:
     """The result of `swarm`. Runs that passed are only counted."""
 
-    def __init__(self, result: str, coordination: str = "kraft") -> None:
+    _engine = _Engine()  # in a swarm that an earlier release pickled
+
+    def __init__(self, result: str, coordination: str = "kraft", engine: _Engine = _engine) -> None:
         self._result = json.loads(result)
         self._coordination = coordination
+        self._engine = engine
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the output of `kraftsim swarm --format json`."""
@@ -42,8 +78,30 @@ class Swarm:
     @property
     def failures(self) -> list[Failure]:
         """The seeds that violated an invariant, in order."""
-        return [Failure(int(one["seed"]), one["invariant"], one["detail"], one["digest"], self._coordination)
+        return [self._failure(int(one["seed"]), one["invariant"], one["detail"], one["digest"], self._coordination)
                 for one in self._result["failures"]]
+
+    def _failure(self, *fields: Any) -> Failure:
+        if not self._engine.release:
+            return Failure(*fields)
+        failure = _EngineFailure(*fields)
+        failure._engine = self._engine
+        return failure
+
+    @property
+    def engine(self) -> str:
+        """The engine: "native", "kafka", "kafka-raft" or "mixed"."""
+        return self._engine.name
+
+    @property
+    def engine_release(self) -> str | None:
+        """The release of the Kafka jars, or None for the native engine."""
+        return self._engine.home.release if self._engine.home else self._engine.release or None
+
+    @property
+    def known_bugs(self) -> dict[str, int]:
+        """The number of runs that triggered each known Kafka bug, including runs that passed."""
+        return dict(self._engine.runs_by_bug)
 
     @property
     def digest(self) -> str:
@@ -64,7 +122,8 @@ class Swarm:
 
 def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
           stop_at_first: bool = False, coordination: str = "kraft",
-          progress: Callable[[int, int], object] | None = None) -> Swarm:
+          progress: Callable[[int, int], object] | None = None, engine: str | None = None,
+          kafka: str | None = None, kafka_home: Directory | None = None) -> Swarm:
     """Generates and runs a random scenario for each seed to find invariant violations, as `kraftsim swarm` does.
 
     - seeds: a range, or a string such as "1-10000". Default: "1-10000", or as many seeds as fit in `seconds`.
@@ -72,9 +131,12 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
     - stop_at_first: stop at the first violation.
     - coordination: the metadata mode, "kraft" or "zookeeper".
     - jobs, progress: as for `sweep`.
+    - engine: as for `run`, or "mixed" to choose an engine for each controller. Default: "native".
+    - kafka: the Kafka release of that engine. Default: the newest, or the one in `kafka_home`.
+    - kafka_home: as for `run`.
 
     `kraftsim.shrink(swarm.failures[0].scenario)` reduces a failure to a small scenario. Raises ValueError for an
-    invalid argument. Ctrl-C raises Interrupted with the partial result.
+    invalid argument. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     seconds = in_seconds("seconds", seconds)
     if seeds is None:
@@ -82,10 +144,35 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
     some = list(stretches(seeds))
     if len(some) != 1:
         raise ValueError(f'seeds: expected one range such as "1-10000", got {seeds!r}')
-    result, stopped = _core.swarm(*some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress)
+    chosen = _choose_engine(coordination, engine, kafka, kafka_home)
+    with selected(chosen.home) if chosen.release else nullcontext():
+        if chosen.release:
+            _core.prepare_engine(chosen.release)
+        result, runs_by_bug, bug_by_seed, stopped = _core.swarm(
+            *some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress, chosen.name, chosen.release)
+    swarm = Swarm(result, coordination, chosen._replace(runs_by_bug=runs_by_bug, bug_by_seed=bug_by_seed))
     if isinstance(stopped, KeyboardInterrupt):
-        swarm = Swarm(result, coordination)
         raise Interrupted(f"{len(swarm):,} runs completed", swarm) from stopped
+    if isinstance(stopped, EngineError):
+        raise engine_choice.with_result(stopped, f"{len(swarm):,} runs completed", swarm)
     if stopped:
         raise stopped
-    return Swarm(result, coordination)
+    return swarm
+
+
+def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None) -> _Engine:
+    """Applies the defaults and checks the arguments. Raises ValueError."""
+    defaults = engine_choice.defaults if coordination == "kraft" else engine_choice.Defaults()
+    name = engine if engine is not None else defaults.engine or "native"
+    if name != "native" and kafka is None and kafka_home is None:
+        kafka, kafka_home = defaults.kafka, defaults.kafka_home
+    release = _core.swarm_release(coordination, name, kafka or "")
+    if kafka_home is None:
+        return _Engine(name, release)
+    if not release:
+        raise ValueError(engine_choice.UNUSED_KAFKA_HOME)
+    home = locate(kafka_home)
+    in_home = _core.known_release(home.release)
+    if kafka and not f"{in_home}.".startswith(f"{kafka}."):
+        raise ValueError(f'kafka: expected "{in_home}", the release in kafka_home, got "{kafka}"')
+    return _Engine(name, in_home, home)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, grid, precision, sides
 from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
+from .engine_choice import engine_for, one_mode
 from .plan import Gap, Plan
 from .precision import Interval
 from .results import Shown
@@ -72,14 +73,21 @@ class Sweep:
         if not parts:
             nothing, _ = _core.sweep(self.scenario._checked, [], 1, None, None)
             parts = [self.plan.labelled(0, nothing)]
-        timeline = Timeline(together(tables) for tables in zip(*parts) if not tables[0].name.startswith("_"))
+        by_name = {tables[0].name: tables for tables in zip(*parts)}
+        public = {name: together(tables) for name, tables in by_name.items() if not name.startswith("_")}
+        if any(point.scenario.engine != "native" for point in self.plan.points):
+            public["runs"] = _with_engine_columns(public["runs"], together(by_name["_engines"]))
+        timeline = Timeline(public.values())
         if "run" not in timeline.failovers:
             timeline.failovers._deprecated = {"run": partial(deprecated.failover_runs, self)}
         return timeline
 
     @property
     def runs(self) -> Table:
-        """One row per run, with its verdict, digest and per-run metrics."""
+        """One row per run, with its verdict, digest and per-run metrics.
+
+        A sweep on the Kafka engine also has the columns engine, engine_release and known_bugs.
+        """
         return self.timeline.runs
 
     @property
@@ -262,7 +270,8 @@ class Sweep:
         code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}).show()"
                 for side in found]
         notes = [*self.caveats, *(result.text for result in self.expectations), *self.different_roles]
-        return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
+        with engine_for(*(one_mode(side.scenario, side.coordination) for side in found)):
+            return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -298,6 +307,15 @@ class Sweep:
         return "\n".join([
             *self.caveats, *(result.text for result in self.expectations),
             f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} passed, {self.failovers.rows} failovers>"])
+
+
+def _with_engine_columns(runs: Table, engines: Table) -> Table:
+    """A grid over "/engine" already has a column of that name, which is kept."""
+    columns = [("engine", "_engine", "native, kafka, kafka-raft or mixed"),
+               ("engine_release", "_release", "the release of the Kafka jars; empty for the native engine"),
+               ("known_bugs", "_known_bugs", "the known Kafka bugs that the run triggered, separated by spaces")]
+    added = [_core.column(name, "", what, list(engines[key])) for name, key, what in columns if name not in runs]
+    return Table(runs.name, runs.what, [*runs.values(), *added])
 
 
 def _by_side(runs: Mapping[tuple[Any, ...], list[Any]]) -> list[list[list[Any]]]:

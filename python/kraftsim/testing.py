@@ -32,7 +32,9 @@ class NotHeld(AssertionError):
 
     def __str__(self) -> str:
         run = self.run
-        lines = [_what_broke(run), f"in {run.scenario.name}, {run.coordination}, seed {run.seed}{self.others}"]
+        mode = ", ".join(filter(None, [run.coordination, run._engine_text]))
+        lines = [_what_broke(run), f"in {run.scenario.name}, {mode}, seed {run.seed}{self.others}"]
+        lines += run._known_bug_texts
         lines += run.scenario.warnings
         lines += ["", f"Impact and timeline: {run._brief}"]
         if self.shrunk:
@@ -53,7 +55,8 @@ class _SweepNotHeld(NotHeld):
 
     def __str__(self) -> str:
         verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
-        return "\n".join([f"{verdict}: {self.expectation.text}", f"in {self.run.scenario.name}", "",
+        return "\n".join([f"{verdict}: {self.expectation.text}", f"in {self.run.scenario.name}",
+                          *filter(None, [self.run._engine_text]), *self.run._known_bug_texts, "",
                           f"Impact and timeline of seed {self.run.seed}: {self.run._brief}", "",
                           "To reproduce:", *(f"  {command}" for command in self.commands)])
 
