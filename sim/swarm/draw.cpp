@@ -8,14 +8,16 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
-#include <vector>
 
+#include "sim/external/releases.hpp"
 #include "sim/swarm/dice.hpp"
+#include "sim/swarm/draw_engine.hpp"
 #include "sim/swarm/draw_migration.hpp"
 #include "sim/swarm/draw_quorum.hpp"
 #include "sim/swarm/draw_rare.hpp"
 #include "sim/swarm/draw_zookeeper.hpp"
 #include "sim/swarm/drawn_faults.hpp"
+#include "sim/swarm/fault_generator.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -50,16 +52,13 @@ class Drawing : private Dice {
     document["faults"] = faults(end);
     draw_quorum(seed_, tempo_, end, document);
     draw_rare(seed_, tempo_, end, document);
-    Document& list = document["faults"];
-    std::stable_sort(list.begin(), list.end(),
-                     [](const Document& a, const Document& b) { return time_of(a) < time_of(b); });
+    sort_faults(document);
     return document;
   }
 
   /// The tempo is that of sessions. Whatever strikes is over before the end, and the ensemble must then live.
   Document draw_with_zookeeper() {
-    server_ = "zookeeper";
-    has_disk_contents_ = false;
+    zookeeper_ = true;
     controllers_ = weighted<std::int64_t>({{3, 60}, {5, 25}, {1, 8}, {4, 7}});
     brokers_ = one_to(4);
     const std::int64_t tick = weighted<std::int64_t>({{2000, 2}, {500, 3}, {200, 2}});
@@ -101,12 +100,6 @@ class Drawing : private Dice {
   }
 
  private:
-  /// A multiple of the fetch time-out; short ones are as likely as long ones.
-  Duration a_while() {
-    const std::int64_t percent = weighted<std::int64_t>({{10, 2}, {40, 3}, {120, 4}, {250, 3}, {600, 2}});
-    return std::max<Duration>(milliseconds(1), in_ms(tempo_ * percent / 200, tempo_ * percent / 100));
-  }
-
   // ---- cluster ----
 
   Document draw_timing() {
@@ -177,37 +170,17 @@ class Drawing : private Dice {
 
   // ---- faults ----
 
-  using Make = Document (Drawing::*)();
-  using Families = std::vector<std::pair<Make, std::uint64_t>>;
-  Families families() const {
-    Families all{{&Drawing::crash, 4},    {&Drawing::pause, 3},     {&Drawing::stop, 2},     {&Drawing::partition, 4},
-                 {&Drawing::one_way, 2},  {&Drawing::slow_disk, 2}, {&Drawing::slow_cpu, 1}, {&Drawing::flaky, 2},
-                 {&Drawing::bad_link, 2}, {&Drawing::clock, 2},     {&Drawing::bad_disk, 2}};
-    // ZooKeeper's servers have steady clocks, and disks whose contents nothing damages.
-    if (!has_disk_contents_) all.resize(all.size() - 2);
-    return all;
-  }
-
-  /// An act without its time, of one of the kinds that are on.
   Document faults(Duration end) {
-    Families on;
-    std::uint64_t total = 0;
-    for (const auto& family : families()) {
-      if (!chance(1, 2)) continue;
-      on.push_back(family);
-      total += family.second;
-    }
+    FaultGenerator generator(
+        *this, {.zookeeper = zookeeper_, .coordinators = controllers_, .brokers = brokers_, .timeout = tempo_});
     Document list = Document::array();
-    if (on.empty()) return list;
+    if (!generator.choose_types()) return list;
     const std::int64_t percent = weighted<std::int64_t>({{40, 2}, {100, 3}, {200, 2}, {400, 1}});
     const Duration gap = tempo_ * percent / 100;
     Duration at = in_ms(Duration(0), gap);
     while (at < end && list.size() < kMostFaults) {
-      std::uint64_t left = rng().below(total);
-      std::size_t which = 0;
-      while (left >= on[which].second) left -= on[which++].second;
       Document fault{{"at", duration_value(at)}};
-      fault.update((this->*on[which].first)());
+      fault.update(generator.next());
       list.push_back(std::move(fault));
       // Misfortunes come together: one in four follows the last within milliseconds.
       at += chance(1, 4) ? in_ms(Duration(0), milliseconds(30)) : in_ms(Duration(0), gap * 2);
@@ -215,121 +188,8 @@ class Drawing : private Dice {
     return list;
   }
 
-  std::string a_controller() { return fmt::format("{}:{}", server_, one_to(controllers_)); }
-  std::string somebody() {
-    switch (rng().below(brokers_ > 0 ? 10 : 8)) {
-      case 0:
-      case 1:
-      case 2: return "coordinator:leader";
-      case 3: return "active_controller";
-      case 4: return "follower:any";
-      case 8: return fmt::format("broker:{}", one_to(brokers_));
-      case 9: return "broker:any";
-      default: return a_controller();
-    }
-  }
-
-  Document crash() {
-    Document what{{"node", somebody()}, {"restart_after", duration_value(a_while())}};
-    if (chance(1, 4)) what["machine"] = true;
-    if (has_disk_contents_ && chance(1, 3)) {
-      what["unsynced"] = weighted<const char*>({{"kept", 1}, {"torn", 2}, {"random", 2}});
-    }
-    return {{"crash", what}};
-  }
-  Document stop() { return {{"stop", {{"node", somebody()}, {"restart_after", duration_value(a_while())}}}}; }
-  Document pause() { return {{"pause", {{"node", somebody()}, {"for", duration_value(a_while())}}}}; }
-
-  Document partition() {
-    if (controllers_ >= 4 && chance(1, 6)) {
-      const char* shape = weighted<const char*>({{"majorities_ring", 1}, {"random", 1}});
-      return {{"partition", {{shape, "coordinators"}, {"for", duration_value(a_while())}}}};
-    }
-    Document group = Document::array();
-    if (chance(2, 5)) {
-      group.push_back(somebody());
-    } else {
-      std::vector<std::int64_t> numbers;
-      for (std::int64_t number = 1; number <= controllers_; ++number) numbers.push_back(number);
-      rng().shuffle(numbers);
-      const std::int64_t size = one_to(std::max<std::int64_t>(1, controllers_ / 2));
-      numbers.resize(static_cast<std::size_t>(size));
-      for (const std::int64_t number : numbers) group.push_back(fmt::format("{}:{}", server_, number));
-      for (std::int64_t number = 1; number <= brokers_; ++number) {
-        if (chance(1, 3)) group.push_back(fmt::format("broker:{}", number));
-      }
-    }
-    return {{"partition", {{"groups", {group, {"*"}}}, {"for", duration_value(a_while())}}}};
-  }
-
-  Document one_way() {
-    const std::string one = somebody();
-    std::string other = chance(1, 3) ? a_controller() : "*";
-    if (other == one) other = "*";
-    Document what{{"from", {one}}, {"to", {other}}, {"for", duration_value(a_while())}};
-    if (chance(1, 2)) std::swap(what["from"], what["to"]);
-    if (other != "*" && chance(1, 2)) what["both"] = true;
-    return {{"cut", what}};
-  }
-
-  Document flaky() {
-    const Duration up = a_while();
-    return {{"flaky",
-             {{"from", {somebody()}},
-              {"to", {"*"}},
-              {"both", chance(1, 2)},
-              {"down", duration_value(a_while())},
-              {"up", duration_value(up)},
-              {"for", duration_value(tempo_ * 4)}}}};
-  }
-
-  Document bad_link() {
-    Document what{{"from", {somebody()}}, {"to", {"*"}}, {"both", chance(1, 2)}};
-    switch (rng().below(4)) {
-      case 0: what["loss"] = weighted<std::int64_t>({{1, 1}, {0, 1}}) == 1 ? 0.5 : 0.125; break;
-      case 1: what["latency"] = duration_value(in_ms(milliseconds(1), tempo_)); break;
-      case 2: what["connect"] = duration_value(in_ms(milliseconds(1), tempo_)); break;
-      default: what["unreachable"] = true; break;
-    }
-    what["for"] = duration_value(a_while());
-    return {{"bad_link", what}};
-  }
-
-  Document clock() {
-    Document what{{"node", somebody()}};
-    switch (rng().below(3)) {
-      case 0: what["forward"] = duration_value(a_while()); break;
-      case 1: what["back"] = duration_value(a_while()); break;
-      default: what["drift_ppm"] = weighted<std::int64_t>({{200'000, 1}, {-200'000, 1}, {1'000, 1}}); break;
-    }
-    what["for"] = duration_value(a_while());
-    return {{"clock", what}};
-  }
-
-  Document bad_disk() {
-    const std::string node = somebody();
-    if (chance(1, 2)) return {{"stall_disk", {{"node", node}, {"for", duration_value(a_while())}}}};
-    const char* error = weighted<const char*>({{"full", 1}, {"eio_write", 1}, {"eio_fsync", 1}, {"eio_read", 1}});
-    return {{"fail_disk", {{"node", node}, {"error", error}, {"for", duration_value(a_while())}}}};
-  }
-
-  Document slow_disk() {
-    const Duration slow = in_ms(tempo_ / 50, tempo_ / weighted<std::int64_t>({{1, 1}, {4, 2}}));
-    return {{"slow_disk",
-             {{"node", somebody()},
-              {"fsync", duration_value(std::max<Duration>(slow, milliseconds(1)))},
-              {"for", duration_value(a_while())}}}};
-  }
-  Document slow_cpu() {
-    std::int64_t percent = weighted<std::int64_t>({{300, 1}, {2'000, 2}, {20'000, 1}});
-    // What begins while a processor is slow is slow to its end, and a server's start takes half a second.
-    if (!has_disk_contents_) percent = std::min<std::int64_t>(percent, 1'000);
-    return {{"slow_cpu", {{"node", somebody()}, {"percent", percent}, {"for", duration_value(a_while())}}}};
-  }
-
   std::uint64_t seed_;
-  const char* server_ = "controller";  // what coordinators are called
-  bool has_disk_contents_ = true;
+  bool zookeeper_ = false;
   std::int64_t controllers_ = 3;       // or servers of ZooKeeper
   std::int64_t brokers_ = 0;
   Duration tempo_ = seconds(2);  // the fetch time-out; of ZooKeeper, the sessions'
@@ -337,7 +197,8 @@ class Drawing : private Dice {
 
 }  // namespace
 
-Document draw_scenario(std::uint64_t seed, Coordination coordination) {
+Document draw_scenario(std::uint64_t seed, Coordination coordination, SwarmEngine engine, std::string_view release) {
+  if (engine != SwarmEngine::kNative) return draw_engine_scenario(seed, engine, external::full_release(release));
   switch (coordination) {
     case Coordination::kKraft: return Drawing(seed).draw();
     case Coordination::kZookeeper: return Drawing(seed).draw_with_zookeeper();

@@ -8,12 +8,16 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "sim/scenario/scenario.hpp"
 #include "sim/support/document.hpp"
+#include "sim/swarm/swarm_engine.hpp"
 
 namespace kraftsim::scenario {
 
-[[nodiscard]] Document draw_scenario(std::uint64_t seed, Coordination coordination = Coordination::kKraft);
+/// The arguments must pass `swarm_usage_error`.
+[[nodiscard]] Document draw_scenario(std::uint64_t seed, Coordination coordination = Coordination::kKraft,
+                                     SwarmEngine engine = SwarmEngine::kNative, std::string_view release = {});
 
 }  // namespace kraftsim::scenario

@@ -20,13 +20,13 @@ using std::chrono::milliseconds;
 
 class QuorumDrawing {
  public:
-  QuorumDrawing(std::uint64_t seed, Duration tempo, Duration length, Document& document)
-      : seed_(seed), tempo_(tempo), length_(length), document_(document), faults_(document, length) {}
+  QuorumDrawing(std::uint64_t seed, Duration tempo, Duration length, Document& document, const QuorumOptions& options)
+      : seed_(seed), tempo_(tempo), length_(length), options_(options), document_(document), faults_(document, length) {}
 
   void draw() {
     voters(Dice(seed_, "swarm voters"));
     snapshots(Dice(seed_, "swarm snapshots"));
-    broken_disks(Dice(seed_, "swarm disks"));
+    if (options_.disk_damage) broken_disks(Dice(seed_, "swarm disks"));
     Dice dice(seed_, "swarm liveness");
     if (dice.chance(3, 4)) {
       document_["liveness"] = {{"core", dice.weighted<const char*>({{"auto", 3}, {"majority", 2}, {"all", 1}})}};
@@ -45,7 +45,7 @@ class QuorumDrawing {
   }
 
   void voters(Dice dice) {
-    if (!dice.chance(2, 5)) return;
+    if (!dice.chance(options_.dynamic_in_five, 5)) return;
     std::vector<Duration> faults;
     for (const Document& fault : document_["faults"]) faults.push_back(time_of(fault));
     // First, since a new member moves the others.
@@ -54,14 +54,14 @@ class QuorumDrawing {
     const auto count = controllers["count"].get<std::int64_t>();
     const std::int64_t observers = dice.weighted<std::int64_t>({{0, 3}, {1, 4}, {2, 2}});
     controllers["observers"] = observers;
-    const bool in_the_log = dice.chance(3, 4);
+    const bool in_the_log = dice.chance(3, 4) || !options_.version_upgrade;
     if (in_the_log) {
       controllers["kraft_version"] = 1;
     } else {
       const Duration at = dice.in_ms(Duration(0), length_ / 2);
       document_["workload"].push_back({{"finalize", {{"at", duration_value(at)}, {"kraft_version", 1}}}});
     }
-    if (dice.chance(1, 3)) controllers["config"]["controller.quorum.auto.join.enable"] = 1;
+    if (dice.chance(1, 3) && options_.auto_join) controllers["config"]["controller.quorum.auto.join.enable"] = 1;
     std::vector<bool> votes(static_cast<std::size_t>(count + observers + 1), false);
     std::fill(votes.begin(), votes.begin() + count + 1, true);
     std::vector<Duration> moments(dice.weighted<std::size_t>({{1, 1}, {3, 2}, {8, 2}, {16, 1}}));
@@ -91,7 +91,7 @@ class QuorumDrawing {
 
   /// A snapshot must live as long as it takes to fetch it, or whoever is behind never catches up.
   void snapshots(Dice dice) {
-    if (!dice.chance(2, 5)) return;
+    if (!dice.chance(options_.snapshots_in_five, 5)) return;
     const std::int64_t every = dice.weighted<std::int64_t>({{300, 2}, {1'500, 2}, {6'000, 1}});
     const std::int64_t retained = dice.weighted<std::int64_t>({{0, 2}, {1'000, 2}, {10'000, 1}});
     const std::int64_t drawn = dice.weighted<std::int64_t>({{100, 2}, {300, 2}, {1'000, 1}, {4'000, 1}, {1 << 20, 1}});
@@ -102,8 +102,8 @@ class QuorumDrawing {
       Document& config = document_["cluster"][role]["config"];
       config["metadata.log.max.record.bytes.between.snapshots"] = every;
       config["metadata.max.retention.bytes"] = retained;
-      config["metadata.log.clean.interval.ms"] = clean;
-      config["controller.quorum.fetch.snapshot.max.bytes"] = chunk;
+      if (options_.log_clean_interval) config["metadata.log.clean.interval.ms"] = clean;
+      if (options_.snapshot_chunk_size) config["controller.quorum.fetch.snapshot.max.bytes"] = chunk;
     }
   }
 
@@ -124,14 +124,15 @@ class QuorumDrawing {
   std::uint64_t seed_;
   Duration tempo_;
   Duration length_;
+  QuorumOptions options_;
   Document& document_;
   DrawnFaults faults_;
 };
 
 }  // namespace
 
-void draw_quorum(std::uint64_t seed, Duration tempo, Duration length, Document& document) {
-  QuorumDrawing(seed, tempo, length, document).draw();
+void draw_quorum(std::uint64_t seed, Duration tempo, Duration length, Document& document, const QuorumOptions& options) {
+  QuorumDrawing(seed, tempo, length, document, options).draw();
 }
 
 }  // namespace kraftsim::scenario

@@ -12,7 +12,19 @@
 
 namespace kraftsim::scenario {
 
+/// How often the features are generated, and which of them the engine and release support.
+struct QuorumOptions {
+  std::uint64_t dynamic_in_five = 2;    // scenarios with voter changes
+  std::uint64_t snapshots_in_five = 2;  // scenarios with frequent snapshots
+  bool version_upgrade = true;          // from kraft.version 0 to 1
+  bool auto_join = true;
+  bool snapshot_chunk_size = true;
+  bool log_clean_interval = true;
+  bool disk_damage = true;
+};
+
 /// Adds to `document`, which is `length` long and whose fetch time-out is `tempo`.
-void draw_quorum(std::uint64_t seed, kraft::Duration tempo, kraft::Duration length, Document& document);
+void draw_quorum(std::uint64_t seed, kraft::Duration tempo, kraft::Duration length, Document& document,
+                 const QuorumOptions& options = {});
 
 }  // namespace kraftsim::scenario

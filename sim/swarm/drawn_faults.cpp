@@ -1,6 +1,7 @@
 // A document's faults are looked up anew each time: a member that is added to the document moves the others.
 #include "sim/swarm/drawn_faults.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/support/duration_text.hpp"
@@ -11,6 +12,12 @@ using kraft::Duration;
 
 Duration time_of(const Document& fault) {
   return parse_duration(fault["at"].get<std::string>()).value.value_or(Duration(0));
+}
+
+void sort_faults(Document& document) {
+  Document& faults = document["faults"];
+  std::stable_sort(faults.begin(), faults.end(),
+                   [](const Document& a, const Document& b) { return time_of(a) < time_of(b); });
 }
 
 void DrawnFaults::add(Duration at, const char* act, Document what) {

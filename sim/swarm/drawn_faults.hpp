@@ -12,6 +12,8 @@ namespace kraftsim::scenario {
 
 /// When a fault in such a document strikes.
 [[nodiscard]] kraft::Duration time_of(const Document& fault);
+/// Orders the scenario's faults by injection time.
+void sort_faults(Document& document);
 
 class DrawnFaults {
  public:

@@ -24,6 +24,9 @@ namespace {
 using cluster::Target;
 using Pointer = Document::json_pointer;
 
+/// Every removal that loses the failure costs one run per seed, and runs on the Kafka engine are slow.
+constexpr std::uint64_t kOtherSeedsOnEngine = 2;
+
 /// The act of a fault: its member that is an object.
 Document* act_of(Document& fault) {
   for (auto& member : fault.items()) {
@@ -37,9 +40,19 @@ std::int64_t count_of(const Document& document, const char* role) {
 }
 
 /// A failed ENSURE is identified by its text up to the values.
-std::string identity(const std::string& invariant, const std::string& detail) {
-  if (invariant == "Assertion") return invariant + " " + detail.substr(0, detail.find(" failed"));
-  return invariant;
+std::string identity(const RunResult& run) {
+  const std::string invariant = run.invariant.value_or("");
+  if (invariant == "Assertion") return invariant + " " + run.detail.substr(0, run.detail.find(" failed"));
+  return invariant + " " + known_bug_of(run);
+}
+
+/// The engines that the scenario's controllers run on.
+std::set<cluster::Engine> engines_of(const Scenario& scenario) {
+  std::set<cluster::Engine> engines;
+  for (const cluster::NodeSpec& node : scenario.spec(scenario.coordination.front()).coordinators) {
+    engines.insert(node.engine);
+  }
+  return engines;
 }
 
 /// What becomes of the number of a node when nodes are taken away; none: it is one of them.
@@ -115,16 +128,22 @@ class Shrinker {
     result.run = best_run_;
     result.decided = !cut_short_;
     if (best_run_.verdict == Verdict::kViolated) {
-      wanted_ = identity(best_run_.invariant.value_or(""), best_run_.detail);
-      expectation_ = ExpectationFailure::of(read_text(text_of(best_), path_), best_run_);
+      wanted_ = identity(best_run_);
+      const Scenario scenario = read_text(text_of(best_), path_);
+      engines_ = engines_of(scenario);
+      expectation_ = ExpectationFailure::of(scenario, best_run_);
       if (!expectation_) best_.erase("expect");
       minimal_ = true;
       write_out_times();
+      if (on_engine()) seeds_ = 0;
       Document calm = best_;
       calm["faults"].clear();
       try_removal(std::move(calm));  // while there is most to fail; a smaller cluster may need one of them
+      if (on_engine()) drop_liveness();
+      const std::uint64_t other_seeds =
+          on_engine() ? std::min(options_.other_seeds, kOtherSeedsOnEngine) : options_.other_seeds;
       for (const bool thorough : {false, true}) {  // what costs a run each before what costs one a seed
-        seeds_ = thorough ? options_.other_seeds : 0;
+        seeds_ = thorough ? other_seeds : 0;
         refused_.clear();
         while (round() && minimal_) {
         }
@@ -136,10 +155,13 @@ class Shrinker {
     result.document = best_;
     result.after = size_of(best_);
     result.runs = runs_;
+    result.engine_error = engine_error_;
     return result;
   }
 
  private:
+  [[nodiscard]] bool on_engine() const { return !best_run_.engine_release.empty(); }
+
   [[nodiscard]] RunResult run(const Document& document) {
     ++runs_;
     RunOptions run_options;
@@ -154,9 +176,10 @@ class Shrinker {
     if (options_.keep_going && !options_.keep_going()) minimal_ = false;
     if (!minimal_) return false;
     try {
+      if (on_engine() && !same_engines(document)) return false;
       RunResult result = run(document);
       if (result.verdict != Verdict::kViolated) return false;
-      if (identity(result.invariant.value_or(""), result.detail) != wanted_) return false;
+      if (identity(result) != wanted_) return false;
       if (expectation_ && !expectation_->recurs_in(result)) return false;
       best_run_ = std::move(result);
       best_ = document;
@@ -164,7 +187,23 @@ class Shrinker {
       return true;
     } catch (const ScenarioError&) {
       return false;  // without that part it is no scenario
+    } catch (const external::EngineError& error) {
+      if (error.kind() == external::EngineError::Kind::kUnsupported) return false;
+      if (error.kind() != external::EngineError::Kind::kInterrupted) engine_error_ = error;
+      minimal_ = false;
+      return false;
     }
+  }
+
+  [[nodiscard]] bool same_engines(const Document& document) const {
+    return document.value("kafka", "") == best_.value("kafka", "") &&
+           engines_of(read_text(text_of(document), path_)) == engines_;
+  }
+
+  /// Every candidate that no longer fails would otherwise run the liveness phase.
+  void drop_liveness() {
+    Document candidate = best_;
+    if (candidate.erase("liveness") > 0) fails(candidate);
   }
 
   /// A time that is drawn can be made neither rounder nor earlier: with one, faults are written as they struck.
@@ -505,8 +544,9 @@ class Shrinker {
       if (best_.contains(at) && best_[at].empty()) best_.at(at.parent_pointer()).erase(at.back());
     }
     const std::string from = best_.value("name", path_.find('<') == std::string::npos ? path_ : "");
-    best_["description"] =
-        fmt::format("Shrunk{}{}: violates {}.", from.empty() ? "" : " from ", from, *best_run_.invariant);
+    const std::string bug = known_bug_of(best_run_);
+    best_["description"] = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from,
+                                       *best_run_.invariant, bug.empty() ? "" : " (known Kafka bug " + bug + ")");
     if (!best_["replay"].value("shuffle_ties", false)) best_["replay"].erase("shuffle_ties");
     best_["replay"]["invariant"] = *best_run_.invariant;
     best_["replay"]["digest"] = kraft::hex(best_run_.digest);
@@ -518,6 +558,8 @@ class Shrinker {
   Document best_;
   RunResult best_run_;
   std::string wanted_;
+  std::set<cluster::Engine> engines_;
+  std::optional<external::EngineError> engine_error_;
   std::optional<ExpectationFailure> expectation_;  // none: an invariant is violated
   std::set<std::uint64_t> refused_;  // digests of candidates
   bool minimal_ = false;  // nothing was left out so far

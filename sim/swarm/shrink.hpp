@@ -9,12 +9,16 @@
 // why it fails. A smaller cluster draws other luck, so removals are also tried with some other seeds, once the file's
 // own allows no more; the seed with which it failed is written into it. Deterministic, but for where it stops if it is
 // told to stop early.
+//
+// On the Kafka engine, the engines, the release and the known bug (or its absence) are preserved as well.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
+#include "sim/external/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/support/document.hpp"
 
@@ -28,7 +32,7 @@ struct ScenarioSize {
 [[nodiscard]] ScenarioSize size_of(const Document& document);
 
 struct ShrinkOptions {
-  std::uint64_t other_seeds = 16;    // 1 to this, beside the document's own
+  std::uint64_t other_seeds = 16;    // 1 to this, beside the document's own; at most 2 on the Kafka engine
   std::function<bool()> keep_going;  // false ends it with the smallest document found so far
   std::function<void(const ScenarioSize&)> on_smaller{};  // called with each that still fails
 };
@@ -41,11 +45,12 @@ struct ShrinkResult {
   bool minimal = false;  // after any one further removal it failed with none of the seeds
   bool decided = false;  // the first run was not cut short by keep_going
   std::uint64_t runs = 0;
+  std::optional<external::EngineError> engine_error{};  // ended the search; `document` is the smallest found before it
 };
 
 /// The invariant is the one that `document` breaks with the seed of its "replay", or 1; a broken expectation
 /// is as good. `path` is the document's name, and profiles are looked for beside it. If it breaks nothing, the result's
-/// run says so and nothing was tried.
+/// run says so and nothing was tried. Throws EngineError if the engine fails in the first run.
 [[nodiscard]] ShrinkResult shrink(const Document& document, const std::string& path, const ShrinkOptions& options);
 
 }  // namespace kraftsim::scenario

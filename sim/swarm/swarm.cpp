@@ -4,12 +4,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <set>
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
@@ -39,7 +42,7 @@ std::string reason_of(const std::string& detail) {
 }
 
 SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
-  return {seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest};
+  return {seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest, known_bug_of(run)};
 }
 
 void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult& run, SwarmResult& total) {
@@ -54,6 +57,9 @@ void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult
       ++total.violated;
       total.failures.push_back(failure_of(seed, run));
       break;
+  }
+  for (const check::KnownBugHit& hit : run.known_bugs) {
+    ++total.known_bugs.try_emplace(hit.name, SwarmKnownBug{hit.summary, hit.affects_safety, 0, seed}).first->second.runs;
   }
   total.last = std::max(total.last, seed);
   total.events += run.events;
@@ -76,13 +82,25 @@ std::uint64_t SwarmResult::runs() const {
   return count;
 }
 
+std::uint64_t SwarmResult::unexplained() const {
+  return static_cast<std::uint64_t>(
+      std::ranges::count_if(failures, [](const SwarmFailure& failure) { return failure.known_bug.empty(); }));
+}
+
 std::vector<check::Marker> SwarmResult::unmet() const {
   std::vector<check::Marker> never;
   if (coordination != Coordination::kKraft) return never;  // they are Raft's
+  if (engine != SwarmEngine::kNative) return never;        // some need faults or events that only the native engine has
   for (std::size_t i = 0; i < check::kMarkers && runs() >= kRunsThatMeetAll; ++i) {
     if (markers[i] == 0) never.push_back(static_cast<check::Marker>(i));
   }
   return never;
+}
+
+std::string known_bug_of(const RunResult& run) {
+  if (run.verdict != Verdict::kViolated) return {};
+  const auto hit = std::ranges::find(run.known_bugs, true, &check::KnownBugHit::affects_safety);
+  return hit == run.known_bugs.end() ? std::string() : hit->name;
 }
 
 RunResult run_document(const Document& document, const std::string& path, const RunOptions& options) {
@@ -100,22 +118,35 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   };
   SwarmResult total;
   total.coordination = options.coordination;
+  total.engine = options.engine;
+  if (options.engine != SwarmEngine::kNative) total.release = external::full_release(options.release);
   total.planned = seeds.count();
   std::map<std::uint64_t, Ended> waiting;  // ended, while an earlier one has not
   std::uint64_t next = 0;                  // all before it are in `total`
   std::uint64_t ended = 0;
   Mutex mutex;
-  Workers workers(total.planned, options.keep_going);
+  std::atomic<bool> engine_stopped = false;
+  Workers workers(total.planned, [&] { return !engine_stopped && (!options.keep_going || options.keep_going()); });
   workers.work(jobs, [&](std::uint64_t number) {
     const std::uint64_t seed = seeds.first + number;
-    const Document document = draw_scenario(seed, options.coordination);
+    const Document document = draw_scenario(seed, options.coordination, options.engine, options.release);
     bool stopped = false;
     RunOptions run_options;
     run_options.keep_going = [&](std::uint64_t, Time) {
       stopped = stopped || !workers.keep_going();
       return !stopped;
     };
-    RunResult run = run_document(document, fmt::format("swarm seed {}", seed), run_options);
+    RunResult run;
+    try {
+      run = run_document(document, fmt::format("swarm seed {}", seed), run_options);
+    } catch (const external::EngineError& error) {
+      engine_stopped = true;
+      const std::lock_guard lock(mutex);
+      if (error.kind() != external::EngineError::Kind::kInterrupted && !total.engine_error) {
+        total.engine_error.emplace(error.kind(), fmt::format("seed {}: {}", seed, error.what()));
+      }
+      return;
+    }
     if (stopped) return;
     run.measures = {};
     run.faults = {};
@@ -138,7 +169,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   for (const auto& [number, one] : waiting) {
     if (workers.wanted(number)) add(seeds.first + number, one.kinds, one.run, total);
   }
-  total.interrupted = workers.interrupted();
+  total.interrupted = (engine_stopped || workers.interrupted()) && !total.engine_error;
   return total;
 }
 

@@ -6,13 +6,16 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/check/marker.hpp"
+#include "sim/external/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/support/document.hpp"
+#include "sim/swarm/swarm_engine.hpp"
 
 namespace kraftsim::scenario {
 
@@ -25,10 +28,21 @@ struct SwarmFailure {
   std::string detail;
   Time violated_at{};
   std::uint64_t digest = 0;
+  std::string known_bug{};  // the known Kafka bug that ended the run; empty if the violation is unexplained
+};
+
+/// The runs of a swarm that triggered one known Kafka bug.
+struct SwarmKnownBug {
+  std::string summary{};
+  bool affects_safety = false;  // if so, these runs are among the failures
+  std::uint64_t runs = 0;
+  std::uint64_t seed = 0;  // of the first of them
 };
 
 struct SwarmResult {
   Coordination coordination = Coordination::kKraft;
+  SwarmEngine engine = SwarmEngine::kNative;
+  std::string release{};  // in full; empty for the native engine
   std::uint64_t planned = 0;
   std::uint64_t last = 0;  // the greatest seed that counts; of an interrupted swarm one or another before it may not
   std::uint64_t held = 0;
@@ -44,9 +58,14 @@ struct SwarmResult {
   std::map<std::string, std::uint64_t> faults;        // runs by kind of fault they had
   check::MarkerCounts markers{};                      // runs that met each
   std::vector<SwarmFailure> failures;                 // by seed
+  std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
   bool interrupted = false;
+  /// The first failure of the engine, which ended the swarm. The result covers the runs that finished.
+  std::optional<external::EngineError> engine_error{};
 
   [[nodiscard]] std::uint64_t runs() const;
+  /// The number of violations that match no known Kafka bug.
+  [[nodiscard]] std::uint64_t unexplained() const;
   /// Markers that no run met, of a swarm that is large enough for each: what it draws has lost something.
   [[nodiscard]] std::vector<check::Marker> unmet() const;
 };
@@ -55,6 +74,8 @@ struct SwarmOptions {
   Coordination coordination = Coordination::kKraft;
   bool stop_at_first = false;  // the lowest seed that is violated: it and all before it count
   std::function<bool()> keep_going;
+  SwarmEngine engine = SwarmEngine::kNative;
+  std::string release{};  // empty for the newest; see swarm_usage_error
 };
 
 /// `on_run` is called after each run with how many have ended and what this one broke, or nullptr: by one thread at a
@@ -62,7 +83,10 @@ struct SwarmOptions {
 [[nodiscard]] SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
                                 const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run = {});
 
-/// A document with its own "replay", run as that says; `path` is its name. Throws ScenarioError.
+/// The name of the known safety bug that is the run's violation, or an empty string.
+[[nodiscard]] std::string known_bug_of(const RunResult& run);
+
+/// A document with its own "replay", run as that says; `path` is its name. Throws ScenarioError or EngineError.
 [[nodiscard]] RunResult run_document(const Document& document, const std::string& path, const RunOptions& options);
 
 }  // namespace kraftsim::scenario

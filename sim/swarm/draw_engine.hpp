@@ -1,0 +1,17 @@
+// Generates the scenarios of a swarm on the Kafka engine. They use only faults and settings that Kafka's code supports.
+// A step in the JVM is far more expensive than a native one, so the scenarios are short and dense in faults.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "sim/support/document.hpp"
+#include "sim/swarm/swarm_engine.hpp"
+
+namespace kraftsim::scenario {
+
+/// A pure function of its arguments. `engine` is not native, and `release` is a full release such as "4.4.0".
+/// With the engines kafka and kafka-raft, a seed's scenarios differ only in the engine.
+[[nodiscard]] Document draw_engine_scenario(std::uint64_t seed, SwarmEngine engine, std::string_view release);
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,29 @@
+// Validates the engine and release of a swarm before any scenario is generated.
+#include "sim/swarm/swarm_engine.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/external/releases.hpp"
+
+namespace kraftsim::scenario {
+
+std::optional<std::string> swarm_usage_error(cluster::Coordination coordination, SwarmEngine engine,
+                                             std::string_view release) {
+  if (engine == SwarmEngine::kNative) {
+    if (release.empty()) return std::nullopt;
+    return "a native swarm always simulates the newest release; a Kafka release requires the engine kafka, kafka-raft "
+           "or mixed";
+  }
+  if (coordination != cluster::Coordination::kKraft) {
+    return fmt::format("the engine '{}' requires the metadata mode kraft, got '{}'", line(engine), line(coordination));
+  }
+  if (std::ranges::count(external::kReleases, external::full_release(release)) == 0) {
+    return fmt::format("expected a Kafka release from {} to {} for the engine '{}', got '{}'",
+                       external::kReleases.front(), external::kReleases.back(), line(engine), release);
+  }
+  return std::nullopt;
+}
+
+}  // namespace kraftsim::scenario
