@@ -1,0 +1,121 @@
+// Builds a QuorumController from a node's settings, as Kafka's ControllerServer does.
+package org.kraftsim.engine.controller;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.controller.QuorumFeatures;
+import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
+import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
+import org.apache.kafka.raft.RaftClient;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.fault.FaultHandlerException;
+import org.kraftsim.engine.Faults;
+import org.kraftsim.engine.HostException;
+import org.kraftsim.engine.NodeConfig;
+import org.kraftsim.engine.Reflection;
+import org.slf4j.LoggerFactory;
+
+final class ControllerFactory {
+  private static final String ELR_FEATURE = "eligible.leader.replicas.version";
+  private static final long PLACEMENT_STREAM = 0x9e3779b97f4a7c15L; // separates this generator from the Raft client's
+
+  private final NodeConfig config;
+
+  ControllerFactory(NodeConfig config) {
+    this.config = config;
+  }
+
+  QuorumController build(Time time, RaftClient<ApiMessageAndVersion> raft, DelegationTokens tokens) {
+    QuorumController.Builder builder = new QuorumController.Builder(config.id(), config.clusterId());
+    builder.setTime(time);
+    builder.setRaftClient(raft);
+    builder.setFatalFaultHandler(ControllerFactory::onFatalFault);
+    builder.setNonFatalFaultHandler(ControllerFactory::onNonFatalFault);
+    builder.setBootstrapMetadata(bootstrapMetadata());
+    // Simulated controllers do not register, so a feature update must not wait for the other voters to do so.
+    builder.setQuorumFeatures(new QuorumFeatures(config.id(), ReleaseFeatures.supported(), List.of(config.id())));
+    builder.setReplicaPlacer(new StripedReplicaPlacer(new Random(config.seed() ^ PLACEMENT_STREAM)));
+    builder.setStaticConfig(new HashMap<>(config.settings()));
+    builder.setConfigSchema(ConfigSchema.SCHEMA);
+    builder.setConfigurationValidator(new ConfigValidator());
+    builder.setDelegationTokenCache(tokens.cache());
+    builder.setDelegationTokenSecretKey(DelegationTokens.SECRET_KEY);
+    setIntervals(builder);
+    try {
+      QuorumController controller = builder.build();
+      // The only part of the controller that reads the system clock.
+      Reflection.set(Reflection.get(controller, "delegationTokenControlManager"), "time", time);
+      return controller;
+    } catch (Exception e) {
+      throw new HostException("cannot build Kafka's QuorumController", e);
+    }
+  }
+
+  /** The timeout of a queued heartbeat. */
+  int heartbeatTimeoutMs() {
+    return Math.toIntExact(number("broker.heartbeat.interval.ms") / 2);
+  }
+
+  private void setIntervals(QuorumController.Builder builder) {
+    builder.setSessionTimeoutNs(TimeUnit.MILLISECONDS.toNanos(number("broker.session.timeout.ms")));
+    long idleMs = number("metadata.max.idle.interval.ms");
+    if (idleMs > 0) builder.setMaxIdleIntervalNs(OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(idleMs)));
+    if (Boolean.parseBoolean(setting("auto.leader.rebalance.enable"))) {
+      long seconds = number("leader.imbalance.check.interval.seconds");
+      builder.setLeaderImbalanceCheckIntervalNs(OptionalLong.of(TimeUnit.SECONDS.toNanos(seconds)));
+    }
+    builder.setUncleanLeaderElectionCheckIntervalMs(number("unclean.leader.election.interval.ms"));
+    builder.setDelegationTokenMaxLifeMs(number("delegation.token.max.lifetime.ms"));
+    builder.setDelegationTokenExpiryTimeMs(number("delegation.token.expiry.time.ms"));
+    builder.setDelegationTokenExpiryCheckIntervalMs(number("delegation.token.expiry.check.interval.ms"));
+  }
+
+  /** The records that {@code kafka-storage format} of this release writes, limited to what simulated brokers read. */
+  private BootstrapMetadata bootstrapMetadata() {
+    short level =
+        (short) Math.min(MetadataVersion.LATEST_PRODUCTION.featureLevel(), number("kraftsim.max.metadata.version"));
+    Map<String, Short> features = ReleaseFeatures.defaults(MetadataVersion.fromFeatureLevel(level));
+    features.remove(KRaftVersion.FEATURE_NAME); // a control record holds it
+    features.replace(ELR_FEATURE, (short) number(ELR_FEATURE));
+    List<ApiMessageAndVersion> records = new ArrayList<>(List.of(featureRecord(MetadataVersion.FEATURE_NAME, level)));
+    features.forEach((name, featureLevel) -> {
+      if (featureLevel > 0) records.add(featureRecord(name, featureLevel));
+    });
+    return BootstrapMetadata.fromRecords(records, "the scenario");
+  }
+
+  private static ApiMessageAndVersion featureRecord(String name, short level) {
+    return new ApiMessageAndVersion(new FeatureLevelRecord().setName(name).setFeatureLevel(level), (short) 0);
+  }
+
+  private String setting(String key) {
+    String value = config.settings().get(key);
+    if (value == null) throw new HostException("Start lacks the controller setting " + key);
+    return value;
+  }
+
+  private long number(String key) {
+    return Long.parseLong(setting(key));
+  }
+
+  private static RuntimeException onFatalFault(String message, Throwable cause) {
+    Faults.report(message, cause);
+    return new FaultHandlerException(message, cause);
+  }
+
+  /** A Kafka server logs the fault and continues. The controller itself decides whether to renounce. */
+  private static RuntimeException onNonFatalFault(String message, Throwable cause) {
+    LoggerFactory.getLogger(QuorumController.class).error("Non-fatal controller fault: {}", message, cause);
+    return new FaultHandlerException(message, cause);
+  }
+}

@@ -1,0 +1,137 @@
+// The connection between Kafka's controller and Kafka's Raft client, in both directions.
+package org.kraftsim.engine.controller;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.raft.Batch;
+import org.apache.kafka.raft.BatchReader;
+import org.apache.kafka.raft.RaftClient;
+import org.apache.kafka.raft.internals.MemoryBatchReader;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.snapshot.SnapshotReader;
+import org.kraftsim.engine.Effect;
+import org.kraftsim.engine.Effects;
+import org.kraftsim.engine.MetadataRecords;
+import org.kraftsim.engine.controller.Interceptor.Call;
+
+/**
+ * Reports the controller's appends to the simulator. Holds the Raft client's listener calls back until the simulator
+ * delivers the same change to the controller thread, so that they keep their place among the queued requests.
+ */
+final class RaftLink {
+  private static final long TOO_LARGE = -1;
+
+  /** A listener call, with the node's epoch at that moment and the committed offset that it implies. */
+  private record Notification(int epoch, long committedEnd, Runnable delivery) {}
+
+  private final RaftClient<ApiMessageAndVersion> raft;
+  private final Effects effects;
+  private final CommittedImage image;
+  private final DelegationTokens tokens;
+  private final Queue<Notification> pending = new ArrayDeque<>();
+
+  RaftLink(RaftClient<ApiMessageAndVersion> raft, Effects effects, CommittedImage image, DelegationTokens tokens) {
+    this.raft = raft;
+    this.effects = effects;
+    this.image = image;
+    this.tokens = tokens;
+  }
+
+  /** Returns the client to give to the controller. */
+  RaftClient<ApiMessageAndVersion> client() {
+    return Interceptor.wrap(RaftClient.class, raft, this::onClientCall);
+  }
+
+  /** Delivers the listener calls up to the given state of the Raft client. */
+  void deliver(int epoch, long committedEnd) {
+    while (!pending.isEmpty()) {
+      Notification next = pending.peek();
+      if (next.epoch() > epoch || (next.epoch() == epoch && next.committedEnd() > committedEnd)) return;
+      pending.remove().delivery().run();
+    }
+  }
+
+  private Object onClientCall(Call call) {
+    if (call.name().equals("prepareAppend")) return append(call.argument(0), call.argument(1));
+    if (!call.name().equals("register")) return call.proceed();
+    RaftClient.Listener<ApiMessageAndVersion> listener = call.argument(0);
+    raft.register(Interceptor.wrap(RaftClient.Listener.class, listener, this::onListenerCall));
+    return null;
+  }
+
+  private long append(int epoch, List<ApiMessageAndVersion> records) {
+    try {
+      long lastOffset = raft.prepareAppend(epoch, records);
+      reportAppend(epoch, lastOffset, records);
+      return lastOffset;
+    } catch (RecordBatchTooLargeException e) {
+      reportAppend(epoch, TOO_LARGE, records);
+      throw e;
+    }
+  }
+
+  private void reportAppend(int epoch, long lastOffset, List<ApiMessageAndVersion> records) {
+    List<ByteBuffer> values = records.stream().map(MetadataRecords::serialize).toList();
+    effects.begin(Effect.CONTROLLER_APPEND).i32(epoch).i64(lastOffset).i32(values.size());
+    values.forEach(effects::bytes);
+    effects.end();
+  }
+
+  private Object onListenerCall(Call call) {
+    switch (call.name()) {
+      case "handleCommit" -> onCommit(call);
+      case "handleLoadSnapshot" -> onSnapshot(call);
+      default -> hold(0, call::proceed);
+    }
+    return null;
+  }
+
+  /** Closes the reader at once, because the Raft client sends nothing more to a listener that has an open one. */
+  private void onCommit(Call call) {
+    List<Batch<ApiMessageAndVersion>> batches;
+    try (BatchReader<ApiMessageAndVersion> reader = call.argument(0)) {
+      batches = readAll(reader);
+    }
+    if (batches.isEmpty()) return;
+    image.commit(batches);
+    hold(batches.get(batches.size() - 1).lastOffset() + 1, () -> {
+      tokens.commit(batches);
+      call.withArguments(MemoryBatchReader.of(batches, closed -> {})).proceed();
+    });
+  }
+
+  private void onSnapshot(Call call) {
+    SnapshotReader<ApiMessageAndVersion> reader = call.argument(0);
+    List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
+    long endOffset = reader.lastContainedLogOffset() + 1;
+    image.load(endOffset, batches);
+    hold(endOffset, () -> {
+      tokens.load(batches);
+      call.withArguments(rewound(reader, batches.iterator())).proceed();
+    });
+  }
+
+  private void hold(long committedEnd, Runnable delivery) {
+    pending.add(new Notification(raft.leaderAndEpoch().epoch(), committedEnd, delivery));
+  }
+
+  private static SnapshotReader<ApiMessageAndVersion> rewound(
+      SnapshotReader<ApiMessageAndVersion> reader, Iterator<Batch<ApiMessageAndVersion>> batches) {
+    return Interceptor.wrap(SnapshotReader.class, reader, call -> {
+      boolean iterates = call.name().equals("hasNext") || call.name().equals("next");
+      if (!iterates) return call.proceed();
+      return call.name().equals("next") ? batches.next() : batches.hasNext();
+    });
+  }
+
+  private static List<Batch<ApiMessageAndVersion>> readAll(Iterator<Batch<ApiMessageAndVersion>> reader) {
+    List<Batch<ApiMessageAndVersion>> batches = new ArrayList<>();
+    reader.forEachRemaining(batches::add);
+    return batches;
+  }
+}

@@ -1,0 +1,107 @@
+// Runs the loop of a KafkaEventQueue on the engine's thread.
+package org.kraftsim.engine.controller;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
+import java.util.Date;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.queue.KafkaEventQueue;
+import org.kraftsim.engine.HostException;
+import org.kraftsim.engine.NodeClock;
+import org.kraftsim.engine.Reflection;
+
+/**
+ * KafkaEventQueue is final and starts a thread. Its condition is replaced by one that throws instead of waiting, which
+ * ends that thread. From then on, the same exception returns control from Kafka's loop when no event is due.
+ */
+final class SteppedEventQueue {
+  private static final Idle IDLE = new Idle();
+
+  private final Time time;
+  private final MethodHandle handleEvents;
+  private long wakeAt = NodeClock.NEVER;
+
+  /** The queue must be empty. */
+  SteppedEventQueue(KafkaEventQueue queue, Time time) {
+    this.time = time;
+    Object handler = Reflection.get(queue, "eventHandler");
+    Lock lock = (Lock) Reflection.get(queue, "lock");
+    lock.lock();
+    try {
+      ((Condition) Reflection.get(handler, "cond")).signal();
+      Reflection.set(handler, "cond", new NonBlockingCondition());
+    } finally {
+      lock.unlock();
+    }
+    try {
+      ((Thread) Reflection.get(queue, "eventHandlerThread")).join();
+      Method loop = handler.getClass().getDeclaredMethod("handleEvents");
+      loop.setAccessible(true);
+      handleEvents = MethodHandles.lookup().unreflect(loop).bindTo(handler);
+    } catch (InterruptedException | ReflectiveOperationException e) {
+      throw new HostException("cannot take over the thread of KafkaEventQueue", e);
+    }
+  }
+
+  /** Runs events until none is due. Returns the time at which the next one is due, or NEVER. */
+  long run() {
+    try {
+      handleEvents.invokeExact();
+      return NodeClock.NEVER; // the queue has shut down
+    } catch (Idle idle) {
+      return wakeAt;
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("the controller's event loop failed", e);
+    }
+  }
+
+  private static final class Idle extends Error {
+    private static final long serialVersionUID = 1;
+
+    Idle() {
+      super("no event is due", null, false, false);
+    }
+  }
+
+  private final class NonBlockingCondition implements Condition {
+    @Override
+    public void await() {
+      wakeAt = NodeClock.NEVER;
+      throw IDLE;
+    }
+
+    @Override
+    public long awaitNanos(long timeout) {
+      wakeAt = time.nanoseconds() + timeout;
+      throw IDLE;
+    }
+
+    @Override
+    public boolean await(long timeout, TimeUnit unit) {
+      return awaitNanos(unit.toNanos(timeout)) > 0;
+    }
+
+    @Override
+    public void awaitUninterruptibly() {
+      await();
+    }
+
+    @Override
+    public boolean awaitUntil(Date deadline) {
+      return await(deadline.getTime() - time.milliseconds(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Nothing waits: the loop runs after every operation that adds an event. */
+    @Override
+    public void signal() {}
+
+    @Override
+    public void signalAll() {}
+  }
+}
