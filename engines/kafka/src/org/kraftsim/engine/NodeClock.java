@@ -42,10 +42,13 @@ public final class NodeClock implements Time {
     return nanos - lagNanos;
   }
 
-  /** Returns the first instant at which {@link #milliseconds} has advanced by {@code delayMs}, or NEVER. */
+  /**
+   * Returns the end of a wait that begins now, or NEVER. It is not rounded to a millisecond: voters whose timers expire
+   * in the same millisecond would wake up together and split their votes far more often than real ones.
+   */
   long afterMs(long delayMs) {
-    long now = milliseconds();
-    return delayMs >= NEVER / NANOS_PER_MS - now ? NEVER : (now + delayMs) * NANOS_PER_MS;
+    long now = nanoseconds();
+    return delayMs >= (NEVER - now) / NANOS_PER_MS ? NEVER : now + delayMs * NANOS_PER_MS;
   }
 
   @Override
