@@ -45,6 +45,7 @@ final class ControllerFactory {
     // Simulated controllers do not register, so a feature update must not wait for the other voters to do so.
     builder.setQuorumFeatures(new QuorumFeatures(config.id(), ReleaseFeatures.supported(), List.of(config.id())));
     builder.setReplicaPlacer(new StripedReplicaPlacer(new Random(config.seed() ^ PLACEMENT_STREAM)));
+    builder.setDefaultReplicationFactor((short) 1); // a server's default, which differs from the builder's
     builder.setStaticConfig(new HashMap<>(config.settings()));
     builder.setConfigSchema(ConfigSchema.SCHEMA);
     builder.setConfigurationValidator(new ConfigValidator());
@@ -53,8 +54,8 @@ final class ControllerFactory {
     setIntervals(builder);
     try {
       QuorumController controller = builder.build();
-      // The only part of the controller that reads the system clock.
-      Reflection.set(Reflection.get(controller, "delegationTokenControlManager"), "time", time);
+      // The only part of the controller that would read the system clock.
+      Reflection.set(Reflection.get(controller, "delegationTokenControlManager"), "time", tokenTime(time));
       return controller;
     } catch (Exception e) {
       throw new HostException("cannot build Kafka's QuorumController", e);
@@ -64,6 +65,13 @@ final class ControllerFactory {
   /** The timeout of a queued heartbeat. */
   int heartbeatTimeoutMs() {
     return Math.toIntExact(number("broker.heartbeat.interval.ms") / 2);
+  }
+
+  /** Token records hold timestamps, which a native controller in the same quorum compares with its own clock. */
+  private Time tokenTime(Time time) {
+    long offsetMs = config.longSetting("kraftsim.clock.offset.ms", 0);
+    return Interceptor.wrap(
+        Time.class, time, call -> call.name().equals("milliseconds") ? time.milliseconds() - offsetMs : call.proceed());
   }
 
   private void setIntervals(QuorumController.Builder builder) {

@@ -9,7 +9,7 @@ interface Interceptor {
   /** Handles one call of the wrapper. */
   Object intercept(Call call);
 
-  /** A call that can be passed on to the wrapped object, now or later. */
+  /** A call that can be passed on to the wrapped object. */
   record Call(Object target, Method method, Object[] arguments) {
     String name() {
       return method.getName();
@@ -18,10 +18,6 @@ interface Interceptor {
     @SuppressWarnings("unchecked")
     <T> T argument(int index) {
       return (T) arguments[index];
-    }
-
-    Call withArguments(Object... replacements) {
-      return new Call(target, method, replacements);
     }
 
     Object proceed() {

@@ -1,6 +1,7 @@
 // The connection between Kafka's controller and Kafka's Raft client, in both directions.
 package org.kraftsim.engine.controller;
 
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Queue;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.raft.Batch;
 import org.apache.kafka.raft.BatchReader;
+import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.internals.MemoryBatchReader;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -17,6 +19,7 @@ import org.apache.kafka.snapshot.SnapshotReader;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
 import org.kraftsim.engine.MetadataRecords;
+import org.kraftsim.engine.Reflection;
 import org.kraftsim.engine.controller.Interceptor.Call;
 
 /**
@@ -59,8 +62,7 @@ final class RaftLink {
   private Object onClientCall(Call call) {
     if (call.name().equals("prepareAppend")) return append(call.argument(0), call.argument(1));
     if (!call.name().equals("register")) return call.proceed();
-    RaftClient.Listener<ApiMessageAndVersion> listener = call.argument(0);
-    raft.register(Interceptor.wrap(RaftClient.Listener.class, listener, this::onListenerCall));
+    raft.register(new HoldingListener(call.argument(0)));
     return null;
   }
 
@@ -82,40 +84,6 @@ final class RaftLink {
     effects.end();
   }
 
-  private Object onListenerCall(Call call) {
-    switch (call.name()) {
-      case "handleCommit" -> onCommit(call);
-      case "handleLoadSnapshot" -> onSnapshot(call);
-      default -> hold(0, call::proceed);
-    }
-    return null;
-  }
-
-  /** Closes the reader at once, because the Raft client sends nothing more to a listener that has an open one. */
-  private void onCommit(Call call) {
-    List<Batch<ApiMessageAndVersion>> batches;
-    try (BatchReader<ApiMessageAndVersion> reader = call.argument(0)) {
-      batches = readAll(reader);
-    }
-    if (batches.isEmpty()) return;
-    image.commit(batches);
-    hold(batches.get(batches.size() - 1).lastOffset() + 1, () -> {
-      tokens.commit(batches);
-      call.withArguments(MemoryBatchReader.of(batches, closed -> {})).proceed();
-    });
-  }
-
-  private void onSnapshot(Call call) {
-    SnapshotReader<ApiMessageAndVersion> reader = call.argument(0);
-    List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
-    long endOffset = reader.lastContainedLogOffset() + 1;
-    image.load(endOffset, batches);
-    hold(endOffset, () -> {
-      tokens.load(batches);
-      call.withArguments(rewound(reader, batches.iterator())).proceed();
-    });
-  }
-
   private void hold(long committedEnd, Runnable delivery) {
     pending.add(new Notification(raft.leaderAndEpoch().epoch(), committedEnd, delivery));
   }
@@ -133,5 +101,53 @@ final class RaftLink {
     List<Batch<ApiMessageAndVersion>> batches = new ArrayList<>();
     reader.forEachRemaining(batches::add);
     return batches;
+  }
+
+  private final class HoldingListener implements RaftClient.Listener<ApiMessageAndVersion> {
+    private final RaftClient.Listener<ApiMessageAndVersion> controller;
+
+    HoldingListener(RaftClient.Listener<ApiMessageAndVersion> controller) {
+      this.controller = controller;
+    }
+
+    /** Closes the reader at once, because the Raft client sends nothing more to a listener that has an open one. */
+    @Override
+    public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
+      List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
+      reader.close();
+      if (batches.isEmpty()) return;
+      image.commit(batches);
+      hold(batches.get(batches.size() - 1).lastOffset() + 1, () -> {
+        tokens.commit(batches);
+        controller.handleCommit(MemoryBatchReader.of(batches, closed -> {}));
+      });
+    }
+
+    @Override
+    public void handleLoadSnapshot(SnapshotReader<ApiMessageAndVersion> reader) {
+      List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
+      long endOffset = reader.lastContainedLogOffset() + 1;
+      image.load(endOffset, batches);
+      hold(endOffset, () -> {
+        tokens.load(batches);
+        controller.handleLoadSnapshot(rewound(reader, batches.iterator()));
+      });
+    }
+
+    /** Only newer releases have this method. */
+    public void handleLoadBootstrap(SnapshotReader<ApiMessageAndVersion> reader) {
+      Method method = Reflection.findMethod(RaftClient.Listener.class, "handleLoadBootstrap");
+      hold(0, () -> Reflection.invoke(method, controller, reader));
+    }
+
+    @Override
+    public void handleLeaderChange(LeaderAndEpoch leader) {
+      hold(0, () -> controller.handleLeaderChange(leader));
+    }
+
+    @Override
+    public void beginShutdown() {
+      hold(0, controller::beginShutdown);
+    }
   }
 }

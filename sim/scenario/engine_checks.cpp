@@ -1,0 +1,173 @@
+// Finds the values of a scenario that a Kafka engine cannot honour, and reports each once, at its position.
+#include "sim/scenario/engine_checks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "sim/external/releases.hpp"
+#include "sim/scenario/engine_choice.hpp"
+#include "sim/scenario/engine_support.hpp"
+#include "sim/scenario/versions.hpp"
+
+namespace kraftsim::scenario {
+namespace engine_checks {
+namespace {
+
+using cluster::ClusterSpec;
+
+/// An entry of "nodes".
+struct NodeEntry {
+  cluster::Target target{};
+  ObjectView view;
+};
+
+std::vector<NodeEntry> node_entries(const ObjectView& root) {
+  std::vector<NodeEntry> entries;
+  const ObjectView cluster = root.object("cluster");
+  const Value* nodes = cluster.find("nodes");
+  if (nodes == nullptr) return entries;
+  for (const Member& node : nodes->members) {
+    const auto target = cluster::parse_target(node.name);
+    if (!target) continue;
+    entries.push_back(
+        {*target,
+         {object_type("node"), &node.value, pointer_to(cluster.pointer("nodes"), node.name), node.value.place}});
+  }
+  return entries;
+}
+
+bool runs_in(const Scenario& scenario, Coordination mode) {
+  return std::ranges::count(scenario.coordination, mode) > 0;
+}
+
+void check_node_roles(const ObjectView& root, Problems& problems) {
+  using enum cluster::Target::Kind;
+  for (const auto& [target, view] : node_entries(root)) {
+    if (!view.has("engine") || target.kind == kController || target.kind == kCoordinator) continue;
+    view.wrong(
+        problems, "engine",
+        fmt::format("expected a controller, got '{}'; brokers and ZooKeeper servers have no engine", line(target)));
+  }
+}
+
+/// The entry of "coordination" that names the mode. Unlike `engine`, it is in the file even with --engine.
+ObjectView::Item position_of(const ObjectView& root, Coordination mode, const ObjectView::Item& engine) {
+  for (const ObjectView::Item& item : root.items("coordination")) {
+    if (item.value->text == line(mode)) return item;
+  }
+  return engine;
+}
+
+void refuse_mode(const ObjectView& root, Coordination mode, const ObjectView::Item& engine, Problems& problems) {
+  const ObjectView::Item at = position_of(root, mode, engine);
+  problems.add(
+      at.value->place, at.pointer,
+      fmt::format("engine \"{}\" requires coordination \"kraft\", got \"{}\", which only the native engine simulates",
+                  engine.value->text, line(mode)));
+}
+
+/// Where the file states the value that a controller has for a key: in its own entry, or else for all controllers.
+std::optional<ObjectView::Item> stated_at(const ObjectView& root, const ClusterSpec& spec, kraft::NodeId node,
+                                          const std::string& key) {
+  std::optional<ObjectView::Item> last;
+  const auto look_in = [&](const ObjectView& view) {
+    const Value* config = view.find("config");
+    const Value* value = config == nullptr ? nullptr : config->find(key);
+    if (value != nullptr) last = {.value = value, .pointer = pointer_to(view.pointer("config"), key)};
+  };
+  look_in(root.object("cluster").object("controllers"));
+  for (const auto& [target, view] : node_entries(root)) {
+    if (fixed_nodes(target, spec) == std::vector{node}) look_in(view);
+  }
+  return last;
+}
+
+void check_keys(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  std::set<std::string> reported;
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    for (const auto& [key, value] : node.config) {
+      const auto refusal = engine_refuses_key(node.engine, spec.release, key, value);
+      const auto stated = refusal ? stated_at(root, spec, node.id, key) : std::nullopt;
+      if (stated && reported.insert(stated->pointer).second)
+        problems.add(stated->value->place, stated->pointer, *refusal);
+    }
+  }
+}
+
+/// Kafka's strings have at most 32,767 bytes, and a list of throttled replicas ends after a complete entry.
+void check_throttles(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  constexpr std::int32_t kMaxThrottleBytes = 32'750;
+  if (std::ranges::count(spec.coordinators, cluster::Engine::kKafka, &cluster::NodeSpec::engine) == 0) return;
+  for (const ObjectView& load : root.objects("workload")) {
+    if (!load.has("administration")) continue;
+    const ObjectView administration = load.object("administration");
+    const std::int32_t bytes = administration.count("throttle_bytes");
+    if (bytes <= kMaxThrottleBytes) continue;
+    administration.wrong(problems, "throttle_bytes",
+                         fmt::format("expected at most {} on engine \"kafka\", got {}: Kafka cannot encode a longer "
+                                     "configuration value; use more topics for a request of the same size",
+                                     kMaxThrottleBytes, bytes));
+  }
+}
+
+void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  if (spec.raft_paper) {
+    root.wrong(problems, "raft_paper",
+               "expected engine \"native\" on every controller: a Kafka engine runs Kafka's own election algorithm");
+  }
+  if (const auto refusal = engine_refuses_release(spec.release)) {
+    root.wrong(problems, "kafka", *refusal);
+    return;
+  }
+  if (const auto refusal = engine_refuses_quorum(spec)) root.wrong(problems, "kafka", *refusal);
+  check_keys(root, spec, problems);
+  check_throttles(root, spec, problems);
+  for (const ObjectView& load : root.objects("workload")) {
+    if (!load.has("finalize") || engine_can_finalize(spec.release)) continue;
+    load.wrong(problems, "finalize",
+               fmt::format("expected Kafka {} or later to upgrade kraft.version on a Kafka engine, got {}",
+                           kFirstReleaseToUpgradeQuorum, external::full_release(spec.release)));
+  }
+}
+
+}  // namespace
+}  // namespace engine_checks
+
+std::vector<ObjectView::Item> engine_keys(const ObjectView& root) {
+  std::vector<ObjectView::Item> keys;
+  const auto add = [&](const ObjectView& view) {
+    if (is_kafka_engine(view.text("engine"))) keys.push_back({view.find("engine"), view.pointer("engine")});
+  };
+  add(root);
+  for (const engine_checks::NodeEntry& node : engine_checks::node_entries(root)) add(node.view);
+  return keys;
+}
+
+void check_engines(const ObjectView& root, const Scenario& scenario, bool lists_kraft, Problems& problems) {
+  engine_checks::check_node_roles(root, problems);
+  const std::vector<ObjectView::Item> keys = engine_keys(root);
+  if (keys.empty()) return;
+  if (engine_checks::runs_in(scenario, Coordination::kMigration)) {
+    engine_checks::refuse_mode(root, Coordination::kMigration, keys.front(), problems);
+  } else if (!lists_kraft) {
+    engine_checks::refuse_mode(root, Coordination::kZookeeper, keys.front(), problems);
+  }
+  for (const cluster::ClusterSpec& spec : scenario.clusters) {
+    if (uses_external_engine(spec)) engine_checks::check_cluster(root, spec, problems);
+  }
+}
+
+void warn_of_engines(const ObjectView& root, const Scenario& scenario, Problems& problems) {
+  const std::vector<ObjectView::Item> keys = engine_keys(root);
+  if (keys.empty() || !engine_checks::runs_in(scenario, Coordination::kZookeeper)) return;
+  const bool own_release = root.has("kafka") && scenario.spec(Coordination::kZookeeper).release.empty();
+  const ObjectView::Item at = engine_checks::position_of(root, Coordination::kZookeeper, keys.front());
+  problems.add(at.value->place, at.pointer,
+               fmt::format("the engine applies only to KRaft; ZooKeeper mode runs kraftsim's native model{}",
+                           own_release ? " of Kafka 3.9" : ""));
+}
+
+}  // namespace kraftsim::scenario
