@@ -10,6 +10,7 @@
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/cluster_builder.hpp"
+#include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/fault_builder.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/versions.hpp"
@@ -53,10 +54,12 @@ class Builder {
     check_cluster();
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
     check_machines();
+    check_engines(view_, scenario_, names(Coordination::kKraft), problems_);
     scenario_.faults = build_faults(view_.objects("faults"),
                                     {.duration = scenario_.duration,
                                      .kraft = names(Coordination::kKraft),
-                                     .mistake_in = [this](const Target& target) { return mistake_in(target); }},
+                                     .mistake_in = [this](const Target& target) { return mistake_in(target); },
+                                     .clusters = scenario_.clusters},
                                     problems_);
     expectations();
     liveness();
@@ -169,8 +172,8 @@ class Builder {
   // ---- the cluster ----
 
   void check_release() {
-    const std::string_view release = clusters_.release();
     for (const Coordination each : wanted_) {
+      const std::string_view release = clusters_.release(each);
       if (release.empty() || has(release, each)) continue;
       view_.wrong(problems_, "kafka",
                   each == Coordination::kKraft

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/engine_checks.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/zookeeper/service_costs.hpp"
@@ -116,12 +118,19 @@ std::string_view ClusterBuilder::release() const {
   return stated->text;
 }
 
+std::string_view ClusterBuilder::release(Coordination coordination) const {
+  const bool for_engine_only = coordination == Coordination::kZookeeper && !engine_keys(scenario_).empty() &&
+                               !release().empty() && !has(release(), coordination);
+  return for_engine_only ? std::string_view() : release();
+}
+
 ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems) const {
   ClusterSpec spec;
   spec.coordination = coordination;
   spec.link = surroundings_.link;
   spec.connection = surroundings_.connection;
   spec.pauses = surroundings_.pauses;
+  spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   if (moves && !release().empty() && !has(release(), coordination)) {
     problems.add(scenario_.find("kafka")->place, "/kafka",
@@ -176,12 +185,15 @@ NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, Ke
                       : ensemble               ? cluster::ensemble_id(number)
                                                : cluster::coordinator_id(number),
                 .rack = {},
-                .config = settings_of(release(), coordination, role),
+                .config = settings_of(release(coordination), coordination, role),
                 .disk = surroundings_.disk,
                 .service = surroundings_.service};
   const std::vector<ObjectView::Item> racks = view.items("racks");
   if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].value->text;
   if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
+  if (role == KeyRole::kController && coordination == Coordination::kKraft) {
+    node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
+  }
   overlay(view, coordination, role, node);
   return node;
 }
@@ -207,6 +219,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     }
     overlay(view, spec.coordination, key_role(node.id, spec.coordination), node);
     if (spec.coordination != Coordination::kKraft) continue;
+    if (view.has("engine") && !broker) node.engine = parse_engine(view.text("engine")).value_or(node.engine);
     if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
     if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");
   }
@@ -257,7 +270,7 @@ void ClusterBuilder::add_data_clients(const ObjectView& view, Coordination mode,
   clients.acks = view.text("acks") == "0"   ? cluster::Acks::kNone
                  : view.text("acks") == "1" ? cluster::Acks::kLeader
                                             : cluster::Acks::kAll;
-  clients.config = settings_of(release(), mode, KeyRole::kClient);
+  clients.config = settings_of(release(mode), mode, KeyRole::kClient);
   overlay(view.find("config"), mode, KeyRole::kClient, clients.config);
   for (const bool reads : {false, true}) {
     clients.reads = reads;

@@ -29,6 +29,8 @@ class ClusterBuilder {
 
   /// As "kafka" says; empty: the newest.
   [[nodiscard]] std::string_view release() const;
+  /// The same for one metadata mode. A Kafka engine's release that has no ZooKeeper mode applies only to KRaft.
+  [[nodiscard]] std::string_view release(cluster::Coordination coordination) const;
 
   [[nodiscard]] cluster::ClusterSpec build(cluster::Coordination coordination, Problems& problems) const;
 

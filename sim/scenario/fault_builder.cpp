@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/names.hpp"
 
 namespace kraftsim::scenario {
@@ -105,6 +106,11 @@ class FaultBuilder {
     if (cluster::needs_disk_contents(*action) && !surroundings_.kraft) {
       view.wrong(problems_, {},
                  "this fault requires coordination \"kraft\": disk contents are not modelled in other modes");
+    }
+    for (const cluster::ClusterSpec& spec : surroundings_.clusters) {
+      if (auto refusal = engine_refuses_fault(*action, spec)) {
+        view.wrong(problems_, cluster::card(*action).name, *std::move(refusal));
+      }
     }
     fault.action = std::move(*action);
     return fault;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct FaultSurroundings {
   kraft::Duration duration{};                                        // of the run
   bool kraft = true;                                                 // some cluster of the scenario is KRaft's
   std::function<std::string(const cluster::Target&)> mistake_in;     // what is wrong with a target; empty: nothing
+  std::span<const cluster::ClusterSpec> clusters{};  // whose engines may refuse a fault
 };
 
 /// In order of time, equal times in the order of the file.

@@ -24,6 +24,8 @@ constexpr std::int64_t kMostPartitions = 9'999;  // of one request: Kafka makes 
 
 std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "migration"}; }
 
+std::vector<std::string_view> engines() { return {cluster::kEngineNames.begin(), cluster::kEngineNames.end()}; }
+
 /// Those that a duration or a count can bound.
 std::vector<std::string_view> metric_names() {
   std::vector<std::string_view> names;
@@ -96,6 +98,10 @@ ObjectType scenario() {
            .what = "The Kafka release to simulate. Defaults to the newest supported. An older release, such as "
                    "\"3.6\", reverts later changes in behaviour (`kraftsim list versions`). \"3.9\" means 3.9.0; a "
                    "patch release, such as \"3.9.2\", includes its backports. Explicit settings take precedence."},
+          {.name = "engine", .kind = Kind::kChoice, .choices = engines(), .fallback = "native",
+           .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
+                   "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
+                   "Raft client under kraftsim's controller. Brokers and clients are always native."},
           {.name = "profile", .fallback = "lan",
            .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
                    "profile."},
@@ -253,6 +259,9 @@ ObjectType node() {
           {.name = "config", .kind = Kind::kConfig, .what = "Configuration keys for the node's role."},
           disk(),
           service(),
+          {.name = "engine", .kind = Kind::kChoice, .choices = engines(),
+           .what = "The engine of this controller, for a mixed quorum (kraft only). Overriding the scenario's `engine` "
+                   "with --engine or --set discards this value."},
           {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
            .what = "Initial clock offset and drift."},
           {.name = "voters",

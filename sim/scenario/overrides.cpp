@@ -2,9 +2,12 @@
 // is a source of its own.
 #include "sim/scenario/overrides.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include <fmt/format.h>
+
+#include "sim/scenario/engine_choice.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -61,10 +64,33 @@ Value parse_value(const Override& override, std::uint32_t source) {
   return text;
 }
 
+void discard_node_engines(Value& root) {
+  Value* const cluster = root.find("cluster");
+  Value* const nodes = cluster != nullptr ? cluster->find("nodes") : nullptr;
+  if (nodes == nullptr) return;
+  for (Member& node : nodes->members) {
+    std::erase_if(node.value.members, [](const Member& key) { return key.name == "engine"; });
+  }
+}
+
+void apply_kafka_home(const Override& home, Value& root, Problems& problems) {
+  if (root.kind != Value::Kind::kObject) return;
+  if (const Value* stated = root.find("kafka"); stated != nullptr) {
+    if (auto conflict = kafka_home_conflict(home.value, stated->text)) {
+      return problems.add(stated->place, home.pointer, *std::move(conflict));
+    }
+  }
+  const std::string release = known_release(home.value);
+  const std::uint32_t source = problems.add_source({.path = "--kafka-home", .text = release, .is_file = false});
+  member(root, "kafka", {source, 0, 0}) = parse_value({home.pointer, release}, source);
+}
+
 }  // namespace
 
 void apply(const std::vector<Override>& overrides, Value& root, Problems& problems) {
+  if (std::ranges::count(overrides, kEnginePointer, &Override::pointer) > 0) discard_node_engines(root);
   for (const Override& override : overrides) {
+    if (override.kafka_home) continue;
     const std::string argument = fmt::format("--set {}={}", override.pointer, override.value);
     const std::uint32_t source = problems.add_source({.path = argument, .text = override.value, .is_file = false});
     const Place place{source, 0, 0};
@@ -75,6 +101,9 @@ void apply(const std::vector<Override>& overrides, Value& root, Problems& proble
       continue;
     }
     if (Value* value = destination(*tokens, root, place, problems)) *value = parse_value(override, source);
+  }
+  for (const Override& override : overrides) {
+    if (override.kafka_home) apply_kafka_home(override, root, problems);
   }
 }
 

@@ -10,6 +10,8 @@
 
 namespace kraftsim::scenario {
 
+/// Overriding "/engine" also discards the engines that the file gives to single controllers, so that every controller
+/// runs that engine unless another override says otherwise.
 void apply(const std::vector<Override>& overrides, Value& root, Problems& problems);
 
 }  // namespace kraftsim::scenario

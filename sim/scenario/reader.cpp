@@ -12,6 +12,8 @@
 #include "sim/scenario/checker.hpp"
 #include "sim/scenario/checkpoint.hpp"
 #include "sim/scenario/config_warnings.hpp"
+#include "sim/scenario/engine_checks.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/overrides.hpp"
 #include "sim/scenario/profiles.hpp"
@@ -57,6 +59,24 @@ void flatten(const Value& value, const std::string& pointer, std::map<std::strin
   if (!whole) stated[pointer] = value.kind == Value::Kind::kNull ? "null" : value.text;
 }
 
+/// The options that repeat the overrides. They stay valid with a --coordination that selects any one mode.
+std::string arguments_of(const std::vector<Override>& overrides, const Scenario& scenario) {
+  const bool one_engine = std::ranges::count(overrides, kEnginePointer, &Override::pointer) == 1 &&
+                          scenario.coordination == std::vector{Coordination::kKraft};
+  std::string text;
+  for (const Override& set : overrides) {
+    if (set.kafka_home) {
+      text += selects_kafka_engine(scenario) ? " --kafka-home " + shell_word(*set.kafka_home)
+                                             : " --set /kafka=" + known_release(set.value);
+    } else if (one_engine && set.pointer == kEnginePointer && parse_engine(set.value)) {
+      text += " --engine " + set.value;
+    } else {
+      text += " --set " + shell_word(set.pointer + "=" + set.value);
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
 Scenario read_text(std::string_view text, const std::string& path, const ReadOptions& options) {
@@ -81,6 +101,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     const ObjectView view(object_type("scenario"), &*root, {}, root->place);
     warn_of_config(view, scenario, problems);
     warn_of_release(view, scenario, problems);
+    warn_of_engines(view, scenario, problems);
     warn_of_usage(view, scenario, problems);
     warn_of_retired_services(*root, problems);
     if (surroundings) warn_of_retired_services(*surroundings, problems);
@@ -91,9 +112,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   if (scenario.name.empty()) scenario.name = file.stem().string();
   scenario.path = path;
   flatten(*root, {}, scenario.stated);
-  for (const Override& set : options.overrides) {
-    scenario.arguments += fmt::format(" --set {}", shell_word(set.pointer + "=" + set.value));
-  }
+  scenario.arguments = arguments_of(options.overrides, scenario);
   kraft::Digest digest;
   for (const Source& source : problems.sources()) {
     if (!source.is_file) digest.add(source.path);

@@ -39,6 +39,7 @@ class ScenarioError : public std::exception {
 struct Override {
   std::string pointer;
   std::string value;  // JSON; text that is not JSON stands for itself as a string: 150ms
+  std::optional<std::string> kafka_home{};  // the directory whose jars have the release `value` (engine_choice.hpp)
 };
 
 struct ReadOptions {

@@ -1,4 +1,5 @@
-// The first release of each feature that a scenario has to ask for. Changes of default behaviour are in versions.cpp.
+// The first release of each feature that a scenario has to ask for. Keys and changes of default behaviour are in
+// versions.cpp.
 #include "sim/scenario/release_warnings.hpp"
 
 #include <algorithm>
@@ -10,19 +11,6 @@
 
 namespace kraftsim::scenario {
 namespace {
-
-constexpr std::pair<std::string_view, std::string_view> kFirstReleaseOfKey[] = {
-    {"delivery.timeout.ms", "2.1"},
-    {"socket.connection.setup.timeout.ms", "2.7"},
-    {"metadata.log.max.snapshot.interval.ms", "3.4"},
-    {"retry.backoff.max.ms", "3.7"},
-    {"log.dir.failure.timeout.ms", "3.8"},
-    {"unclean.leader.election.interval.ms", "3.9"},
-    {"eligible.leader.replicas.version", "4.0"},
-    {"controller.quorum.auto.join.enable", "4.2"},
-    {"controller.quorum.fetch.max.bytes", "4.3"},
-    {"controller.quorum.fetch.snapshot.max.bytes", "4.3"},
-};
 
 /// The stated release, or the newest one that supports the mode.
 std::string simulated_release(const ObjectView& root, Coordination mode) {
@@ -40,11 +28,9 @@ std::string missing_in(std::string_view release, std::string_view feature, std::
 }  // namespace
 
 std::string key_missing_in_release(const ObjectView& root, const Configured& configured, std::string_view key) {
-  for (const auto& [name, since] : kFirstReleaseOfKey) {
-    if (name != key || configured.value(key) == 0) continue;  // 0 disables the feature
-    return missing_in(simulated_release(root, configured.spec->coordination), key, since);
-  }
-  return {};
+  const std::string_view since = first_release_of_key(key);
+  if (since.empty() || configured.value(key) == 0) return {};  // 0 disables the feature
+  return missing_in(simulated_release(root, configured.spec->coordination), key, since);
 }
 
 void warn_of_release(const ObjectView& root, const Scenario& scenario, Problems& problems) {
@@ -62,7 +48,7 @@ void warn_of_release(const ObjectView& root, const Scenario& scenario, Problems&
   if (brokers.count("log_dirs") > 1) uses(brokers, "log_dirs", "JBOD with KRaft (KIP-858)", "3.7");
   for (const ObjectView& load : root.objects("workload")) {
     for (const char* field : {"add_voter", "remove_voter"}) uses(load, field, "changing the voters (KIP-853)", "3.9");
-    uses(load, "finalize", "upgrading a static quorum to kraft.version 1", "4.1");
+    uses(load, "finalize", "upgrading a static quorum to kraft.version 1", kFirstReleaseToUpgradeQuorum);
   }
 }
 

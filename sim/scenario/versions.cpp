@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "core/base/check.hpp"
 
@@ -16,6 +17,19 @@ namespace {
 constexpr std::int32_t kFirstKraft = 303;      // KIP-833: ready for production
 constexpr std::int32_t kFirstWithoutZk = 400;
 constexpr std::string_view kMoves = "3.9";  // what a cluster moves to KRaft with, here
+
+constexpr std::pair<std::string_view, std::string_view> kFirstReleaseOfKey[] = {
+    {"delivery.timeout.ms", "2.1"},
+    {"socket.connection.setup.timeout.ms", "2.7"},
+    {"metadata.log.max.snapshot.interval.ms", "3.4"},
+    {"retry.backoff.max.ms", "3.7"},
+    {"log.dir.failure.timeout.ms", "3.8"},
+    {"unclean.leader.election.interval.ms", "3.9"},
+    {"eligible.leader.replicas.version", "4.0"},
+    {"controller.quorum.auto.join.enable", "4.2"},
+    {"controller.quorum.fetch.max.bytes", "4.3"},
+    {"controller.quorum.fetch.snapshot.max.bytes", "4.3"},
+};
 
 /// "3.9" for "3.9" and "3.9.2".
 std::string_view series_of(std::string_view version) {
@@ -61,6 +75,13 @@ bool has(std::string_view version, Coordination coordination) {
   if (coordination == Coordination::kMigration) return series_of(version) == kMoves;
   const std::int32_t number = version_number(version);
   return coordination == Coordination::kKraft ? number >= kFirstKraft : number < kFirstWithoutZk;
+}
+
+std::string_view first_release_of_key(std::string_view key) {
+  for (const auto& [name, since] : kFirstReleaseOfKey) {
+    if (name == key) return since;
+  }
+  return {};
 }
 
 const std::vector<VersionChange>& version_changes() {

@@ -22,6 +22,11 @@ namespace kraftsim::scenario {
 /// Whether that release has this coordination, and a production-ready one.
 [[nodiscard]] bool has(std::string_view version, cluster::Coordination coordination);
 
+/// The series that introduced a configuration key; empty if every release that can use the key has it.
+[[nodiscard]] std::string_view first_release_of_key(std::string_view key);
+/// The first series that can upgrade a static quorum to kraft.version 1.
+inline constexpr std::string_view kFirstReleaseToUpgradeQuorum = "4.1";
+
 struct VersionChange {
   std::string_view ticket;
   std::string_view since;  // the first release that has the default

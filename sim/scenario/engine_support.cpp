@@ -1,0 +1,138 @@
+// Kafka's code behaves as its release does. A key that only kraftsim has, or that the release lacks, is therefore
+// accepted only with the value that describes that release.
+#include "sim/scenario/engine_support.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <concepts>
+#include <vector>
+
+#include "sim/external/releases.hpp"
+#include "sim/kraft/config_keys.hpp"
+#include "sim/scenario/versions.hpp"
+
+namespace kraftsim::scenario {
+namespace engine_limits {
+namespace {
+
+using cluster::Engine;
+using cluster::KeyRole;
+using cluster::NodeSpec;
+
+/// Keys of the Raft layer that Kafka does not have. Both Kafka engines ignore them.
+constexpr auto kRaftOnlyHere = std::to_array<std::string_view>(
+    {"controller.quorum.begin.epoch.silent.only", "controller.quorum.candidate.backoff",
+     "controller.quorum.check.quorum", "controller.quorum.fetch.high.watermark", "controller.quorum.fetch.max.wait.ms",
+     "controller.quorum.pre.vote", "metadata.log.clean.interval.ms"});
+
+/// Keys of the native controller that Kafka does not have. Engine "kafka-raft" honours them.
+constexpr auto kControllerOnlyHere = std::to_array<std::string_view>(
+    {"controller.heeds.unclean.election", "controller.periodic.tasks", "controller.reassignment.waits.for.all.replicas",
+     "controller.sessions.begin.for.fenced", "controller.sessions.outlive.fencing",
+     "controller.sessions.prolonged.by.late.heartbeats"});
+
+/// The value that describes the release's behaviour; none for a key that controllers do not have.
+std::optional<std::int64_t> value_in_release(std::string_view release, std::string_view key) {
+  const cluster::ConfigValues values = settings_of(release, cluster::Coordination::kKraft, KeyRole::kController);
+  if (const auto found = values.find(key); found != values.end()) return found->second;
+  for (const cluster::ConfigKey& known : kraft_host::config_keys()) {
+    if (known.role == KeyRole::kController && known.name == key) return known.default_value;
+  }
+  return std::nullopt;
+}
+
+bool can_hit(const cluster::Target& target, const NodeSpec& controller, const cluster::ClusterSpec& spec) {
+  const std::optional<kraft::NodeId> broker = partner_of(spec, controller.id);  // in the same process
+  if (const auto nodes = fixed_nodes(target, spec)) {
+    return std::ranges::any_of(*nodes, [&](kraft::NodeId node) { return node == controller.id || node == broker; });
+  }
+  return target.kind != cluster::Target::Kind::kAnyBroker || broker.has_value();
+}
+
+/// The controllers on a Kafka engine that the targets can resolve to.
+std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Whom& whom, const cluster::ClusterSpec& spec) {
+  std::vector<const NodeSpec*> nodes;
+  for (const NodeSpec& controller : spec.coordinators) {
+    const auto hits = [&](const cluster::Target& target) { return can_hit(target, controller, spec); };
+    if (controller.engine != Engine::kNative && std::ranges::any_of(whom.targets, hits)) nodes.push_back(&controller);
+  }
+  return nodes;
+}
+
+std::optional<std::string> refuse_damage(const cluster::DamageFault& fault, const cluster::ClusterSpec& spec) {
+  const std::vector<const NodeSpec*> nodes = kafka_nodes_among(fault.node, spec);
+  if (nodes.empty()) return std::nullopt;
+  return fmt::format(
+      "expected only native nodes as targets, got '{}', which can hit {} on engine \"{}\"; corrupt files would be "
+      "recovered by kraftsim's log, not by Kafka's",
+      line(fault.node), cluster::name(nodes.front()->id, spec.coordination), line(nodes.front()->engine));
+}
+
+std::optional<std::string> refuse_restart(const cluster::RestartFault& fault, const cluster::ClusterSpec& spec) {
+  for (const NodeSpec* node : kafka_nodes_among(fault.node, spec)) {
+    for (const auto& [key, value] : fault.config) {
+      if (auto refusal = engine_refuses_key(node->engine, spec.release, key, value)) return refusal;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+}  // namespace engine_limits
+
+std::optional<std::string> engine_refuses_release(std::string_view release) {
+  if (std::ranges::count(external::kReleases, external::full_release(release)) > 0) return std::nullopt;
+  return fmt::format("expected a release that the Kafka engine supports ({}), got {}",
+                     fmt::join(external::kReleases, ", "), release);
+}
+
+std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::string_view release, std::string_view key,
+                                              std::int64_t value) {
+  using namespace engine_limits;
+  if (engine == Engine::kNative) return std::nullopt;
+  const bool of_raft = key.starts_with("controller.quorum.") || std::ranges::count(kRaftOnlyHere, key) > 0;
+  if (engine == Engine::kKafkaRaft && !of_raft) return std::nullopt;
+  const std::string full = external::full_release(release);
+  const std::optional<std::int64_t> fixed = value_in_release(full, key);
+  if (!fixed || *fixed == value) return std::nullopt;
+  if (std::ranges::count(kRaftOnlyHere, key) + std::ranges::count(kControllerOnlyHere, key) > 0) {
+    return fmt::format(
+        "{} is not a Kafka key, so engine \"{}\" cannot honour it: expected {}, the behaviour of Kafka {}, got {}", key,
+        line(engine), *fixed, full, value);
+  }
+  const std::string_view since = first_release_of_key(key);
+  if (since.empty() || version_number(full) >= version_number(since)) return std::nullopt;
+  return fmt::format("{} requires Kafka {} or later on engine \"{}\": expected {}, the behaviour of Kafka {}, got {}",
+                     key, since, line(engine), *fixed, full, value);
+}
+
+std::optional<std::string> engine_refuses_quorum(const cluster::ClusterSpec& spec) {
+  constexpr std::string_view kNativeMetadataVersion = "4.1";  // an older QuorumController halts on its records
+  const std::string release = external::full_release(spec.release);
+  const auto on_kafka = std::ranges::count(spec.coordinators, cluster::Engine::kKafka, &cluster::NodeSpec::engine);
+  const bool mixed = on_kafka > 0 && on_kafka < std::ssize(spec.coordinators);
+  if (!mixed || version_number(release) >= version_number(kNativeMetadataVersion)) return std::nullopt;
+  return fmt::format(
+      "expected Kafka {0} or later to mix engine \"kafka\" with another, got {1}, which cannot read the "
+      "metadata.version "
+      "{0} that kraftsim's controller writes; use \"kafka-raft\" instead",
+      kNativeMetadataVersion, release);
+}
+
+std::optional<std::string> engine_refuses_fault(const cluster::FaultAction& action, const cluster::ClusterSpec& spec) {
+  return visit(
+      [&]<class Type>(const Type& fault) -> std::optional<std::string> {
+        if constexpr (std::derived_from<Type, cluster::DamageFault>) return engine_limits::refuse_damage(fault, spec);
+        if constexpr (std::same_as<Type, cluster::RestartFault>) return engine_limits::refuse_restart(fault, spec);
+        return std::nullopt;
+      },
+      action);
+}
+
+bool engine_can_finalize(std::string_view release) {
+  return version_number(external::full_release(release)) >= version_number(kFirstReleaseToUpgradeQuorum);
+}
+
+}  // namespace kraftsim::scenario
