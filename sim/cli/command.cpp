@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/help.hpp"
 #include "sim/scenario/reader.hpp"
@@ -102,6 +103,16 @@ Command help_command() {
   };
 }
 
+int run_parsed(const Command& command, const Arguments& arguments) {
+  try {
+    return command.run(arguments);
+  } catch (const scenario::ScenarioError& error) {
+    std::vector<scenario::Diagnostic> diagnostics = error.diagnostics();
+    for (scenario::Diagnostic& diagnostic : diagnostics) diagnostic = with_engine_option(diagnostic, arguments);
+    throw scenario::ScenarioError(std::move(diagnostics));
+  }
+}
+
 int perform(const std::vector<std::string>& arguments) {
   if (arguments.empty()) {
     std::cerr << overview_help();
@@ -113,7 +124,7 @@ int perform(const std::vector<std::string>& arguments) {
   try {
     const Arguments parsed = parse(command, {arguments.begin() + 1, arguments.end()});
     if (parsed.count("help") > 0) return print(command_help(command)), kHeld;
-    return command.run(parsed);
+    return run_parsed(command, parsed);
   } catch (const scenario::OutputRefused& error) {
     throw UsageError(fmt::format("{}\nsee: kraftsim help {}", error.what(), command.name));
   } catch (const UsageError& error) {
@@ -127,7 +138,7 @@ int perform(const std::vector<std::string>& arguments) {
 const std::vector<CommandGroup>& command_groups() {
   // tidy: allow(static) because it is constant and of a type that cannot be constexpr
   static const std::vector<CommandGroup> kGroups{
-      {"Simulate", {run_command(), sweep_command(), merge_command(), check_command()}},
+      {"Simulate", {run_command(), sweep_command(), merge_command(), check_command(), engine_command()}},
       {"Analyse", {compare_command(), tune_command(), explain_command(), diff_command()}},
       {"Test", {init_command(), swarm_command(), shrink_command(), replay_command(), materialise_command()}},
       {"Real clusters",
@@ -157,6 +168,8 @@ int dispatch(const std::vector<std::string>& arguments) {
   } catch (const scenario::ScenarioError& error) {
     std::cerr << fmt::format("{}\n", error.what());
     return kBadScenario;
+  } catch (const external::EngineError& error) {
+    return report_engine_error(error);
   } catch (const std::exception& error) {
     std::cerr << fmt::format("kraftsim: internal error: {}\n", error.what());
     return kInternalError;

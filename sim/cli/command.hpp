@@ -79,6 +79,7 @@ struct CommandGroup {
 [[nodiscard]] Command materialise_command();
 [[nodiscard]] Command check_command();
 [[nodiscard]] Command diff_command();
+[[nodiscard]] Command engine_command();
 [[nodiscard]] Command list_command();
 [[nodiscard]] Command import_command();
 [[nodiscard]] Command calibrate_command();

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/ops/config/detect_format.hpp"
@@ -75,7 +76,7 @@ const measure::TableCard& table_named(const std::string& name) {
 }  // namespace
 
 std::vector<scenario::Override> overrides(const Arguments& arguments) {
-  std::vector<scenario::Override> result;
+  std::vector<scenario::Override> result = engine_overrides(arguments);
   if (arguments.count("set") == 0) return result;
   for (const std::string& text : arguments["set"].as<std::vector<std::string>>()) {
     const std::size_t equals = text.find('=');
@@ -108,6 +109,7 @@ void add_run_options(Options& options, std::size_t formats) {
       ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
        "override a scenario value by JSON pointer, such as /cluster/brokers/count=15; may be repeated")
       ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
+  add_engine_options(options);
   add_result_options(options, formats);
 }
 
@@ -135,13 +137,14 @@ std::optional<OutputFile> html(const Arguments& arguments) {
   return output(arguments, "html");
 }
 
-std::string replay_page(const scenario::Scenario& scenario) {
+std::string replay_page(const scenario::Scenario& scenario, const std::string& options_text) {
   scenario::RunOptions options;
   options.shuffle_ties = scenario.replay.shuffle_ties;
   options.trace = true;
   const scenario::RunResult run = scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, options);
   return report::page(scenario, report::run_json(report::this_build(), scenario, {run}),
-                      "kraftsim replay " + scenario::shell_word(scenario.path), {report::packed_events(run)});
+                      "kraftsim replay " + scenario::shell_word(scenario.path) + options_text,
+                      {report::packed_events(run)});
 }
 
 void add_table_option(Options& options) {
@@ -188,10 +191,9 @@ Duration duration(const Arguments& arguments, const char* option) {
 
 bool flag(const Arguments& arguments, const char* name) { return arguments[name].as<bool>(); }
 
-scenario::Scenario load_text(const Arguments& arguments, const std::string& text, const std::string& path,
-                             bool with_set) {
+scenario::Scenario load_text(const Arguments& arguments, const std::string& text, const std::string& path) {
   scenario::ReadOptions options;
-  if (with_set) options.overrides = overrides(arguments);
+  options.overrides = overrides(arguments);
   options.only = only(arguments);
   scenario::Scenario scenario = scenario::read_text(text, path, options);
   if (flag(arguments, "shuffle-ties")) scenario.arguments += " --shuffle-ties";
@@ -219,9 +221,9 @@ void expect_no_settings(const std::string& path) {
                                   {}}});
 }
 
-scenario::Scenario load(const Arguments& arguments, const std::string& path, bool with_set) {
+scenario::Scenario load(const Arguments& arguments, const std::string& path) {
   expect_no_settings(path);
-  return load_text(arguments, scenario::scenario_text(path), path, with_set);
+  return load_text(arguments, scenario::scenario_text(path), path);
 }
 
 std::string said_coordination(const Arguments& arguments) {
@@ -254,7 +256,9 @@ void announce(const Arguments& arguments, const std::string& text) {
 }
 
 void warn(const Arguments& arguments, const scenario::Scenario& scenario) {
-  for (const scenario::Diagnostic& warning : scenario.warnings) announce(arguments, line(warning));
+  for (const scenario::Diagnostic& warning : scenario.warnings) {
+    announce(arguments, line(with_engine_option(warning, arguments)));
+  }
 }
 
 int exit_code(const std::vector<scenario::RunResult>& runs) {

@@ -20,7 +20,7 @@ enum class Format { kText, kJson, kCsv, kOpenMetrics, kPerfetto, kMermaid };
 
 // What an option may be is checked before a command begins. `formats`: how many of Format it knows.
 
-/// --coordination, --set, --shuffle-ties and those of a result.
+/// --coordination, --set, --shuffle-ties, the engine options and those of a result.
 void add_run_options(Options& options, std::size_t formats = 3);
 /// --format, --quiet, --color.
 void add_result_options(Options& options, std::size_t formats = 2);
@@ -32,8 +32,8 @@ void add_verbose_option(Options& options);
 void add_html_option(Options& options);
 /// Reserves the file that --html names, if it is given.
 [[nodiscard]] std::optional<OutputFile> html(const Arguments& arguments);
-/// The run that a file was saved for, with every event, as a page.
-[[nodiscard]] std::string replay_page(const scenario::Scenario& scenario);
+/// The run that a file was saved for, with every event, as a page. `options_text` ends its replay command.
+[[nodiscard]] std::string replay_page(const scenario::Scenario& scenario, const std::string& options_text);
 /// --table.
 void add_table_option(Options& options);
 [[nodiscard]] bool wants_jmx_table(const Arguments& arguments);
@@ -41,7 +41,7 @@ void add_table_option(Options& options);
 [[nodiscard]] std::optional<std::string> table_text(const Arguments& arguments,
                                                     const std::vector<scenario::RunResult>& runs,
                                                     const std::vector<report::PointValue>& values = {});
-/// What --set says.
+/// The overrides of the engine options and of --set.
 [[nodiscard]] std::vector<scenario::Override> overrides(const Arguments& arguments);
 /// What --coordination says.
 [[nodiscard]] std::optional<scenario::Coordination> only(const Arguments& arguments);
@@ -53,11 +53,11 @@ void add_duration_option(Options& options, const char* option, const char* fallb
 [[nodiscard]] bool flag(const Arguments& arguments, const char* name);
 /// Throws ScenarioError if these are a node's settings, with the verbs that read them.
 void expect_no_settings(const std::string& path);
-/// Throws UsageError or ScenarioError. `with_set`: apply --set.
-[[nodiscard]] scenario::Scenario load(const Arguments& arguments, const std::string& path, bool with_set = true);
+/// Throws UsageError or ScenarioError.
+[[nodiscard]] scenario::Scenario load(const Arguments& arguments, const std::string& path);
 /// The same for text at hand, which `path` names.
 [[nodiscard]] scenario::Scenario load_text(const Arguments& arguments, const std::string& text,
-                                           const std::string& path, bool with_set = true);
+                                           const std::string& path);
 /// " --coordination kraft", if that was said.
 [[nodiscard]] std::string said_coordination(const Arguments& arguments);
 

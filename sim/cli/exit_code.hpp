@@ -11,6 +11,7 @@ enum ExitCode : int {
   kBadScenario = 3,
   kInconclusive = 4,
   kNotDeterministic = 5,
+  kEngineError = 69,    // EX_UNAVAILABLE
   kInternalError = 70,  // EX_SOFTWARE of sysexits
   kOutOfMemory = 71,    // EX_OSERR
   kOutputError = 74,    // EX_IOERR

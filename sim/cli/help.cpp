@@ -27,6 +27,7 @@ constexpr ExitCodeHelp kExitCodeHelp[] = {
     {kBadScenario, "invalid or unreadable scenario or input file"},
     {kInconclusive, "the result is inconclusive"},
     {kNotDeterministic, "nondeterminism: two runs with the same input differ"},
+    {kEngineError, "the Kafka engine is unavailable or failed"},
     {kInternalError, "internal error"},
     {kOutOfMemory, "out of memory"},
     {kOutputError, "output could not be written, or saved results could not be used"},

@@ -5,6 +5,8 @@
 #include <atomic>
 #include <csignal>
 
+#include "sim/external/machine/environment.hpp"
+
 namespace kraftsim::cli {
 namespace {
 
@@ -20,6 +22,7 @@ extern "C" void note(int signal) {
 }  // namespace
 
 void watch_for_interrupt() {
+  external::set_interrupt_check(interrupted);
   std::signal(SIGINT, note);
   std::signal(SIGTERM, note);
 }

@@ -19,6 +19,9 @@ namespace {
 
 using scenario::Document;
 
+/// Marks the setting that --kafka-home made. Its directory is stored apart, because shards may use different paths.
+constexpr const char* kOfKafkaHome = "kafka_home";
+
 struct RunsHeader {
   int format = report::kKeptFormat;
   std::string build;      // "0.1.0 b66ebc8e770b"
@@ -42,7 +45,10 @@ RunsHeader header_of(const Plan& plan, const std::vector<Point>& points) {
 /// Everything that determines the runs. The path of the scenario does not.
 Document plan_json(const Plan& plan) {
   Document settings = Document::array();
-  for (const scenario::Override& set : plan.settings) settings.push_back(Document::array({set.pointer, set.value}));
+  for (const scenario::Override& set : plan.settings) {
+    settings.push_back(Document::array({set.pointer, set.value}));
+    if (set.kafka_home) settings.back().push_back(kOfKafkaHome);
+  }
   Document grid = Document::array();
   for (const Axis& axis : plan.grid) grid.push_back(Document::array({axis.pointer, axis.values}));
   return {{"text", plan.text},
@@ -61,6 +67,9 @@ std::string header_line(const RunsHeader& header) {
                 {"simulator", header.simulator},
                 {"path", header.plan.path}};
   json.update(plan_json(header.plan));
+  for (const scenario::Override& set : header.plan.settings) {
+    if (set.kafka_home) json[kOfKafkaHome] = *set.kafka_home;
+  }
   json["scenario_hashes"] = header.scenario_hashes;
   json["recorded"] = header.recorded;
   return one_line(json) + '\n';
@@ -96,7 +105,12 @@ RunsHeader parse_header(std::string_view text) {
   Plan& plan = header.plan;
   plan.path = json.at("path");
   plan.text = json.at("text");
-  for (const Document& set : json.at("set")) plan.settings.push_back({set.at(0), set.at(1)});
+  for (const Document& set : json.at("set")) {
+    plan.settings.push_back({set.at(0), set.at(1)});
+    if (set.back() == kOfKafkaHome && set.size() > 2) {
+      plan.settings.back().kafka_home = json.at(kOfKafkaHome).get<std::string>();
+    }
+  }
   for (const Document& axis : json.at("grid")) plan.grid.push_back({axis.at(0), axis.at(1)});
   if (!json.at("coordination").is_null()) plan.coordination = saved_coordination(json.at("coordination"));
   plan.shuffle_ties = json.at("shuffle_ties");

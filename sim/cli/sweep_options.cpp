@@ -107,7 +107,9 @@ SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : p
   summaries_ = summaries_of(sides_);
 }
 
-std::string SweepReport::page(const std::string& command) const { return report::page(summaries_, command); }
+std::string SweepReport::page(const std::string& command, bool stopped) const {
+  return report::page(summaries_, command, nullptr, stopped);
+}
 
 std::string SweepReport::text(report::SweepFacts facts, const Arguments& arguments) const {
   if (arguments.count("table") > 0) {

@@ -45,8 +45,8 @@ class SweepReport {
 
   /// As --table, --metric, --format and --samples want it.
   [[nodiscard]] std::string text(report::SweepFacts facts, const Arguments& arguments) const;
-  /// `command` makes these runs again.
-  [[nodiscard]] std::string page(const std::string& command) const;
+  /// `command` makes these runs again. `stopped`: by Ctrl-C or a failure of the engine.
+  [[nodiscard]] std::string page(const std::string& command, bool stopped) const;
   /// Also `inconclusive` if a marker that the scenario asks for was never met.
   [[nodiscard]] int exit_code() const;
 

@@ -22,6 +22,7 @@ template <class Struct> struct KeptMembers;
     }                                                                                                            \
   }
 
+KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, count, affects_safety);
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
@@ -51,7 +52,8 @@ KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cu
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults, digest,
-              events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs);
+              events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs, engine_release, known_bugs,
+              engine_log);
 
 #undef KRAFTSIM_KEPT
 #undef KRAFTSIM_VISIT_MEMBER
@@ -59,6 +61,6 @@ KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detai
 /// Members of these types are not saved: no report of many runs uses them.
 template <class T>
 concept NotKept = std::same_as<T, engine::Trace> || std::same_as<T, std::vector<scenario::LogDir>> ||
-                  std::same_as<T, std::vector<cluster::Fault>>;
+                  std::same_as<T, std::vector<cluster::Fault>> || std::same_as<T, std::vector<external::LogLine>>;
 
 }  // namespace kraftsim::report

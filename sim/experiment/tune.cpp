@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "sim/kraft/config_keys.hpp"
+#include "sim/scenario/engine_support.hpp"
 #include "sim/support/document.hpp"
 #include "sim/zookeeper/config.hpp"
 
@@ -69,11 +70,13 @@ class Tuner {
     check(tuned, chosen, seed);
     if (tuned.chosen && going()) influences(tuned);
     tuned.interrupted = !going();
+    tuned.engine_error = engine_error_;
+    tuned.engine_release = engine_release_;
     return tuned;
   }
 
  private:
-  [[nodiscard]] bool going() const { return !how_.keep_going || how_.keep_going(); }
+  [[nodiscard]] bool going() const { return !engine_error_ && (!how_.keep_going || how_.keep_going()); }
 
   /// The scenario with the active controller killed so long after time 0.
   [[nodiscard]] Scenario scenario_with(std::vector<Override> settings, Duration watched) const {
@@ -90,14 +93,18 @@ class Tuner {
   }
 
   /// Calls `look` with each run, in the order of seeds.
-  template <class Look> void sweep_some(const Scenario& scenario, SeedRange seeds, Look look) const {
+  template <class Look> void sweep_some(const Scenario& scenario, SeedRange seeds, Look look) {
+    if (engine_error_) return;
     SweepOptions options;
     options.keep_going = how_.keep_going;
-    for (const RunResult& run : sweep(scenario, seeds, how_.jobs, options).runs) look(run);
+    const SweepResult result = sweep(scenario, seeds, how_.jobs, options);
+    for (const RunResult& run : result.runs) look(run);
+    if (!result.runs.empty()) engine_release_ = result.runs.front().engine_release;
+    engine_error_ = result.engine_error;
   }
 
   /// `all`: for as many hours as it takes to keep the rate; else it ends once it clearly does not.
-  [[nodiscard]] Trade trade(std::size_t which, std::uint64_t first, bool all) const {
+  [[nodiscard]] Trade trade(std::size_t which, std::uint64_t first, bool all) {
     Trade trade{.timeout = std::chrono::milliseconds(kTimeoutsMs[which]),
                 .settings = settings_for(coordination_, kTimeoutsMs[which])};
     const Scenario scenario = scenario_with(trade.settings, kWatched);
@@ -145,7 +152,7 @@ class Tuner {
   }
 
   /// With seeds that had no part in the choice. Where they say otherwise the choice moves, and is checked again.
-  void check(Tuned& tuned, std::size_t chosen, std::uint64_t seed) const {
+  void check(Tuned& tuned, std::size_t chosen, std::uint64_t seed) {
     for (std::uint64_t i = 0; i < kMostChecks && chosen < kTimeoutsMs.size() && going(); ++i) {
       Trade fresh = trade(chosen, seed, /*all=*/true);
       std::optional<Trade> smaller;
@@ -184,6 +191,10 @@ class Tuner {
       const auto set = nodes.front().config.find(key.name);
       const std::int64_t usual = set == nodes.front().config.end() ? key.default_value : set->second;
       if (usual <= 1 || usual > 60'000) continue;  // nothing that matters within a minute
+      const auto is_fixed_in_kafka = [&](const cluster::NodeSpec& node) {
+        return engine_refuses_key(node.engine, spec.release, key.name, 2 * usual).has_value();
+      };
+      if (std::ranges::any_of(nodes, is_fixed_in_kafka)) continue;
       const char* place = broker ? "brokers" : kraft ? "controllers" : "zookeeper";
       settings.push_back({fmt::format("/cluster/{}/config/{}", place, key.name),
                           fmt::format("{} ({})", key.name,
@@ -199,7 +210,7 @@ class Tuner {
     std::map<std::uint64_t, measure::RunValue> of_metric;  // by seed
     std::uint64_t false_failovers = 0;
   };
-  [[nodiscard]] Values values(const std::vector<Override>& settings) const {
+  [[nodiscard]] Values values(const std::vector<Override>& settings) {
     Values values;
     sweep_some(scenario_with(settings, kBeforeKill), {1, kInfluenceRuns}, [&](const RunResult& run) {
       const auto& failovers = run.measures.failovers;
@@ -220,7 +231,7 @@ class Tuner {
     return values;
   }
 
-  void influences(Tuned& tuned) const {
+  void influences(Tuned& tuned) {
     const std::vector<Override> chosen = tuned.fresh->settings;
     const Values usual = values(chosen);
     tuned.influence_runs = kInfluenceRuns;
@@ -265,6 +276,8 @@ class Tuner {
   Coordination coordination_{};
   std::size_t faults_ = 0;
   std::uint64_t hours_ = 0;  // that are simulated
+  std::optional<external::EngineError> engine_error_;
+  std::string engine_release_;
 };
 
 }  // namespace

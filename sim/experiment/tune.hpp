@@ -59,7 +59,9 @@ struct Tuned {
   std::vector<Influence> influences;    // the strongest first
   std::uint64_t influence_runs = 0;     // with each value
   Duration influence_length{};          // of each of them
-  bool interrupted = false;
+  bool interrupted = false;             // by keep_going, or by `engine_error`
+  std::optional<external::EngineError> engine_error{};  // it is not thrown
+  std::string engine_release{};         // of the Kafka jars that ran; empty if the runs were native
 };
 
 /// "1/day" as a rate per hour; none unless it is from 1/week to 60/hour.

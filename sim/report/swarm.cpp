@@ -21,10 +21,22 @@ using enum Table::Align;
 
 constexpr std::size_t kMostShown = 20;
 
-std::string reproduce_line(const SwarmResult& result, const SwarmFailure& failure) {
-  const bool default_one = result.coordination == scenario::Coordination::kKraft;
-  return fmt::format("kraftsim swarm --seeds {}{}", failure.seed,
-                     default_one ? "" : " --coordination " + line(result.coordination));
+bool is_native(const SwarmResult& result) { return result.engine == scenario::SwarmEngine::kNative; }
+
+std::string reproduce_line(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
+  std::string text = fmt::format("kraftsim swarm --seeds {}", failure.seed);
+  if (result.coordination != scenario::Coordination::kKraft) text += " --coordination " + line(result.coordination);
+  if (!is_native(result)) text += fmt::format(" --engine {} --kafka {}", line(result.engine), result.release);
+  return text + facts.kafka_home_argument;
+}
+
+/// The operand of `replay` and `explain`.
+std::string shrunk_operand(const SwarmFacts& facts, const Kept& files) {
+  return scenario::shell_word(files.shrunk) + facts.kafka_home_argument;
+}
+
+std::string violation_text(const SwarmFailure& failure) {
+  return failure.invariant + (failure.known_bug.empty() ? "" : "; known Kafka bug " + failure.known_bug);
 }
 
 std::string size_text(const scenario::ScenarioSize& size) {
@@ -39,17 +51,17 @@ const Kept* kept(const SwarmFacts& facts, std::uint64_t seed) {
 std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure,
                          const Paint& paint) {
   std::string text = fmt::format("{}  seed {}  at t={}\n  invariant  {}\n  detail     {}\n", paint.bad("FAIL"),
-                                 failure.seed, line(failure.violated_at), failure.invariant, failure.detail);
+                                 failure.seed, line(failure.violated_at), violation_text(failure), failure.detail);
   if (const Kept* files = kept(facts, failure.seed)) {
     text += fmt::format("  scenario   {}\n", files->path);
     if (files->result) {
       text += fmt::format("  shrunk     {}\n", shrunk_text(*files->result));
-      text += fmt::format("  replay     kraftsim replay {}\n", scenario::shell_word(files->shrunk));
-      text += fmt::format("  explain    kraftsim explain {}\n", scenario::shell_word(files->shrunk));
+      text += fmt::format("  replay     kraftsim replay {}\n", shrunk_operand(facts, *files));
+      text += fmt::format("  explain    kraftsim explain {}\n", shrunk_operand(facts, *files));
       if (!files->page.empty()) text += fmt::format("  report     {}\n", files->page);
     }
   }
-  return text + fmt::format("  reproduce  {}\n", reproduce_line(result, failure));
+  return text + fmt::format("  reproduce  {}\n", reproduce_line(facts, result, failure));
 }
 
 Json size_json(const scenario::ScenarioSize& size) {
@@ -64,7 +76,9 @@ std::string escaped(const std::string& text) {
       case '<': result += "&lt;"; break;
       case '>': result += "&gt;"; break;
       case '"': result += "&quot;"; break;
-      default: result += c;
+      case '\n':
+      case '\t': result += c; break;
+      default: result += static_cast<unsigned char>(c) < ' ' ? '?' : c;  // XML cannot contain other control characters
     }
   }
   return result;
@@ -86,11 +100,11 @@ std::string one_line(std::string_view text) {
 
 /// The commands and the page that show a failure, for those who see nothing but a report.
 std::string ways_to_see_it(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
-  std::string text = "reproduce: " + reproduce_line(result, failure);
+  std::string text = "reproduce: " + reproduce_line(facts, result, failure);
   const Kept* const files = kept(facts, failure.seed);
   if (files == nullptr || !files->result) return text;
   text += fmt::format("\nshrunk: {}\nreplay: kraftsim replay {}", shrunk_text(*files->result),
-                      scenario::shell_word(files->shrunk));
+                      shrunk_operand(facts, *files));
   if (!files->page.empty()) text += "\nHTML report: " + files->page;
   return text;
 }
@@ -110,7 +124,62 @@ std::string met_text(const SwarmResult& result) {
   return markers.text(2);
 }
 
+std::uint64_t violations_of(const SwarmResult& result, const std::string& known_bug) {
+  return static_cast<std::uint64_t>(std::ranges::count(result.failures, known_bug, &SwarmFailure::known_bug));
+}
+
+std::string known_bugs_text(const SwarmResult& result) {
+  if (result.known_bugs.empty()) return {};
+  Table bugs({kLeft, kRight, kRight, kRight});
+  bugs.row({"known Kafka bug", "runs", "violations", "first seed"});
+  for (const auto& [name, bug] : result.known_bugs) {
+    bugs.row({name, count_text(bug.runs), count_text(violations_of(result, name)), std::to_string(bug.seed)});
+  }
+  return bugs.text(2) + "\n";
+}
+
+std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
+  if (is_native(result)) return {};
+  std::string text = fmt::format("engine: {} (Apache Kafka {})", line(result.engine), facts.engine_release);
+  if (result.violated == 0) return text + "\n";
+  return text + fmt::format("; violations: {} from known Kafka bugs, {} unexplained\n",
+                            count_text(result.violated - result.unexplained()), count_text(result.unexplained()));
+}
+
+void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& json) {
+  if (is_native(result)) return;
+  json["engine"] = line(result.engine);
+  json["engine_release"] = facts.engine_release;
+  json["engine_error"] = result.engine_error ? Json(result.engine_error->what()) : Json();
+  json["unexplained"] = result.unexplained();
+  json["known_bugs"] = Json::array();
+  for (const auto& [name, bug] : result.known_bugs) {
+    json["known_bugs"].push_back({{"name", name},
+                                  {"summary", bug.summary},
+                                  {"runs", bug.runs},
+                                  {"violations", violations_of(result, name)},
+                                  {"first_seed", std::to_string(bug.seed)}});
+  }
+}
+
+std::string junit_properties(const SwarmFacts& facts, const SwarmResult& result) {
+  if (is_native(result)) return {};
+  const auto property = [](const std::string& name, const std::string& value) {
+    return fmt::format("<property name=\"{}\" value=\"{}\"/>\n", escaped(name), escaped(value));
+  };
+  std::string text = property("engine", line(result.engine)) + property("engine_release", facts.engine_release);
+  for (const auto& [name, bug] : result.known_bugs) text += property("known_bug." + name, std::to_string(bug.runs));
+  return "<properties>\n" + text + "</properties>\n";
+}
+
 }  // namespace
+
+std::vector<const SwarmFailure*> unexplained_first(const SwarmResult& result) {
+  std::vector<const SwarmFailure*> failures;
+  for (const SwarmFailure& failure : result.failures) failures.push_back(&failure);
+  std::ranges::stable_partition(failures, [](const SwarmFailure* failure) { return failure->known_bug.empty(); });
+  return failures;
+}
 
 std::string shrunk_text(const ShrinkResult& result) {
   return fmt::format("{} -> {}{}; {}", size_text(result.before), size_text(result.after),
@@ -121,8 +190,9 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
                        const TextOptions& options) {
   const Paint paint(options.colour);
   std::string text;
-  for (std::size_t i = 0; i < std::min(kMostShown, result.failures.size()); ++i) {
-    text += failure_text(facts, result, result.failures[i], paint) + "\n";
+  const std::vector<const SwarmFailure*> failures = unexplained_first(result);
+  for (std::size_t i = 0; i < std::min(kMostShown, failures.size()); ++i) {
+    text += failure_text(facts, result, *failures[i], paint) + "\n";
   }
   if (result.failures.size() > kMostShown) {
     text += fmt::format("and {} more failing seeds\n\n", result.failures.size() - kMostShown);
@@ -132,6 +202,7 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   for (const auto& [kind, runs] : result.faults) faults.row({kind, count_text(runs)});
   text += faults.text(2) + "\n";
   if (result.coordination == scenario::Coordination::kKraft) text += met_text(result) + "\n";
+  text += known_bugs_text(result);
   const std::string never = unmet_text(result);
   if (!never.empty())
     text += paint.doubtful("coverage markers not hit, although expected in this many runs: " + never) + "\n";
@@ -141,6 +212,7 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   text += fmt::format("seeds {}-{}: {}, {} passed, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
                       count_text(result.runs(), "run", "runs"), count_text(result.held), count_text(result.violated),
                       count_text(result.runs() - result.held - result.violated));
+  text += engine_summary(facts, result);
   const double s = static_cast<double>(facts.wall_ns) / 1e9;
   text += fmt::format("{}, {} simulated, {:.1f} s, {:.0f} runs/s, digest {}\n",
                       count_text(result.events, "event", "events"), duration_text(result.simulated.count()), s,
@@ -156,7 +228,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
              {"detail", failure.detail},
              {"violated_at_ns", kraft::nanos(failure.violated_at)},
              {"digest", kraft::hex(failure.digest)},
-             {"reproduce", reproduce_line(result, failure)},
+             {"reproduce", reproduce_line(facts, result, failure)},
              {"scenario", nullptr},
              {"shrunk", nullptr}};
     if (const Kept* files = kept(facts, failure.seed)) {
@@ -167,10 +239,11 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
                          {"after", size_json(files->result->after)},
                          {"minimal", files->result->minimal},
                          {"runs", files->result->runs},
-                         {"replay", fmt::format("kraftsim replay {}", files->shrunk)},
+                         {"replay", fmt::format("kraftsim replay {}{}", files->shrunk, facts.kafka_home_argument)},
                          {"page", files->page}};
       }
     }
+    if (!is_native(result)) one["known_bug"] = failure.known_bug.empty() ? Json() : Json(failure.known_bug);
     failures.push_back(std::move(one));
   }
   Json inconclusive = Json::object();
@@ -181,21 +254,22 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
   for (std::size_t i = 0; i < check::kMarkers; ++i) markers[check::marker_names()[i].name] = result.markers[i];
   Json unmet = Json::array();
   for (const check::Marker marker : result.unmet()) unmet.push_back(line(marker));
-  const Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
-                  {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
-                  {"interrupted", result.interrupted},
-                  {"runs", result.runs()},
-                  {"held", result.held},
-                  {"violated", result.violated},
-                  {"inconclusive", std::move(inconclusive)},
-                  {"events", result.events},
-                  {"simulated_ns", result.simulated.count()},
-                  {"wall_ns", facts.wall_ns},
-                  {"digest", kraft::hex(result.digest)},
-                  {"runs_with_fault", std::move(faults)},
-                  {"runs_with_marker", std::move(markers)},
-                  {"unmet", std::move(unmet)},
-                  {"failures", std::move(failures)}};
+  Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
+            {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
+            {"interrupted", result.interrupted},
+            {"runs", result.runs()},
+            {"held", result.held},
+            {"violated", result.violated},
+            {"inconclusive", std::move(inconclusive)},
+            {"events", result.events},
+            {"simulated_ns", result.simulated.count()},
+            {"wall_ns", facts.wall_ns},
+            {"digest", kraft::hex(result.digest)},
+            {"runs_with_fault", std::move(faults)},
+            {"runs_with_marker", std::move(markers)},
+            {"unmet", std::move(unmet)},
+            {"failures", std::move(failures)}};
+  add_engine_keys(facts, result, json);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
@@ -205,13 +279,14 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   const std::size_t failures = result.failures.size() + (never.empty() ? 0 : 1);
   std::string text = fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
-      "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\" time=\"{:.3f}\">\n"
+      "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\"{} time=\"{:.3f}\">\n{}"
       "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} passed\" time=\"{:.3f}\"/>\n",
-      failures + 1, failures, s, result.held, facts.seeds.first, facts.seeds.last, s);
+      failures + (result.engine_error ? 2 : 1), failures, result.engine_error ? " errors=\"1\"" : "", s,
+      junit_properties(facts, result), result.held, facts.seeds.first, facts.seeds.last, s);
   for (const SwarmFailure& failure : result.failures) {
     text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"
                         "</testcase>\n",
-                        failure.seed, escaped(failure.invariant),
+                        failure.seed, escaped(violation_text(failure)),
                         escaped(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
   }
   if (!never.empty()) {
@@ -220,13 +295,19 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
         "</testcase>\n",
         escaped(never));
   }
+  if (result.engine_error) {
+    text += fmt::format(
+        "<testcase classname=\"swarm\" name=\"engine\">\n<error message=\"the Kafka engine failed\">{}</error>\n"
+        "</testcase>\n",
+        escaped(result.engine_error->what()));
+  }
   return text + "</testsuite>\n</testsuites>\n";
 }
 
 std::string swarm_annotations(const SwarmFacts& facts, const SwarmResult& result) {
   std::string text;
   for (const SwarmFailure& failure : result.failures) {
-    text += fmt::format("::error title=swarm seed {}: {}::{}\n", failure.seed, failure.invariant,
+    text += fmt::format("::error title=swarm seed {}: {}::{}\n", failure.seed, violation_text(failure),
                         one_line(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
   }
   if (const std::string never = unmet_text(result); !never.empty()) {

@@ -28,7 +28,12 @@ struct SwarmFacts {
   scenario::SeedRange seeds;
   std::int64_t wall_ns = 0;
   std::vector<Kept> kept;
+  std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine
+  std::string kafka_home_argument{};  // " --kafka-home DIR", which every command for a failure then needs
 };
+
+/// The failures that match no known Kafka bug, then the others, each by seed.
+[[nodiscard]] std::vector<const scenario::SwarmFailure*> unexplained_first(const scenario::SwarmResult& result);
 
 [[nodiscard]] std::string swarm_text(const Build& build, const SwarmFacts& facts, const scenario::SwarmResult& result,
                                      const TextOptions& options);

@@ -6,11 +6,8 @@
 #include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::report {
-namespace {
 
 std::string shown_label(const Side& side) { return side.point.empty() ? shown_title(side) : label_of(side); }
-
-}  // namespace
 
 std::string shown_title(const Side& side) { return side.label == "as it is" ? "baseline" : title_of(side); }
 

@@ -16,6 +16,8 @@ inline constexpr std::string_view kLowerBoundNote =
 
 /// `title_of`, for prose: the unchanged scenario, labelled "as it is" in JSON and saved results, is "baseline".
 [[nodiscard]] std::string shown_title(const Side& side);
+/// The same with the values of the side's grid point.
+[[nodiscard]] std::string shown_label(const Side& side);
 
 /// The caveats of all sides, losses first.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);

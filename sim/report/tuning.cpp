@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/report/engine_notes.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/layout.hpp"
 
@@ -118,7 +119,11 @@ Document trade_json(const Trade& trade) {
 std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, const scenario::TuneOptions& how,
                         const TextOptions& options) {
   const Paint paint(options.colour);
-  std::string text = heading(scenario.name, paint) + paragraph(scenario.description) + '\n' + curve_text(tuned) + '\n';
+  std::string text = heading(scenario.name, paint) + paragraph(scenario.description);
+  if (!tuned.engine_release.empty()) {
+    text += paragraph("Engine: " + engine_text(scenario.clusters.front(), tuned.engine_release) + ".");
+  }
+  text += '\n' + curve_text(tuned) + '\n';
   const std::string wanted = rate_text(how.wanted_per_hour);
   if (tuned.interrupted) return text + "Interrupted: the results are partial.\n";
   if (!tuned.chosen) {
@@ -160,16 +165,20 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
                           {"open_from", influence.judged.baseline_open},
                           {"open_to", influence.judged.design_open}});
   }
-  const Document result{{"scenario", scenario.name},
-                        {"coordination", line(scenario.coordination.front())},
-                        {"wanted_per_hour", how.wanted_per_hour},
-                        {"chosen_ns", tuned.chosen ? Document(tuned.chosen->count()) : Document()},
-                        {"curve", std::move(curve)},
-                        {"fresh", tuned.fresh ? trade_json(*tuned.fresh) : Document()},
-                        {"fresh_smaller", tuned.fresh_smaller ? trade_json(*tuned.fresh_smaller) : Document()},
-                        {"metric", how.metric->name},
-                        {"influences", std::move(influences)},
-                        {"interrupted", tuned.interrupted}};
+  Document result{{"scenario", scenario.name},
+                  {"coordination", line(scenario.coordination.front())},
+                  {"wanted_per_hour", how.wanted_per_hour},
+                  {"chosen_ns", tuned.chosen ? Document(tuned.chosen->count()) : Document()},
+                  {"curve", std::move(curve)},
+                  {"fresh", tuned.fresh ? trade_json(*tuned.fresh) : Document()},
+                  {"fresh_smaller", tuned.fresh_smaller ? trade_json(*tuned.fresh_smaller) : Document()},
+                  {"metric", how.metric->name},
+                  {"influences", std::move(influences)},
+                  {"interrupted", tuned.interrupted}};
+  if (!tuned.engine_release.empty()) {
+    result["engine"] = engine_name(scenario.clusters.front());
+    result["engine_release"] = tuned.engine_release;
+  }
   return result.dump(2, ' ', false, Document::error_handler_t::replace) + '\n';
 }
 

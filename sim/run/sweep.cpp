@@ -4,6 +4,7 @@
 #include <iterator>
 #include <map>
 #include <mutex>
+#include <string>
 
 #include "core/base/check.hpp"
 #include "sim/support/workers.hpp"
@@ -48,8 +49,17 @@ SweepResult sweep(const Scenario& scenario, const std::vector<SeedRange>& seeds,
       stopped = stopped || !workers.keep_going();
       return !stopped;
     };
-    RunResult ended = run(scenario, scenario.coordination[number % coordinations],
-                          seed_at(number / coordinations), run_options);
+    const std::uint64_t seed = seed_at(number / coordinations);
+    RunResult ended;
+    try {
+      ended = run(scenario, scenario.coordination[number % coordinations], seed, run_options);
+    } catch (const external::EngineError& error) {
+      workers.interrupt();
+      const std::lock_guard lock(mutex);
+      if (result.engine_error) return;
+      result.engine_error.emplace(error.kind(), "seed " + std::to_string(seed) + ": " + error.what());
+      return;
+    }
     if (stopped) return;
     const std::lock_guard lock(mutex);
     if (options.fail_fast && ended.verdict == Verdict::kViolated) {

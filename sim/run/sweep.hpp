@@ -6,8 +6,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
+#include "sim/external/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -32,7 +34,8 @@ struct SweepResult {
   std::vector<RunResult> runs;  // in the order of seeds, then in the scenario's order of coordinations
   std::uint64_t whole = 0;      // so many runs, counted from the first, have none missing among them
   std::uint64_t planned = 0;    // runs, had nothing stopped it
-  bool interrupted = false;     // by keep_going
+  bool interrupted = false;     // by keep_going, or by `engine_error`
+  std::optional<external::EngineError> engine_error{};  // the first; its message names the seed. It is not thrown
 };
 
 /// `on_result` is called once per ended run, in the order of their ends, by one thread at a time.

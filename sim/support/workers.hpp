@@ -24,6 +24,8 @@ class Workers {
 
   /// For whatever `perform` does that takes long: false once the work is to end, and for good.
   [[nodiscard]] bool keep_going();
+  /// Ends the work as if `keep_going` had returned false.
+  void interrupt() { interrupted_ = true; }
   /// Numbers after this one are not wanted any more.
   void end_after(std::uint64_t number);
   [[nodiscard]] bool wanted(std::uint64_t number) const { return number < end_; }

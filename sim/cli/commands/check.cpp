@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/support/text.hpp"
@@ -19,6 +20,7 @@ namespace po = boost::program_options;
 namespace fs = std::filesystem;
 
 void check_options(Options& options) {
+  add_engine_options(options);
   add_format_option(options);
   options.add_options()("quiet,q", po::bool_switch(), "do not list valid files");
 }
@@ -65,14 +67,14 @@ void refuse_profile(const std::string& file) {
 }
 
 /// A profile, which lies in a folder "profiles", is looked at as a scenario beside that folder sees it.
-scenario::Scenario read(const std::string& file) {
+scenario::Scenario read(const std::string& file, const scenario::ReadOptions& options) {
   expect_no_settings(file);
   const fs::path path = fs::path(file).has_parent_path() ? fs::path(file) : fs::absolute(file);
   const fs::path folder = path.parent_path();
   std::error_code none;
   if (folder.filename() != "profiles" || !fs::exists(path, none)) {
     refuse_profile(file);
-    return scenario::read_file(file);
+    return scenario::read_file(file, options);
   }
   const nlohmann::json around{
       {"version", 1}, {"description", "Anything."}, {"duration", "1s"}, {"profile", path.stem().string()}};
@@ -83,14 +85,16 @@ int check_main(const Arguments& arguments) {
   const bool json = format(arguments) == Format::kJson;
   nlohmann::ordered_json found = nlohmann::ordered_json::array();
   int code = kHeld;
-  const auto report = [&](const scenario::Diagnostic& one) {
+  const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
+  const auto report = [&](const scenario::Diagnostic& diagnostic) {
+    const scenario::Diagnostic one = with_engine_option(diagnostic, arguments);
     if (!one.is_warning) code = kBadScenario;
     if (!json) std::fprintf(stderr, "%s\n", line(one).c_str());
     found.push_back(as_json(one));
   };
   for (const std::string& file : files_of(operands(arguments), report)) {
     try {
-      const auto warnings = read(file).warnings;
+      const auto warnings = read(file, options).warnings;
       std::ranges::for_each(warnings, report);
       if (json || flag(arguments, "quiet")) continue;
       const std::string count = support::plural(std::ssize(warnings), "warning", "warnings");
@@ -115,8 +119,10 @@ Command check_command() {
       .help =
           "Reports every error in every file, with its line, column and JSON pointer. For a directory, checks\n"
           "the .json files in it. Warnings identify settings that conflict with each other or with the network\n"
-          "latency; a file with only warnings is valid.\n\n"
+          "latency; a file with only warnings is valid. With --engine, also reports whatever that engine cannot\n"
+          "honour, which needs neither Java nor an installed release.\n\n"
           "  kraftsim check demo\n"
+          "  kraftsim check demo --engine kafka\n"
           "  kraftsim check my_scenario.json --format json",
       .options = check_options,
       .run = check_main,

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/seed.hpp"
@@ -18,6 +19,7 @@
 #include "sim/report/data/csv.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/engine_choice.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -182,6 +184,26 @@ Scenario read(const Arguments& arguments, const Design& design, const std::vecto
   }
 }
 
+/// The option that defines the variant if there is no other configuration to compare, and its overrides.
+struct ImpliedVariant {
+  std::string option;
+  std::vector<Override> settings;
+};
+
+/// Removes those overrides from `common`: of --set, or else of --engine, or else of --kafka.
+ImpliedVariant take_implied_variant(const Arguments& arguments, std::vector<Override>& common) {
+  const auto of_set = std::ssize(texts(arguments, "set"));  // they come last
+  if (of_set > 0) {
+    ImpliedVariant variant{"--set", {common.end() - of_set, common.end()}};
+    common.erase(common.end() - of_set, common.end());
+    return variant;
+  }
+  if (common.empty() || common.front().kafka_home) return {};
+  ImpliedVariant variant{common.front().pointer == scenario::kEnginePointer ? "--engine" : "--kafka", {common.front()}};
+  common.erase(common.begin());
+  return variant;
+}
+
 /// The first is what the others are held against. `set_note` receives the meaning of --set, if it is given.
 std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note) {
   const std::vector<std::string> files = operands(arguments);
@@ -197,14 +219,16 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
     designs.back().path = files.front();
   }
   designs.front().scenario = read(arguments, designs.front(), common);
-  if (!common.empty()) {
+  if (arguments.count("set") > 0) {
     set_note = "note: --set applies to every configuration; to compare with and without it, use --variant";
   }
-  if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1 && !common.empty()) {
-    set_note = "note: --set defines the variant, because there is no other configuration to compare";
-    designs.push_back({.path = files.front(), .name = name_of(common), .settings = common});  // before and after
-    common.clear();
-    designs.front().scenario = read(arguments, designs.front(), common);
+  if (designs.size() == 1 && designs.front().scenario.coordination.size() == 1) {
+    if (const auto [option, settings] = take_implied_variant(arguments, common); !settings.empty()) {
+      set_note =
+          fmt::format("note: {} defines the variant, because there is no other configuration to compare", option);
+      designs.push_back({.path = files.front(), .name = name_of(settings), .settings = settings});  // before and after
+      designs.front().scenario = read(arguments, designs.front(), common);
+    }
   }
   std::size_t sides = 0;
   for (Design& design : designs) {
@@ -257,7 +281,7 @@ std::vector<std::vector<std::string>> named(const std::vector<Design>& designs) 
 // ---- results ----
 
 std::string said(const Arguments& arguments) {
-  std::string text;
+  std::string text = engine_arguments(arguments);
   for (const char* option : {"variant", "set", "metric", "limit"}) {
     for (const std::string& one : texts(arguments, option)) {
       text += fmt::format(" --{} {}", option, scenario::shell_word(one));
@@ -313,13 +337,19 @@ int compare_main(const Arguments& arguments) {
   const std::string again = fmt::format("kraftsim compare{}{}{}", files, said_coordination(arguments), said(arguments));
   announce(arguments, again);
   if (!set_note.empty()) announce(arguments, set_note);
-  for (const Design& design : designs) warn(arguments, design.scenario);
+  std::vector<const Scenario*> scenarios;
+  for (const Design& design : designs) {
+    warn(arguments, design.scenario);
+    scenarios.push_back(&design.scenario);
+  }
+  prepare_engines(arguments, scenarios);
 
   std::vector<SweepResult> results(designs.size());
   std::vector<report::Side> sides;
   std::vector<report::Summary> summaries;
   report::Comparison comparison;
   bool interrupted = false;
+  std::optional<external::EngineError> engine_error;
   std::uint64_t done = 0;
   while (done < range.count() && !interrupted) {
     const std::uint64_t next = growing ? report::next_look(done, range.count()) : range.count();
@@ -330,6 +360,7 @@ int compare_main(const Arguments& arguments) {
       for (std::size_t i = 0; i < designs.size() && !interrupted; ++i) {
         SweepResult more = sweep_all(designs[i].scenario, some, arguments, tally);
         interrupted = more.interrupted;
+        engine_error = more.engine_error;
         std::ranges::move(more.runs, std::back_inserter(results[i].runs));
       }
       done = upto;
@@ -341,11 +372,16 @@ int compare_main(const Arguments& arguments) {
         report::compare(summaries, question, std::move(comparison.looks), interrupted || done == range.count());
     if (comparison.enough) break;
   }
+  const auto is_empty = [](const SweepResult& result) { return result.runs.empty(); };
+  if (engine_failed(engine_error) && std::ranges::all_of(results, is_empty)) return report_engine_error(*engine_error);
   range.last = range.first + done - 1;
   report::SweepFacts what = facts(arguments, interrupted);
   what.seeds = range;
   print(result_text(sides, summaries, what, comparison, arguments));
-  if (page) page->write(report::page(summaries, again, &comparison));
+  if (page) page->write(report::page(summaries, again, &comparison, interrupted));
+  if (engine_failed(engine_error)) {
+    return report_engine_error(*engine_error, "the result covers the completed runs only");
+  }
   if (interrupted) {
     std::fputs("kraftsim: interrupted; the result covers the completed runs only\n", stderr);
     return kInterrupted;
@@ -369,7 +405,8 @@ Command compare_command() {
           "are injected at a random phase of the nodes' timers. Unless --seeds is given without --effect-size,\n"
           "seeds are added until the comparison is precise enough.\n\n"
           "--set has two meanings, and a note on stderr states which one applies. With one file, one metadata\n"
-          "mode and no --variant, it defines the variant. Otherwise it applies to every configuration.\n\n"
+          "mode and no --variant, it defines the variant. Otherwise it applies to every configuration. In\n"
+          "the same case without --set, --engine defines the variant, which compares two engines.\n\n"
           "  kraftsim compare demo\n"
           "  kraftsim compare demo --html comparison.html   # interactive report with one point per run\n"
           "  kraftsim compare thesis_wan_same_f0 thesis_wan_same_f2\n"

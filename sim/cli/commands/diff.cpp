@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
@@ -40,6 +41,9 @@ int diff_main(const Arguments& arguments) {
                                   against != seed ? fmt::format(" --against-seed {}", against) : "",
                                   said_coordination(arguments), first.arguments));
   watch_for_interrupt();
+  const Scenario first_run = first_mode_of(first);
+  const Scenario second_run = first_mode_of(second);
+  prepare_engines(arguments, {&first_run, &second_run});
   const auto keep_going = [] { return !interrupted(); };
   const auto found = report::diff_runs(first, seed, second, against, flag(arguments, "shuffle-ties"), keep_going);
   if (!found) return kInterrupted;

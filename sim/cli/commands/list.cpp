@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/check/card.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/check/marker.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
@@ -46,6 +47,7 @@ struct Area {
   std::string_view title;
   std::string_view prefixes;  // first words of scenario names, each between spaces
 };
+constexpr std::string_view kKafkaBugArea = "Known Kafka bugs (run with --engine kafka)";
 constexpr Area kAreas[] = {{"Demos", " demo "},
                            {"Controller failover", " controller crash election "},
                            {"Processes, pauses and clocks", " clock controllers gc process rack "},
@@ -59,11 +61,13 @@ constexpr Area kAreas[] = {{"Demos", " demo "},
                            {"ZooKeeper to KRaft migration", " migration "},
                            {"Kafka upgrades", " upgrade "},
                            {"Incident case studies", " incident "},
+                           {kKafkaBugArea, ""},
                            {"Other", ""},
                            {"Validation inputs", " kafka outcome raft thesis "}};
 
 std::string_view scenario_area(const std::string& name) {
   if (name == "zookeeper_loopback") return "Validation inputs";
+  if (name.starts_with("kafka_bug_")) return kKafkaBugArea;
   const std::string prefix = " " + name.substr(0, name.find('_')) + " ";
   for (const Area& area : kAreas) {
     if (area.prefixes.find(prefix) != std::string_view::npos) return area.title;
@@ -245,6 +249,17 @@ Listing versions(const std::optional<std::string>&) {
   return listing;
 }
 
+Listing kafka_bugs(const std::optional<std::string>&) {
+  Listing listing{{"name", "releases", "affects_safety", "summary", "invariant", "evidence", "scenario"},
+                  {}, {"name", "releases", "affects_safety"}, "summary", true};
+  for (const check::KnownBug& bug : check::known_bugs()) {
+    listing.rows.push_back({std::string(bug.name), affected_releases(bug), bug.affects_safety ? "yes" : "no",
+                            std::string(bug.summary), std::string(bug.invariant), line(bug.evidence),
+                            std::string(bug.scenario)});
+  }
+  return listing;
+}
+
 struct Kind {
   std::string_view name;
   Listing (*list)(const std::optional<std::string>& folder);  // none: what is built in
@@ -253,14 +268,14 @@ constexpr Kind kKinds[] = {{"scenarios", scenarios}, {"faults", faults},   {"tar
                            {"config", config},       {"metrics", metrics}, {"tables", tables},
                            {"profiles", profiles},   {"services", services}, {"markers", markers},
                            {"invariants", invariants}, {"versions", versions}, {"jmx", jmx},
-                           {"mutants", mutants}};
+                           {"mutants", mutants},     {"kafka-bugs", kafka_bugs}};
 
 /// The heading of a column in text output. JSON output uses the column's name.
 std::string column_label(const std::string& column) {
   constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
       {"what", "description"}, {"of", "applies to"},           {"least", "min"},
       {"most", "max"},         {"caught", "mutants detected"}, {"detected_by", "detected by"},
-      {"before", "previous value"}};
+      {"before", "previous value"}, {"affects_safety", "affects safety"}};
   for (const auto& [name, label] : kLabels) {
     if (name == column) return std::string(label);
   }
@@ -385,7 +400,8 @@ Command list_command() {
           "  tables       result tables and their columns\n"
           "  invariants   invariants and the mutants that each one detected\n"
           "  mutants      bugs injected by mutation testing\n"
-          "  markers      coverage markers\n\n"
+          "  markers      coverage markers\n"
+          "  kafka-bugs   known bugs in Apache Kafka that runs on a Kafka engine report by name\n\n"
           "Scenarios and profiles are read from DIR, which defaults to the \"scenarios\" directory. If there is\n"
           "no such default directory, the built-in ones are listed.\n\n"
           "An invariant's kind specifies what it checks: a state (basic), a state transition (delta), all\n"

@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/engine_document.hpp"
 #include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::cli {
@@ -18,12 +20,14 @@ void materialise_options(Options& options) {
   options.add_options()
       ("seed", po::value<Seed>()->value_name("N"), "seed of the run (default: the file's replay seed, or 1)")
       ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
+  add_engine_options(options);
+  options.add_options()("quiet,q", po::bool_switch(), "print only errors on stderr");
 }
 
 int materialise_main(const Arguments& arguments) {
   const std::string path = operands(arguments).front();
   const std::string text = scenario::scenario_text(path);
-  const scenario::Scenario scenario = load_text(arguments, text, path, false);
+  const scenario::Scenario scenario = first_mode_of(load_text(arguments, text, path));
   scenario::Document document = scenario::Document::parse(text);
   if (arguments.count("seed") > 0) {
     document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
@@ -32,7 +36,9 @@ int materialise_main(const Arguments& arguments) {
   }
   if (flag(arguments, "shuffle-ties")) document["replay"]["shuffle_ties"] = true;
   document["coordination"] = line(scenario.coordination.front());
+  scenario::write_engine(scenario, document);
   watch_for_interrupt();
+  prepare_engines(arguments, {&scenario});
   const scenario::Materialised result = scenario::materialise(
       document, path, {.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); }});
   if (interrupted()) return kInterrupted;

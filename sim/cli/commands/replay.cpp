@@ -6,8 +6,10 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
 #include "sim/support/shell_word.hpp"
@@ -19,6 +21,7 @@ using scenario::RunResult;
 using scenario::Scenario;
 
 void replay_options(Options& options) {
+  add_engine_options(options);
   add_html_option(options);
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
 }
@@ -28,37 +31,43 @@ int replay_main(const Arguments& arguments) {
     throw UsageError("--html: expected one file, got several; an HTML report shows one run");
   }
   watch_for_interrupt();
+  const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
   std::vector<RunResult> runs;
   bool all_read = true;
   for (const std::string& path : operands(arguments)) {
     std::optional<Scenario> read;
     try {
-      read = scenario::read_file(path);
+      read = first_mode_of(scenario::read_file(path, options));
     } catch (const scenario::ScenarioError& error) {
-      std::fprintf(stderr, "%s\n", error.what());
+      for (const scenario::Diagnostic& diagnostic : error.diagnostics()) {
+        std::fprintf(stderr, "%s\n", line(with_engine_option(diagnostic, arguments)).c_str());
+      }
       all_read = false;
       continue;
     }
     Scenario& scenario = *read;
     const std::optional<OutputFile> page = html(arguments);
+    prepare_engines(arguments, {&scenario});
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
     scenario::RunOptions run_options;
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
     run_options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
     runs.push_back(scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options));
     if (interrupted()) return kInterrupted;
-    if (page) page->write(replay_page(scenario));
+    if (page) page->write(replay_page(scenario, engine_arguments(arguments)));
     const RunResult& last = runs.back();
     if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
                       report::replay_outcome_text(scenario, last)));
     if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
-      print(fmt::format("  {}\n", change));
+      const std::string given = engine_arguments(arguments);
+      print(fmt::format("  {}{}\n", change, given.empty() ? "" : " or changed by" + given));
     }
+    print(report::engine_lines(scenario, last));
     if (last.verdict == scenario::Verdict::kViolated) {
-      print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}\n",
+      print(fmt::format("  at t={}: {}\n  trace    {} --trace -\n  explain  kraftsim explain {}{}\n",
                         line(last.violated_at), last.detail, report::reproduce_line(scenario, last),
-                        scenario::shell_word(path)));
+                        scenario::shell_word(path), engine_arguments(arguments)));
     }
   }
   const int code = exit_code(runs);
@@ -76,7 +85,8 @@ Command replay_command() {
       .most = kManyFiles,
       .help =
           "Runs each file with the seed in its \"replay\" field, or with seed 1 if it has none. Reports whether\n"
-          "the run still violates the same invariant and whether its digest is unchanged.\n\n"
+          "the run still violates the same invariant and whether its digest is unchanged. A file records its\n"
+          "engine; --engine replays it on another.\n\n"
           "The exit code is 0 if all runs pass, 1 if one has a violation, 3 if a file cannot be read, and 4 if\n"
           "a run is inconclusive.\n\n"
           "  kraftsim replay failing.shrunk.json\n"

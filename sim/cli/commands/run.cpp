@@ -8,8 +8,10 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cli/kafka_log.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/report/data/csv.hpp"
@@ -39,14 +41,14 @@ void run_options(Options& options) {
        "export the final contents of the KRaft nodes' disks as Kafka log directories")
       ("check-determinism", po::bool_switch(), "run twice and exit with code 5 if the digests differ")
       ("verbose", po::bool_switch(), "also print coverage markers, event counts and every timeline entry");
+  add_kafka_log_options(options);
   add_html_option(options);
   add_table_option(options);
   add_run_options(options, 6);
 }
 
-/// Runs each coordination until all are done or Ctrl-C.
-std::vector<RunResult> run_all(const Scenario& scenario, std::uint64_t seed, const Arguments& arguments) {
-  std::vector<RunResult> runs;
+/// Runs each coordination until all are done or Ctrl-C. If the engine fails, `runs` keeps those that finished.
+void run_all(const Scenario& scenario, std::uint64_t seed, const Arguments& arguments, std::vector<RunResult>& runs) {
   for (const cluster::Coordination coordination : scenario.coordination) {
     const kraft::Duration longest = scenario.warm_up.quantile(1'000'000) + scenario.duration;
     const auto total = static_cast<std::uint64_t>(longest.count() / 1'000'000'000);
@@ -56,6 +58,7 @@ std::vector<RunResult> run_all(const Scenario& scenario, std::uint64_t seed, con
     run_options.trace =
         arguments.count("trace") > 0 || flag(arguments, "events") || format(arguments) == Format::kMermaid;
     run_options.log_dirs = arguments.count("log-dirs") > 0;
+    run_options.engine_log = kafka_log_level(arguments);
     run_options.keep_going = [&](std::uint64_t events, kraft::Time now) {
       const std::int64_t seconds = std::max<std::int64_t>(0, kraft::nanos(now)) / 1'000'000'000;
       progress.update(static_cast<std::uint64_t>(seconds), fmt::format("{} events", events));
@@ -64,7 +67,6 @@ std::vector<RunResult> run_all(const Scenario& scenario, std::uint64_t seed, con
     runs.push_back(scenario::run(scenario, coordination, seed, run_options));
     if (interrupted()) break;
   }
-  return runs;
 }
 
 void write_trace(const std::vector<RunResult>& runs, const OutputFile::Sink& sink) {
@@ -143,7 +145,8 @@ std::string result_text(const Scenario& scenario, const std::vector<RunResult>& 
 /// True if a second time gives the same.
 bool same_again(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
   bool same = true;
-  const std::vector<RunResult> again = run_all(scenario, runs.front().seed, arguments);
+  std::vector<RunResult> again;
+  run_all(scenario, runs.front().seed, arguments, again);
   for (std::size_t i = 0; i < again.size(); ++i) {
     if (again[i].digest == runs[i].digest || interrupted()) continue;
     same = false;
@@ -163,6 +166,7 @@ int run_main(const Arguments& arguments) {
   const std::uint64_t seed = arguments["seed"].as<Seed>().value;
   const bool prints_trace = arguments.count("trace") > 0 && arguments["trace"].as<std::string>() == "-";
   const std::optional<OutputFile> trace = prints_trace ? std::nullopt : output(arguments, "trace");
+  const KafkaLog log(arguments, scenario);
   const std::optional<OutputFile> page = html(arguments);
   if (flag(arguments, "events") && !page) throw UsageError("--events requires --html FILE; for text, use --trace");
   const std::optional<OutputFile> dirs = output(arguments, "log-dirs", OutputFile::Mode::kDirectory);
@@ -181,7 +185,16 @@ int run_main(const Arguments& arguments) {
     throw UsageError("--format mermaid shows one run; select it with --coordination kraft or zookeeper");
   }
   watch_for_interrupt();
-  const std::vector<RunResult> runs = run_all(scenario, seed, arguments);
+  prepare_engines(arguments, {&scenario});
+  std::vector<RunResult> runs;
+  std::optional<external::EngineError> engine_error;
+  try {
+    run_all(scenario, seed, arguments, runs);
+  } catch (const external::EngineError& error) {
+    if (runs.empty()) throw;
+    engine_error = error;
+  }
+  log.write(runs);
   if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
   print(result_text(scenario, runs, arguments));
   if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
@@ -193,6 +206,7 @@ int run_main(const Arguments& arguments) {
     }
     page->write(report::page(scenario, report::run_json(report::this_build(), scenario, runs), command, events));
   }
+  if (engine_error) return report_engine_error(*engine_error, "the KRaft run is missing from the results above");
   if (interrupted()) {
     std::fputs("kraftsim: interrupted; the last run above is incomplete\n", stderr);
     return kInterrupted;
@@ -217,6 +231,8 @@ Command run_command() {
               "\"replay\" section of a file is ignored; only replay, diff, shrink and explain use it.\n\n"
               "Each line of --trace has the time since the scenario's time 0, #event<-#cause, the node (- for none),\n"
               "the kind (message, timer, disk, process, connection, fault, workload or note) and a description.\n\n"
+              "With --engine kafka, the controllers run Apache Kafka's own code (see kraftsim help engine), and the\n"
+              "report names each known Kafka bug that the run triggers. ZooKeeper mode is always native.\n\n"
               "Examples:\n"
               "  kraftsim run election_leader_killed\n"
               "  kraftsim run demo --seed 7 --coordination zookeeper\n"

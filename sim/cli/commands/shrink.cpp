@@ -5,12 +5,15 @@
 #include <fmt/format.h>
 
 #include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/output/side_files.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/engine_document.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/swarm/shrink.hpp"
 
@@ -25,6 +28,7 @@ void shrink_options(Options& options) {
       ("out", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")
       ("quiet,q", po::bool_switch(), "print only errors on stderr");
   add_duration_option(options, "for", "60s", "time limit for shrinking");
+  add_engine_options(options);
 }
 
 int shrink_main(const Arguments& arguments) {
@@ -33,16 +37,19 @@ int shrink_main(const Arguments& arguments) {
                               ? arguments["out"].as<std::string>()
                               : std::filesystem::path(path).replace_extension(".shrunk.json").string();
   const std::string text = scenario::scenario_text(path);
-  const scenario::Scenario scenario = scenario::read_text(text, path);  // reports every mistake
+  const scenario::Scenario scenario =  // reports every mistake
+      first_mode_of(scenario::read_text(text, path, {.overrides = engine_overrides(arguments), .only = {}}));
   const OutputFile file(out, "--out");
   scenario::Document document = scenario::Document::parse(text);
   if (arguments.count("seed") > 0) {
     document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
   }
   if (document.contains("coordination")) document["coordination"] = line(scenario.coordination.front());
+  scenario::write_engine(scenario, document);
 
-  announce(arguments, fmt::format("kraftsim shrink {}", scenario::shell_word(path)));
+  announce(arguments, fmt::format("kraftsim shrink {}{}", scenario::shell_word(path), engine_arguments(arguments)));
   watch_for_interrupt();
+  prepare_engines(arguments, {&scenario});
   using Clock = std::chrono::steady_clock;
   const Clock::time_point end = Clock::now() + duration(arguments, "for");
   Clock::time_point next = Clock::now() + std::chrono::seconds(2);
@@ -74,8 +81,16 @@ int shrink_main(const Arguments& arguments) {
     announce(arguments, fmt::format("note: the scenario's profile is copied to {}", profile->path));
   }
   file.write(scenario::text_of(smaller));
-  print(fmt::format("invariant  {}\ndetail     {}\nshrunk     {}\nreplay     kraftsim replay {}\n",
-                    *result.run.invariant, result.run.detail, report::shrunk_text(result), scenario::shell_word(out)));
+  print(fmt::format("invariant  {}\ndetail     {}\n", report::invariant_text(result.run), result.run.detail));
+  if (!result.run.engine_release.empty()) {
+    const scenario::Scenario shrunk = scenario::read_text(scenario::text_of(result.document), path);
+    print(fmt::format("engine     {}\n", report::engine_text(shrunk.clusters.front(), result.run.engine_release)));
+  }
+  print(fmt::format("shrunk     {}\nreplay     kraftsim replay {}{}\n", report::shrunk_text(result),
+                    scenario::shell_word(out), kafka_home_argument(arguments)));
+  if (engine_failed(result.engine_error)) {
+    return report_engine_error(*result.engine_error, "the smallest scenario found so far is saved in " + out);
+  }
   return kViolated;
 }
 
@@ -92,9 +107,10 @@ Command shrink_command() {
           "For an invariant violation, removes faults, nodes, workload and settings as long as the same\n"
           "invariant is violated. For a failed expectation, keeps the cluster and reduces only faults and\n"
           "workload, as long as the same expectation fails for the same cause; an outage that ended must still\n"
-          "end. Each removal is also tried with seeds 1 to 16.\n\n"
+          "end. Each removal is also tried with seeds 1 to 16, or 1 and 2 on a Kafka engine. The shrunk file\n"
+          "records the engine and its release.\n\n"
           "Stops when nothing more can be removed or when --for expires. Ctrl-C saves the smallest scenario\n"
-          "found so far.\n\n"
+          "found so far, as does a failure of the Kafka engine (exit code 69).\n\n"
           "The exit code is 1 if the scenario fails and the shrunk file was written, 4 if its run is\n"
           "inconclusive or did not finish in time, and 0 if it passes.\n\n"
           "  kraftsim shrink failing.json\n"

@@ -1,4 +1,5 @@
 // `swarm`: look for a broken promise in scenarios drawn from seeds. What fails is kept as a scenario and shrunk.
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
@@ -9,11 +10,14 @@
 #include <fmt/format.h>
 
 #include "core/base/digest.hpp"
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/external/machine/installation.hpp"
+#include "sim/external/releases.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/swarm/draw.hpp"
 
@@ -40,6 +44,7 @@ void swarm_options(Options& options) {
       ("print", po::bool_switch(), "print the first seed's scenario without running it")
       ("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   add_coordination_option(options, "metadata mode of the generated clusters (default: kraft)");
+  add_engine_options(options, scenario::kSwarmEngineNames);
   add_duration_option(options, "for", "", "run for this long, such as 10m, starting at seed A and ignoring B");
   add_duration_option(options, "shrink-for", "60s", "time limit for shrinking one scenario");
   add_result_options(options);
@@ -50,39 +55,70 @@ std::string write(const fs::path& path, const std::string& text) {
   return path.string();
 }
 
-/// Files of the failures; the first of each invariant is shrunk.
-void keep(const scenario::SwarmResult& result, const Arguments& arguments, std::vector<report::Kept>& kept) {
+/// The coordination, engine and release that the options select.
+scenario::SwarmOptions selected_options(const Arguments& arguments) {
+  scenario::SwarmOptions options;
+  options.coordination = only(arguments).value_or(cluster::Coordination::kKraft);
+  if (arguments.count("engine") > 0) {
+    const auto& names = scenario::kSwarmEngineNames;
+    const auto* const found = std::ranges::find(names, arguments["engine"].as<std::string>());
+    options.engine = static_cast<scenario::SwarmEngine>(found - names.begin());
+  }
+  options.release = selected_release(arguments);
+  if (const auto error = scenario::swarm_usage_error(options.coordination, options.engine, options.release)) {
+    throw UsageError(*error);
+  }
+  return options;
+}
+
+/// Writes the shrunk file, and its HTML report if the engine can still run it. Throws EngineError if it cannot.
+void shrink_failure(const scenario::Document& document, const Arguments& arguments, report::Kept& files) {
+  const Clock::time_point end = Clock::now() + duration(arguments, "shrink-for");
+  files.result =
+      scenario::shrink(document, files.path, {.keep_going = [&] { return !interrupted() && Clock::now() < end; }});
+  const std::string text = scenario::text_of(files.result->document);
+  files.shrunk = write(fs::path(files.path).replace_extension(".shrunk.json"), text);
+  if (files.result->engine_error) throw external::EngineError(*files.result->engine_error);
+  files.page = write(fs::path(files.path).replace_extension(".html"),
+                     replay_page(scenario::read_text(text, files.shrunk), kafka_home_argument(arguments)));
+}
+
+/// Files of the failures, unexplained ones first. The first of each invariant and known bug is shrunk.
+void keep(scenario::SwarmResult& result, const Arguments& arguments, std::vector<report::Kept>& kept) {
   const fs::path folder(arguments["out"].as<std::string>());
-  std::set<std::string> shrunk;
+  std::set<std::pair<std::string, std::string>> shrunk;
   constexpr std::size_t kMostKept = 100;
-  for (const scenario::SwarmFailure& failure : result.failures) {
+  for (const scenario::SwarmFailure* failure : report::unexplained_first(result)) {
     if (kept.size() == kMostKept) break;
-    scenario::Document document = scenario::draw_scenario(failure.seed, result.coordination);
-    document["replay"]["invariant"] = failure.invariant;
-    document["replay"]["digest"] = kraft::hex(failure.digest);
-    const std::string name = fmt::format("seed_{}", failure.seed);
-    kept.push_back({failure.seed, write(folder / (name + ".json"), scenario::text_of(document)), {}, {}});
-    if (flag(arguments, "no-shrink") || interrupted() || shrunk.size() == kMostShrunk) continue;
-    if (!shrunk.insert(failure.invariant).second) continue;
-    announce(arguments, fmt::format("shrinking seed {}: {}", failure.seed, failure.invariant));
-    report::Kept& one = kept.back();
-    const Clock::time_point end = Clock::now() + duration(arguments, "shrink-for");
-    one.result = scenario::shrink(document, one.path,
-                                  {.keep_going = [&] { return !interrupted() && Clock::now() < end; }});
-    const std::string text = scenario::text_of(one.result->document);
-    one.shrunk = write(folder / (name + ".shrunk.json"), text);
-    one.page = write(folder / (name + ".html"), replay_page(scenario::read_text(text, one.shrunk)));
+    scenario::Document document =
+        scenario::draw_scenario(failure->seed, result.coordination, result.engine, result.release);
+    document["replay"]["invariant"] = failure->invariant;
+    document["replay"]["digest"] = kraft::hex(failure->digest);
+    const std::string name = fmt::format("seed_{}.json", failure->seed);
+    kept.push_back({failure->seed, write(folder / name, scenario::text_of(document)), {}, {}});
+    if (flag(arguments, "no-shrink") || interrupted() || result.engine_error || shrunk.size() == kMostShrunk) continue;
+    if (!shrunk.emplace(failure->invariant, failure->known_bug).second) continue;
+    announce(arguments, fmt::format("shrinking seed {}: {}", failure->seed, failure->invariant));
+    try {
+      shrink_failure(document, arguments, kept.back());
+    } catch (const external::EngineError& error) {
+      result.engine_error.emplace(error.kind(), fmt::format("shrinking seed {}: {}", failure->seed, error.what()));
+    }
   }
 }
 
 int swarm_main(const Arguments& arguments) {
   scenario::SeedRange range = seeds(arguments);
-  const auto wanted = only(arguments).value_or(cluster::Coordination::kKraft);
+  scenario::SwarmOptions options = selected_options(arguments);
   if (flag(arguments, "print")) {
-    print(scenario::text_of(scenario::draw_scenario(range.first, wanted)));
+    print(scenario::text_of(
+        scenario::draw_scenario(range.first, options.coordination, options.engine, options.release)));
     return kHeld;
   }
   const bool json = format(arguments) == Format::kJson;
+  if (options.engine != scenario::SwarmEngine::kNative) {
+    prepare_release(arguments, external::full_release(options.release));
+  }
   const Clock::time_point began = Clock::now();
   Clock::time_point end = Clock::time_point::max();
   if (arguments.count("for") > 0) {
@@ -92,19 +128,17 @@ int swarm_main(const Arguments& arguments) {
   }
   const std::optional<OutputFile> junit = output(arguments, "junit");
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
-  announce(arguments,
-           fmt::format("kraftsim swarm --seeds {}-{}{}", range.first, range.last, said_coordination(arguments)));
+  announce(arguments, fmt::format("kraftsim swarm --seeds {}-{}{}{}", range.first, range.last,
+                                  said_coordination(arguments), engine_arguments(arguments)));
   watch_for_interrupt();
   scenario::SwarmResult result;
   {
     Progress progress("seeds", range.count(), flag(arguments, "quiet"));
-    scenario::SwarmOptions swarm_options;
-    swarm_options.coordination = wanted;
-    swarm_options.stop_at_first = flag(arguments, "stop-at-first");
-    swarm_options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
+    options.stop_at_first = flag(arguments, "stop-at-first");
+    options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
     std::uint64_t violated = 0;
     std::string note;
-    result = scenario::swarm(range, jobs(arguments), swarm_options,
+    result = scenario::swarm(range, jobs(arguments), options,
                              [&](std::uint64_t done, const scenario::SwarmFailure* failure) {
                                if (failure != nullptr) {
                                  note = fmt::format("{} violated, latest: seed {} ({})", ++violated, failure->seed,
@@ -113,22 +147,28 @@ int swarm_main(const Arguments& arguments) {
                                progress.update(done, note);
                              });
   }
-  result.interrupted = interrupted();  // and not because its time was over
+  result.interrupted = interrupted() || result.engine_error;  // and not because its time was over
   report::SwarmFacts facts;
   facts.wall_ns = std::chrono::duration_cast<Duration>(Clock::now() - began).count();
   if (end != Clock::time_point::max()) range.last = std::max(range.first, result.last);
   facts.seeds = range;
+  facts.engine_release = external::kafka_home_release().value_or(result.release);
+  facts.kafka_home_argument = kafka_home_argument(arguments);
   std::optional<OutputError> lost;
   try {
     keep(result, arguments, facts.kept);
   } catch (const OutputError& error) {
     lost = error;  // the result is said first
   }
+  if (!engine_failed(result.engine_error)) result.engine_error.reset();
   print(json ? report::swarm_json(report::this_build(), facts, result)
              : report::swarm_text(report::this_build(), facts, result, text_options(arguments)));
   if (junit) junit->write(report::swarm_junit(facts, result));
   if (std::getenv("GITHUB_ACTIONS") != nullptr) std::fputs(report::swarm_annotations(facts, result).c_str(), stderr);
   if (lost) throw OutputError(*lost);
+  if (result.engine_error) {
+    return report_engine_error(*result.engine_error, fmt::format("the result covers {} completed runs", result.runs()));
+  }
   if (result.violated > 0) return kViolated;
   if (result.interrupted) {
     std::fprintf(stderr, "kraftsim: interrupted after %llu runs\n", static_cast<unsigned long long>(result.runs()));
@@ -154,6 +194,8 @@ Command swarm_command() {
           "failing scenario is shrunk and printed with its replay command, and an HTML report of the failure is\n"
           "written. Under GitHub Actions, failures are also reported as annotations. Ctrl-C reports the\n"
           "completed runs.\n\n"
+          "With --engine, the controllers run Apache Kafka's own code; \"mixed\" chooses an engine for each\n"
+          "controller. Runs are counted per known Kafka bug, and violations that match none are listed first.\n\n"
           "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
           "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code.\n\n"
           "  kraftsim swarm --seeds 1-10000\n"

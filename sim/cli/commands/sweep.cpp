@@ -1,7 +1,10 @@
 // `sweep`: one scenario over many seeds, and over a grid of settings. What it prints depends on these alone, not on the
 // number of jobs, on which of them was done first, or on how the work was divided among machines.
+#include <algorithm>
+
 #include <fmt/format.h>
 
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -60,9 +63,9 @@ int sweep_main(const Arguments& arguments) {
   const std::optional<OutputFile> keep = output(arguments, "save", OutputFile::Mode::kAppend);
   const Shard shard = arguments.count("shard") > 0 ? parse_shard(arguments["shard"].as<std::string>()) : Shard{};
   const std::optional<OutputFile> page = html(arguments);
-  const std::string command = fmt::format("kraftsim sweep {} --seeds {}-{}{}{}{}{}", scenario::shell_word(plan.path),
+  const std::string command = fmt::format("kraftsim sweep {} --seeds {}-{}{}{}{}{}{}", scenario::shell_word(plan.path),
                                           plan.seeds.first, plan.seeds.last, said_coordination(arguments),
-                                          said(arguments, "set"), said(arguments, "grid"),
+                                          engine_arguments(arguments), said(arguments, "set"), said(arguments, "grid"),
                                           plan.shuffle_ties ? " --shuffle-ties" : "");
   announce(arguments, command);
   for (const Point& point : points) {
@@ -70,6 +73,9 @@ int sweep_main(const Arguments& arguments) {
     if (!point.scenario.warnings.empty()) break;  // most are the same at every point
   }
 
+  std::vector<const scenario::Scenario*> scenarios;
+  for (const Point& point : points) scenarios.push_back(&point.scenario);
+  prepare_engines(arguments, scenarios);
   prepare_jmx_table(arguments, points, /*runs_are_saved=*/keep.has_value());
   std::optional<RunsFile> file;
   if (keep) file.emplace(*keep, plan, points);
@@ -78,6 +84,7 @@ int sweep_main(const Arguments& arguments) {
   for (const Piece& piece : missing) planned += piece.seeds.count() * points[piece.point].scenario.coordination.size();
   std::uint64_t done = 0;
   bool stopped = false;
+  std::optional<external::EngineError> engine_error;
   {
     Tally tally(planned, arguments);
     for (const Piece& piece : missing) {
@@ -89,19 +96,23 @@ int sweep_main(const Arguments& arguments) {
                     });
       done += result.runs.size();
       stopped = result.interrupted;
+      engine_error = result.engine_error;
       const bool failed = exit_code(result.runs) == kViolated;
       add_runs(point, std::move(result.runs));
       if (stopped || (failed && flag(arguments, "fail-fast"))) break;
     }
   }
+  const auto has_runs = [](const Point& point) { return !point.result.runs.empty(); };
+  if (engine_failed(engine_error) && std::ranges::none_of(points, has_runs)) return report_engine_error(*engine_error);
   const SweepReport result(plan, points);
   print(result.text(facts(arguments, stopped), arguments));
-  if (page) page->write(result.page(command));
+  if (page) page->write(result.page(command, stopped));
   if (file) file->close();
   if (stopped) {
-    std::fprintf(stderr, "kraftsim: interrupted after %llu of %llu runs%s\n", static_cast<unsigned long long>(done),
-                 static_cast<unsigned long long>(planned),
-                 keep ? "; repeat the command to resume" : "");
+    const std::string progress =
+        fmt::format("after {} of {} runs{}", done, planned, keep ? "; repeat the command to resume" : "");
+    if (engine_failed(engine_error)) return report_engine_error(*engine_error, "the sweep stopped " + progress);
+    std::fprintf(stderr, "kraftsim: interrupted %s\n", progress.c_str());
     return kInterrupted;
   }
   return result.exit_code();
@@ -120,7 +131,7 @@ Command sweep_command() {
           "Runs a scenario once for each seed in a range, in each of its metadata modes. With --grid, repeats\n"
           "this for every combination of the given parameter values and prints one row per combination.\n\n"
           "Ctrl-C reports the completed runs. If they were saved with --save, the same command resumes the\n"
-          "sweep.\n\n"
+          "sweep. The same applies if the Kafka engine fails (exit code 69).\n\n"
           "Expectations with \"over\": \"sweep\" are evaluated across all seeds. A single shard cannot pass them\n"
           "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
           "  kraftsim sweep election_leader_killed --seeds 1-1000\n"

@@ -1,6 +1,7 @@
 // `tune`: how patient controllers should be on a network, with a garbage collector.
 #include <fmt/format.h>
 
+#include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
@@ -31,6 +32,7 @@ void tune_options(Options& options) {
   options.add_options()
       ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
        "override a scenario value by JSON pointer; may be repeated");
+  add_engine_options(options);
   add_result_options(options, 2);
 }
 
@@ -48,7 +50,7 @@ int tune_main(const Arguments& arguments) {
   how.keep_going = [] { return !interrupted(); };
 
   scenario::ReadOptions options{.overrides = overrides(arguments), .only = only(arguments)};
-  scenario::Scenario scenario = scenario::read_text(text, path, options);
+  const scenario::Scenario scenario = first_mode_of(scenario::read_text(text, path, options));
   if (const std::string why = scenario::why_not_tunable(scenario); !why.empty()) throw UsageError(path + ": " + why);
   options.only = scenario.coordination.front();
   announce(arguments, fmt::format("kraftsim tune {} --coordination {} --false-failovers {}{}",
@@ -56,6 +58,7 @@ int tune_main(const Arguments& arguments) {
                                   arguments["false-failovers"].as<std::string>(), scenario.arguments));
   warn(arguments, scenario);
   watch_for_interrupt();
+  prepare_engines(arguments, {&scenario});
   scenario::Tuned tuned;
   {
     Progress progress("steps", 0, flag(arguments, "quiet"));
@@ -65,6 +68,7 @@ int tune_main(const Arguments& arguments) {
   }
   print(format(arguments) == Format::kJson ? report::tuning_json(scenario, tuned, how)
                                            : report::tuning_text(scenario, tuned, how, text_options(arguments)));
+  if (engine_failed(tuned.engine_error)) return report_engine_error(*tuned.engine_error, "the results are partial");
   if (tuned.interrupted) return kInterrupted;
   return tuned.chosen ? kHeld : kInconclusive;
 }

@@ -10,6 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/report/data/engine_json.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
 
@@ -360,6 +361,7 @@ Json side_json(const Summary& summary, const SweepFacts& facts) {
   json["metrics"] = std::move(metrics);
   add_caveats(json, summary.caveats);
   json["expect"] = sweep_expectations_json(summary);
+  add_engine_keys(side, json);
   return json;
 }
 
@@ -404,6 +406,7 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
   for (const RunResult& run : runs) {
     ENSURE_EQ(run.seed, runs.front().seed);
     list.push_back(one_run_json(scenario, run));
+    add_engine_keys(scenario, run, list.back());
   }
   return dump({{"kraftsim", build_json(build)},
                {"scenario", scenario_json(scenario)},

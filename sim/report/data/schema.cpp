@@ -103,6 +103,32 @@ Json impact() {
   return rows;
 }
 
+/// Adds the keys that only the results of a Kafka engine have.
+Json with_engine(Json schema, Json known_bug) {
+  Json& properties = schema["properties"];
+  properties["engine"] = {{"enum", Json::array({"kafka", "kafka-raft", "mixed"})},
+                          {"description", "absent if every controller is native, like the following three keys"}};
+  properties["engine_release"] = text();
+  properties["controller_engines"] = {{"type", "object"}, {"additionalProperties", {{"enum", cluster::kEngineNames}}}};
+  properties["known_bugs"] = list_of(std::move(known_bug));
+  return schema;
+}
+
+Json known_bug_of_run() {
+  return object({{"name", text()},
+                 {"summary", text()},
+                 {"invariant", text()},
+                 {"detail", text()},
+                 {"first_at_ns", integer()},
+                 {"count", count()},
+                 {"affects_safety", flag()}});
+}
+
+Json known_bug_of_side() {
+  return object(
+      {{"name", text()}, {"summary", text()}, {"runs", count()}, {"violations", count()}, {"first_seed", ref("seed")}});
+}
+
 Json run() {
   return object({
       {"coordination", coordinations()},
@@ -365,9 +391,9 @@ std::string result_schema() {
         {"entry", entry()},
         {"failover", failover()},
         {"markers", markers()},
-        {"run", run()},
+        {"run", with_engine(run(), known_bug_of_run())},
         {"metric", metric()},
-        {"side", side()}}}};
+        {"side", with_engine(side(), known_bug_of_side())}}}};
   return schema.dump(2) + '\n';
 }
 

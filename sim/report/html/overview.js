@@ -42,10 +42,23 @@ function lowerBoundsOf(run, metrics) {
       {lowerBounds: open.length})];
 }
 
+/// Undefined for a native run. A mixed quorum lists the engine of each controller.
+function engineOf({engine, controller_engines: engines}) {
+  return engine === "mixed" ? Object.entries(engines).map((entry) => entry.join(": ")).join(", ") : engine;
+}
+
+function knownBugsOf(run) {
+  return (run.known_bugs ?? []).map(({name, summary, first_at_ns, affects_safety}) =>
+      noteOf(affects_safety ? "bad" : "warn", `Known Kafka bug ${name}`,
+          `${summary} It first occurred at ${amount(first_at_ns)}` +
+          `${affects_safety ? " and ended the run" : ", and the run continued"}.`, {knownBug: name}));
+}
+
 function factsOf(run, cluster, seed) {
   const facts = [
     ["mode", "Metadata mode", SPELLED[run.coordination] + (cluster.combined ? " (combined)" : "")],
-    ["release", "Kafka", cluster.release],
+    ["release", "Kafka", run.engine_release ?? cluster.release],
+    ["engine", "Engine", engineOf(run)],
     ["controllers", "Controllers", cluster.controllers],
     ["zookeeper_servers", "ZooKeeper servers", cluster.zookeeper_servers],
     ["brokers", "Brokers", count(cluster.brokers)],
@@ -115,8 +128,10 @@ function overviewOf(run, cluster, seed, metrics) {
   return element("section", {className: "overview card", data: {verdict: run.verdict}},
       element("div", {className: "overview-head", data: {tone: verdict.tone}},
           element("div", {className: "headline"}, badgeOf(verdict), element("h2", {}, titleOf(run)),
-              run.verdict === "held" ? element("span", {className: "faint"}, "No invariant was violated.") : null),
+              run.verdict === "held" && !run.known_bugs?.length
+                  ? element("span", {className: "faint"}, "No invariant was violated.") : null),
           factsOf(run, cluster, run.seed ?? seed)),
-      element("div", {className: "notes"}, ...failureOf(run)), figuresOf(run, metrics), impactOf(run),
+      element("div", {className: "notes"}, ...failureOf(run), ...knownBugsOf(run)),
+      figuresOf(run, metrics), impactOf(run),
       element("div", {className: "notes"}, ...gapsOf(run), ...lowerBoundsOf(run, metrics)));
 }

@@ -11,6 +11,7 @@
 #include "core/base/check.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/html/series.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
@@ -191,9 +192,12 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
   return page;
 }
 
-std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison) {
+std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
+                 bool stopped) {
   PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
-                    .notes = caveat_sentences(sides)};
+                    .notes = caveat_sentences(sides),
+                    .stopped = stopped};
+  for (const std::string& sentence : engine_sentences(sides)) source.notes.push_back(sentence);
   for (const Summary& side : sides) {
     for (const auto& result : side.expect) source.notes.push_back(expectation_sentence(side, result));
   }
@@ -207,7 +211,11 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   Document examples = Document::array(), list = Document::array();
   constexpr std::size_t kMostSidesWithSeries = 12;  // each embedded run is repeated for its series
   const bool with_series = sides.size() <= kMostSidesWithSeries;
-  for (const Summary& side : sides) list.push_back(side_for_page(side, source.run_at, with_series, examples));
+  for (const Summary& side : sides) {
+    const bool can_repeat =
+        !source.stopped || !uses_external_engine(side.side->scenario->spec(side.side->coordination));
+    list.push_back(side_for_page(side, source.run_at, with_series && can_repeat, examples));
+  }
   for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   const Document about{{"name", scenario.name},

@@ -21,9 +21,9 @@ namespace kraftsim::report {
                                const std::string& command, const std::vector<std::string>& events = {});
 
 /// Many runs: how they are distributed, and of each side the one in the middle, the worst, and the first that failed.
-/// With a comparison, what was found of each side.
+/// With a comparison, what was found of each side. `stopped` is as in PageSource.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
-                               const Comparison* comparison = nullptr);
+                               const Comparison* comparison = nullptr, bool stopped = false);
 
 /// Returns the run of one entry of Summary::values.
 using RunLookup = std::function<scenario::RunResult(const Summary& side, std::size_t place)>;
@@ -31,6 +31,7 @@ struct PageSource {
   RunLookup run_at;
   std::vector<std::string> notes;
   std::vector<std::string> code{};  // by side: shows the run of "{seed}"; empty: the page names a shell command
+  bool stopped = false;             // by Ctrl-C or an engine failure: no Kafka engine is started for the charts
 };
 /// The same for a caller that has kept only Summary::values of the runs.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,

@@ -8,6 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/measure/impact.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
 
@@ -197,7 +198,7 @@ std::string verdict_section(const RunResult& run, const Paint& paint) {
   const std::string mode =
       run.coordination == cluster::Coordination::kMigration ? "Migration" : std::string(title(run.coordination));
   const std::string text = paint.bold(mode) + ": " + verdict_text(run.verdict, paint) +
-                           (run.invariant ? " (" + *run.invariant + ")" : "") + '\n';
+                           (run.invariant ? " (" + invariant_text(run) + ")" : "") + '\n';
   return text + paragraph(run.detail, 2);
 }
 
@@ -218,7 +219,7 @@ std::string impact_section(const scenario::Scenario& scenario, const RunResult& 
 std::string one_run_text(const scenario::Scenario& scenario, const RunResult& run, const TextOptions& options) {
   const Paint paint(options.colour);
   const measure::Measures& measures = run.measures;
-  std::string text = verdict_section(run, paint) + impact_section(scenario, run, paint);
+  std::string text = verdict_section(run, paint) + engine_lines(scenario, run) + impact_section(scenario, run, paint);
   if (!measures.story.empty()) {
     text += '\n' + paint.bold("Timeline") + '\n' + story_text(measures.story, options.verbose);
   }
@@ -255,13 +256,16 @@ std::string failure_text(const Build& build, const scenario::Scenario& scenario,
                                  scenario.path, line(run.coordination), run.seed);
   // A broken expectation has no moment of its own.
   text += violated && run.invariant ? fmt::format("  at t={}\n", line(run.violated_at)) : "\n";
-  if (run.invariant) text += fmt::format("  invariant  {}\n", *run.invariant);
+  if (run.invariant) text += fmt::format("  invariant  {}\n", invariant_text(run));
   if (!run.detail.empty()) text += fmt::format("  detail     {}\n", run.detail);
   for (const scenario::ExpectationResult& expectation : run.expect) {
     if (expectation.held == true) continue;
     text += fmt::format("  expected   {}; observed: {}\n", expectation.text, observed_text(expectation));
   }
   text += fmt::format("  digest     {} after {}\n", kraft::hex(run.digest), count_text(run.events, "event", "events"));
+  if (!run.engine_release.empty()) {
+    text += fmt::format("  engine     {}\n", engine_text(scenario.spec(run.coordination), run.engine_release));
+  }
   text += fmt::format("  build      kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
   return text + fmt::format("  reproduce  {}\n", reproduce_line(scenario, run));
 }

@@ -8,6 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/scenario/reader.hpp"
@@ -95,7 +96,10 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
       over_sweep += paragraph(expectation_sentence(summary, result));
     }
   }
-  if (all.held == runs && !over_sweep.empty()) {
+  const auto has_known_bugs = [](const Summary& summary) { return !known_bug_runs(*summary.side).empty(); };
+  if (all.held == runs && std::ranges::any_of(sides, has_known_bugs)) {
+    text += "All runs passed, apart from known Kafka bugs that let a run continue.\n";
+  } else if (all.held == runs && !over_sweep.empty()) {
     text += "All runs passed their invariants and per-run expectations.\n";
   } else if (all.held == runs) {
     text += paint.good("All runs passed: no invariant or expectation was violated.") + '\n';
@@ -103,7 +107,9 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
     text += fmt::format("{} passed, {} violated, {} inconclusive.\n", count_text(all.held), count_text(all.violated),
                         count_text(all.inconclusive));
   }
-  return text + over_sweep;
+  text += over_sweep;
+  for (const std::string& sentence : engine_sentences(sides)) text += paragraph(sentence);
+  return text;
 }
 
 std::string met_text(const std::vector<Summary>& sides, const TextOptions& options) {

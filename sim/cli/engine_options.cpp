@@ -1,0 +1,165 @@
+// Parses the engine options, checks that the selected engine can be started, and reports its failure.
+#include "sim/cli/engine_options.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <set>
+
+#include "sim/cli/common.hpp"
+#include "sim/cli/exit_code.hpp"
+#include "sim/cli/interrupt.hpp"
+#include "sim/external/machine/installation.hpp"
+#include "sim/scenario/engine_choice.hpp"
+#include "sim/scenario/engine_support.hpp"
+#include "sim/scenario/versions.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::cli {
+namespace engine_options {
+namespace {
+
+/// Empty if the option was not given.
+std::string value_of(const Arguments& arguments, const char* option) {
+  return arguments.count(option) > 0 ? arguments[option].as<std::string>() : std::string();
+}
+
+std::string argument_text(const Arguments& arguments, const char* option) {
+  if (arguments.count(option) == 0) return {};
+  return fmt::format(" --{} {}", option, scenario::shell_word(value_of(arguments, option)));
+}
+
+void check_release(const std::string& release) {
+  if (scenario::is_release(release)) return;
+  throw UsageError(fmt::format("--kafka: expected a release from {} to {}, such as 3.9 or 4.1.1, got '{}'",
+                               scenario::kafka_versions().front(), scenario::kafka_versions().back(), release));
+}
+
+/// One of two values for the same key would be ignored.
+void expect_not_overridden(const Arguments& arguments, const std::string& option) {
+  for (const char* other : {"set", "grid"}) {
+    if (arguments.count(other) == 0) continue;
+    for (const std::string& setting : arguments[other].as<std::vector<std::string>>()) {
+      if (!setting.starts_with("/" + option + "=")) continue;
+      throw UsageError(fmt::format("expected either --{} or --{} {}, got both", option, other, setting));
+    }
+  }
+}
+
+scenario::Override home_override(const Arguments& arguments) {
+  const std::string directory = value_of(arguments, "kafka-home");
+  return scenario::kafka_home_override(external::use_kafka_home(directory), directory);
+}
+
+}  // namespace
+}  // namespace engine_options
+
+void add_engine_options(Options& options, std::span<const std::string_view> engines) {
+  namespace po = boost::program_options;
+  const std::string names = fmt::format("{}", fmt::join(engines, "|"));
+  const auto check_engine = [engines, names](const std::string& given) {
+    if (std::ranges::count(engines, given) > 0) return;
+    throw UsageError(fmt::format("--engine: expected one of {}, got '{}'", names, given));
+  };
+  const auto check_home = [](const std::string& given) {
+    if (given.empty()) throw UsageError("--kafka-home: expected a directory, got ''");
+  };
+  options.add_options()("engine", po::value<std::string>()->value_name(names)->notifier(check_engine),
+                        "KRaft implementation of the controllers: kraftsim's own, Apache Kafka's, or only Kafka's Raft "
+                        "client (see 'kraftsim help engine')");
+  options.add_options()("kafka",
+                        po::value<std::string>()->value_name("RELEASE")->notifier(engine_options::check_release),
+                        "Kafka release, such as 4.1.1; sets the scenario's \"kafka\"");
+  options.add_options()("kafka-home", po::value<std::string>()->value_name("DIR")->notifier(check_home),
+                        "run the Kafka engine from this unpacked distribution or built source tree");
+}
+
+std::vector<scenario::Override> engine_overrides(const Arguments& arguments) {
+  using namespace engine_options;
+  std::vector<scenario::Override> result;
+  if (const auto engine = scenario::parse_engine(value_of(arguments, "engine"))) {
+    expect_not_overridden(arguments, "engine");
+    result.push_back(scenario::engine_override(*engine));
+  }
+  if (arguments.count("kafka") > 0) {
+    expect_not_overridden(arguments, "kafka");
+    const auto refusal = scenario::engine_refuses_release(value_of(arguments, "kafka"));
+    if (refusal && scenario::is_kafka_engine(value_of(arguments, "engine"))) throw UsageError("--kafka: " + *refusal);
+    result.push_back({"/kafka", value_of(arguments, "kafka")});
+  }
+  if (arguments.count("kafka-home") > 0) result.push_back(home_override(arguments));
+  return result;
+}
+
+std::string selected_release(const Arguments& arguments) {
+  std::string named = engine_options::value_of(arguments, "kafka");
+  if (arguments.count("kafka-home") == 0) return named;
+  const std::string jars = engine_options::home_override(arguments).value;
+  if (const auto conflict = scenario::kafka_home_conflict(jars, named); conflict && !named.empty()) {
+    throw UsageError("--kafka: " + *conflict);
+  }
+  return scenario::known_release(jars);
+}
+
+std::string engine_arguments(const Arguments& arguments) {
+  return engine_options::argument_text(arguments, "engine") + engine_options::argument_text(arguments, "kafka") +
+         kafka_home_argument(arguments);
+}
+
+std::string kafka_home_argument(const Arguments& arguments) {
+  return engine_options::argument_text(arguments, "kafka-home");
+}
+
+scenario::Diagnostic with_engine_option(scenario::Diagnostic diagnostic, const Arguments& arguments) {
+  for (const char* option : {"engine", "kafka"}) {
+    if (arguments.count(option) == 0 || !diagnostic.path.starts_with(fmt::format("--set /{}=", option))) continue;
+    diagnostic.path = fmt::format("--{} {}", option, engine_options::value_of(arguments, option));
+  }
+  return diagnostic;
+}
+
+scenario::Scenario first_mode_of(scenario::Scenario scenario) {
+  scenario.coordination.erase(scenario.coordination.begin() + 1, scenario.coordination.end());
+  scenario.clusters.erase(scenario.clusters.begin() + 1, scenario.clusters.end());
+  return scenario;
+}
+
+void prepare_engines(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios) {
+  std::set<std::string> releases;
+  bool selected = false;
+  for (const scenario::Scenario* each : scenarios) {
+    if (const auto release = scenario::engine_release(*each)) releases.insert(*release);
+    selected = selected || scenario::selects_kafka_engine(*each);
+  }
+  if (const std::string engine = engine_options::value_of(arguments, "engine");
+      releases.empty() && scenario::is_kafka_engine(engine)) {
+    throw UsageError(fmt::format(
+        "--engine {}: expected a KRaft controller to run on it, found none; ZooKeeper mode has no Kafka engine",
+        engine));
+  }
+  if (!selected && arguments.count("kafka-home") > 0) {
+    throw UsageError("--kafka-home: expected a Kafka engine, but every controller is native; add --engine kafka");
+  }
+  for (const std::string& release : releases) prepare_release(arguments, release);
+}
+
+void prepare_release(const Arguments& arguments, std::string_view release) {
+  watch_for_interrupt();
+  external::prepare(release, [&](const std::string& step) { announce(arguments, step); });
+}
+
+bool engine_failed(const std::optional<external::EngineError>& error) {
+  // A signal that is sent to all processes of a job also ends the JVM.
+  return error && error->kind() != external::EngineError::Kind::kInterrupted && !interrupted();
+}
+
+int report_engine_error(const external::EngineError& error, std::string_view kept) {
+  const bool failed = engine_failed(error);
+  const std::string text =
+      fmt::format("kraftsim: {}\n{}{}", failed ? error.what() : "interrupted", kept, kept.empty() ? "" : "\n");
+  std::fputs(text.c_str(), stderr);
+  return failed ? kEngineError : kInterrupted;
+}
+
+}  // namespace kraftsim::cli

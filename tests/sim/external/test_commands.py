@@ -1,0 +1,52 @@
+"""A known Kafka bug on the real engine, followed through the commands and their reports."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import jsonschema
+import pytest
+from cli_process import kraftsim
+
+BUG = "kafka_bug_stale_voter_set"
+
+
+@pytest.mark.engine
+def test_a_known_bug_is_reported_by_name(kafka_engine, tmp_path):
+    kafka_engine("4.4.0")
+    log, page, saved = tmp_path / "kafka.log", tmp_path / "run.html", tmp_path / "sweep.runs"
+    run = kraftsim("run", BUG, "--engine", "kafka", "--kafka-log", log, "--html", page)
+    assert run.returncode == 1, run.stderr
+    assert re.search(r"KRaft: violated \(\w+; known Kafka bug stale_voter_set\)", run.stdout)
+    assert "engine: kafka (Apache Kafka 4.4.0)" in run.stdout
+    assert re.search(r"reproduce  kraftsim run .* --engine kafka\n", run.stdout)
+    assert re.search(r"^ +-?\d+\.\d{6} controller \d INFO  \S+: ", log.read_text(), re.MULTILINE)
+    assert '"name": "stale_voter_set"' in page.read_text()
+
+    options = ("--grid", "/engine=native,kafka", "--seeds", "1-2", "--jobs", "1", "--save", saved)
+    sweep = kraftsim("sweep", BUG, *options, "--format", "json")
+    result = json.loads(sweep.stdout)
+    jsonschema.validate(result, json.loads(kraftsim("schema", "result").stdout))
+    native, kafka = result["sides"]
+    assert (sweep.returncode, native["held"]) == (1, 2) and "known_bugs" not in native
+    assert f"digest {kafka['failures'][0]['digest']}" in run.stdout  # logging does not change a run
+    bug = next(bug for bug in kafka["known_bugs"] if bug["name"] == "stale_voter_set")
+    assert (bug["violations"], bug["first_seed"]) == (kafka["violated"], "1")
+    assert f"Known Kafka bug stale_voter_set in {bug['runs']} of 2 runs" in kraftsim("merge", saved).stdout
+
+
+def test_the_native_engine_passes_the_scenario_of_the_bug():
+    done = kraftsim("run", BUG, "--engine", "native")
+    assert done.returncode == 0 and "engine:" not in done.stdout
+
+
+@pytest.mark.nightly
+def test_a_shrunk_file_replays_on_its_engine(kafka_engine, tmp_path):
+    kafka_engine("4.4.0")
+    small = tmp_path / "small.json"
+    shrunk = kraftsim("shrink", BUG, "--engine", "kafka-raft", "--for", "20s", "--out", small)
+    assert shrunk.returncode == 1 and "known Kafka bug stale_voter_set" in shrunk.stdout
+    replayed = kraftsim("replay", small)
+    assert replayed.returncode == 1 and "again, with the same digest" in replayed.stdout
+    assert kraftsim("replay", small, "--engine", "native").returncode == 0
