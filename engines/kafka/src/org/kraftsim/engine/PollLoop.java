@@ -86,7 +86,7 @@ final class PollLoop {
     boolean busy = idlePolls >= BUSY_LOOP_POLLS;
     idlePolls = 0;
     boolean stopped = !client.isRunning();
-    long highWatermark = client.highWatermark().orElse(-1);
+    long highWatermark = reporter.highWatermark();
     long wakeUp = stopped ? NodeClock.NEVER : Math.min(nextPoll(busy), expirations.nextDeadline());
     effects.begin(Effect.RAFT_STATE).i64(highWatermark).i64(wakeUp).bool(busy).bool(stopped).end();
   }

@@ -23,6 +23,7 @@ final class StateReporter {
 
   private static final Field EPOCH_STATE = Reflection.field(QuorumState.class, "state");
   private static final int NO_LEADER = -1;
+  private static final long UNKNOWN_OFFSET = -1;
 
   private final Effects effects;
   private KafkaRaftClient<?> client;
@@ -34,6 +35,7 @@ final class StateReporter {
   private int leader;
   private VoterSet voters;
   private short kraftVersion;
+  private long highWatermarkAtResignation = UNKNOWN_OFFSET;
 
   StateReporter(Effects effects) {
     this.effects = effects;
@@ -60,6 +62,11 @@ final class StateReporter {
     if (current != state) reportRole(current);
   }
 
+  /** ResignedState has no high watermark, but a leader can commit and resign in one step, as when it is removed. */
+  long highWatermark() {
+    return role == Role.RESIGNED ? highWatermarkAtResignation : client.highWatermark().orElse(UNKNOWN_OFFSET);
+  }
+
   private void reportVoters() {
     VoterSet current = partitionState().lastVoterSet();
     short version = partitionState().lastKraftVersion().featureLevel();
@@ -78,6 +85,9 @@ final class StateReporter {
   }
 
   private void reportRole(EpochState current) {
+    if (role == Role.LEADER) {
+      highWatermarkAtResignation = state.highWatermark().map(mark -> mark.offset()).orElse(UNKNOWN_OFFSET);
+    }
     state = current;
     Role newRole = roleOf(current);
     int newLeader = newRole == Role.RESIGNED ? NO_LEADER : current.election().leaderIdOrSentinel();
