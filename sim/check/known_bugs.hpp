@@ -16,6 +16,7 @@ enum class KnownBugId : std::uint8_t {
   kCommitBeforeFsync,
   kObserverBusyLoop,
   kFetchTimeoutBusyLoop,
+  kWipedLeaderHalts,
   kVoterIgnoresBootstrapServers,
   kObserverIgnoresLeader,
   kUpdateVoterBusyLoop,

@@ -6,6 +6,7 @@
 // a few loads.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -204,6 +205,11 @@ inline void note_facets(Step& step) {
   if (!step.votes.empty()) step.facets |= about::kElections;
   if (step.received != nullptr) step.facets |= facets_of(*step.received);
   for (const Message* message : step.sent) step.facets |= facets_of(*message);
+}
+
+/// How much earlier than its duration a timer of this node may expire. Kafka's clock counts whole milliseconds.
+[[nodiscard]] inline kraft::Duration clock_resolution(const NodeView& node) {
+  return std::chrono::milliseconds(node.is_external() ? 1 : 0);
 }
 
 /// Counted here: what judges an election must not ask the code that held it.

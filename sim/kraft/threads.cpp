@@ -5,6 +5,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/external/dispatch.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
@@ -24,6 +25,15 @@ T take_first(std::deque<T>& queue) {
   T first = std::move(queue.front());
   queue.pop_front();
   return first;
+}
+
+/// True if an external leader has committed records in the step that appends them, as a single voter does.
+bool commits_own_append(const HostedReplica& replica, const raft::Effects& effects) {
+  if (replica.external_client() == nullptr || replica.role() != raft::Role::kLeader || !effects.persist) return false;
+  return std::ranges::any_of(effects.persist->writes, [&](const raft::Write& write) {
+    const auto* append = get_if<raft::AppendBatches>(&write);
+    return append != nullptr && replica.high_watermark() > append->batches.front()->base_offset;
+  });
 }
 
 }  // namespace
@@ -141,6 +151,11 @@ void KraftCluster::close_timed_out(Host& host, NodeId peer, world::Channel chann
 void KraftCluster::settle_raft(Host& host) {
   if (engine_ && !settle_incidents(host)) return;
   raft::Effects& effects = raft_effects_.raft;
+  // The engine's log accepts every append, but Kafka's would have thrown before the client committed these records.
+  if (engine_ && commits_own_append(*host.replica(), effects) && world_->refuses_write(host.id)) {
+    world_->die_of_disk(host.id);
+    return end_process(host);
+  }
   if (world_->trace().enabled()) world_->note(host.id, line(effects, world_->local_now(host.id)));
   bool ended = false;
   for (const raft::Notice& notice : effects.notices) {
@@ -215,9 +230,18 @@ void KraftCluster::send(Host& host, raft::Message&& said) {
   const auto* shared = new KraftPayload(std::move(said));
   const world::PayloadRef payload(shared);
   const auto& message = get<raft::Message>(shared->message());
-  note_vote(message);
-  sent_.push_back(&message);
-  sent_payloads_.push_back(payload);
+  const bool is_external = host.spec->engine != cluster::Engine::kNative;
+  const auto dispatch =
+      is_external ? external::take_dispatch(*engine_.shared(), message) : external::Dispatch::kImmediate;
+  if (dispatch != external::Dispatch::kReleased) {
+    note_vote(message);
+    sent_.push_back(&message);
+    sent_payloads_.push_back(payload);
+  }
+  if (dispatch == external::Dispatch::kQueued) {
+    if (world_->trace().enabled()) world_->note(host.id, "waits for its connection: " + line(message));
+    return;
+  }
   if (!raft::is_request(message)) return answer(host, kRaftThread, message.to, message.correlation_id, payload);
   auto& as_bootstrap = host.process.asked_as_bootstrap;
   if (message.as_bootstrap) {

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "core/base/variant.hpp"
 #include "sim/check/raft/committed_is_durable.hpp"
 #include "sim/check/raft/no_busy_loop.hpp"
+#include "sim/check/raft/no_fatal_fault.hpp"
 #include "sim/check/raft/snapshot_tells_voters.hpp"
 #include "sim/check/raft/voters_match_log.hpp"
 
@@ -20,6 +22,7 @@ void KnownBugDetector::observe(const Step& step) {
   own.scan.observe(step);
   own.search.observe(step);
   own.role = node.role;
+  if (node.role == Role::kLeader) own.led_on_disk[node.epoch] = node.disk_number;
   own.leader = {.leader_id = node.leader_id, .epoch = node.epoch};
   own.is_voter = node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory});
   own.is_only_voter = own.is_voter && node.voter_set->size() == 1;
@@ -61,6 +64,8 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
     bug = own->scan.explain_snapshot(*step.after);
   } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop) {
     bug = match_busy_loop(*step.after, *own);
+  } else if (violation.invariant == NoFatalFault::kCard.name) {
+    bug = match_fatal_fault(step, *own);
   }
   if (!bug) return std::nullopt;
   return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety};
@@ -100,6 +105,23 @@ std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const NodeView& node
       node.kraft_version == 0 || node.voter_set->find(node.id)->supported != config.supported_kraft_versions;
   if (sends_update && process.search.has_waited(config.fetch_timeout)) return KnownBugId::kUpdateVoterBusyLoop;
   return std::nullopt;
+}
+
+/// hasConsistentLeader compares node IDs without directory IDs, so maybeTransition takes the new replica for the leader.
+std::optional<KnownBugId> KnownBugDetector::match_fatal_fault(const Step& step, const Process& process) {
+  const std::string& fault = *step.fatal_fault;
+  if (step.received == nullptr || !fault.starts_with("java.lang.IllegalStateException") ||
+      fault.find("(at KafkaRaftClient.maybeTransition,") == std::string::npos) {
+    return std::nullopt;
+  }
+  const auto leader_in = [](const auto& body) -> kraft::raft::LeaderAndEpoch {
+    if constexpr (requires { body.leader.leader_id; }) return body.leader;
+    return {};
+  };
+  const kraft::raft::LeaderAndEpoch named = visit(leader_in, step.received->body);
+  const auto led = process.led_on_disk.find(named.epoch);
+  if (named.leader_id != step.after->id || led == process.led_on_disk.end()) return std::nullopt;
+  return led->second != step.after->disk_number ? std::optional(KnownBugId::kWipedLeaderHalts) : std::nullopt;
 }
 
 bool KnownBugDetector::ignores_bootstrap_servers(std::size_t node) const {

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -51,6 +53,7 @@ class KnownBugDetector {
     bool is_voter = false;
     bool is_only_voter = false;
     bool leader_is_bootstrap_server = false;
+    std::map<Epoch, std::uint64_t> led_on_disk{};  // the epochs that the node has led, in any process
   };
   struct Match {
     KnownBugId bug{};
@@ -63,6 +66,7 @@ class KnownBugDetector {
                                            const CommittedHistory& committed) const;
   [[nodiscard]] std::optional<Match> match_unsynced_commit(const Step& step, const CommittedHistory& committed) const;
   [[nodiscard]] static std::optional<KnownBugId> match_busy_loop(const NodeView& node, const Process& process);
+  [[nodiscard]] static std::optional<KnownBugId> match_fatal_fault(const Step& step, const Process& process);
   KnownBugHit& hit_of(KnownBugId bug, const Violation& violation, Time now);
 
   std::string release_;

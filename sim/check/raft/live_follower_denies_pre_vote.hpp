@@ -31,7 +31,7 @@ class LiveFollowerDeniesPreVote {
       const auto* answer = get_if<kraft::raft::VoteResponse>(&message->body);
       if (answer == nullptr || !answer->pre_vote || !answer->vote_granted || !heard) continue;
       // An observer stays a follower when its time is up, and then no longer vouches for its leader.
-      if (step.local - *heard >= now.config->election.follower_timeout.low) continue;
+      if (step.local - *heard >= now.config->election.follower_timeout.low - clock_resolution(now)) continue;
       broken = "n" + line(now.id) + " follows n" + line(*now.leader_id) + ", which is responding, but granted " +
                line(*message);
     }

@@ -37,7 +37,7 @@ class MajorityKeepsLeader {
     const std::size_t own = now.voter_set->contains(now.id) ? 1 : 0;
     const bool is_removed = own == 0 && now.high_watermark > now.voter_history->latest().offset;
     if (is_removed) return {};
-    const Time since = step.local - now.config->election.check_quorum_timeout;
+    const Time since = step.local - now.config->election.check_quorum_timeout + clock_resolution(now);
     const auto recent = std::ranges::count_if(reign.fetches, [&](const Fetched& fetched) {
       return fetched.at > since && now.voter_set->contains(fetched.by);
     });

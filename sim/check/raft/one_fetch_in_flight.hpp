@@ -23,11 +23,11 @@ class OneFetchInFlight {
     }
     for (const Message* message : step.sent) {
       if (!holds_alternative<kraft::raft::FetchRequest>(message->body)) continue;
-      if (asked.open && !step.disconnected) {
+      if (asked.open && !step.disconnected && !has_expired(asked, step)) {
         return "n" + line(message->from) + " sends " + line(*message) + " while #" + line(asked.id) +
                " is still in flight";
       }
-      asked = {.open = true, .id = message->correlation_id};
+      asked = {.open = true, .id = message->correlation_id, .at = step.local};
     }
     // What was said before the connection was given up went down with it.
     if (step.disconnected) asked.open = false;
@@ -38,7 +38,14 @@ class OneFetchInFlight {
   struct Asked {
     bool open = false;
     kraft::CorrelationId id;
+    Time at{};
   };
+  /// Kafka's RequestManager times a request out by itself, which may be before NetworkClient closes the connection.
+  static bool has_expired(const Asked& asked, const Step& step) {
+    const NodeView& node = *step.after;
+    return node.is_external() && node.up &&
+           step.local - asked.at > node.config->request_timeout - clock_resolution(node);
+  }
   PerNode<Asked> asked_;
 };
 

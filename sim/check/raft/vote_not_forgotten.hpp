@@ -27,8 +27,11 @@ class VoteNotForgotten {
     const bool own_vote_told_by_leading = before.voted_key && before.voted_key->id == self && after.leader_id == self;
     // Before KIP-996, Kafka's FollowerState.election replaces the vote by the leader, which rules out another vote.
     const bool replaced_by_leader = !after.voted_key && after.leader_id && predates_pre_vote_[step.index];
-    const bool vote_kept =
-        !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading || replaced_by_leader;
+    // Kafka's file has the directory of the candidate only under kraft.version 1 (QuorumStateData.json).
+    const bool same_candidate = step.after->is_external() && before.voted_key && after.voted_key &&
+                                matches(*before.voted_key, *after.voted_key);
+    const bool vote_kept = !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading ||
+                           replaced_by_leader || same_candidate;
     const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id;
     if (vote_kept && leader_kept) return {};
     return "n" + line(self) + "'s state on disk regressed from " + line(before) + " to " + line(after);

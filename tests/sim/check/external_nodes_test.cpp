@@ -80,4 +80,70 @@ TEST_CASE("FetchWakesOnCommit lets a deposed Kafka leader hold a request until i
   CHECK(follows.broken(1));
 }
 
+TEST_CASE("VoteNotForgotten lets Kafka add or drop the directory of a vote, but not change it") {
+  const auto fires = [](Engine engine, std::uint64_t from, std::uint64_t to) {
+    History<VoteNotForgotten> h;
+    h[1].view.engine = engine;
+    h[1].view.disk_state.voted_key = raft::ReplicaKey{NodeId(2), {0, from}};
+    REQUIRE_FALSE(h.broken(1));
+    h[1].view.disk_state.voted_key = raft::ReplicaKey{NodeId(2), {0, to}};
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 0, 7));
+  CHECK_FALSE(fires(Engine::kKafka, 7, 0));
+  CHECK(fires(Engine::kKafka, 7, 8));
+  CHECK(fires(Engine::kNative, 0, 7));
+}
+
+TEST_CASE("OneFetchInFlight lets Kafka fetch again once its own request timeout has expired") {
+  const auto fires = [](Engine engine, kraft::Duration wait) {
+    History<OneFetchInFlight> h;
+    h[1].view.engine = engine;
+    REQUIRE_FALSE(
+        h.broken(1, {.sent = {Message{NodeId(1), NodeId(2), kraft::CorrelationId(1), raft::FetchRequest{}}}}));
+    h.pass(wait);
+    return h.broken(1, {.sent = {Message{NodeId(1), NodeId(3), kraft::CorrelationId(2), raft::FetchRequest{}}}});
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 1999001us));
+  CHECK(fires(Engine::kKafka, 1999ms));
+  CHECK(fires(Engine::kNative, 2s));
+}
+
+TEST_CASE("MajorityKeepsLeader lets Kafka's timer expire less than a millisecond early") {
+  const auto fires = [](Engine engine, kraft::Duration silence) {
+    History<MajorityKeepsLeader> h;
+    h[1].view.engine = engine;
+    h.store(1, batch(0, 1));
+    h.lead(1, 1);
+    const raft::FetchRequest request{.current_leader_epoch = Epoch(1),
+                                     .replica = {NodeId(2), {}},
+                                     .fetch_offset = Offset(1),
+                                     .last_fetched_epoch = Epoch(1)};
+    REQUIRE_FALSE(h.broken(1, {.received = Message{NodeId(2), NodeId(1), kraft::CorrelationId(1), request}}));
+    h.pass(silence);
+    h.be(1, Role::kResigned, 1);
+    return h.broken(1, {.timer = true});
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 2999001us));
+  CHECK(fires(Engine::kKafka, 2998999us));
+  CHECK(fires(Engine::kNative, 2999001us));
+}
+
+TEST_CASE("LiveFollowerDeniesPreVote lets Kafka's timer expire less than a millisecond early") {
+  const auto fires = [](Engine engine, kraft::Duration silence) {
+    History<LiveFollowerDeniesPreVote> h;
+    h[1].view.engine = engine;
+    h[1].view.leader_id = NodeId(2);
+    REQUIRE_FALSE(h.broken(1));
+    h[1].view.high_watermark = Offset(1);
+    REQUIRE_FALSE(h.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, raft::FetchResponse{}}}));
+    h.pass(silence);
+    const raft::VoteResponse granted{.vote_granted = true, .pre_vote = true};
+    return h.broken(1, {.sent = {Message{NodeId(1), NodeId(3), {}, granted}}});
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 1999001us));
+  CHECK(fires(Engine::kKafka, 1998999us));
+  CHECK(fires(Engine::kNative, 1999001us));
+}
+
 }  // namespace kraftsim::check::external_nodes_test

@@ -37,6 +37,7 @@ struct Detecting {
       Violation violation{Invariant::kCard.name, *broken};
       if (!detector.tolerates(violation, step, committed)) first = violation.detail;
     };
+    ask(no_fatal_fault);
     ask(no_busy_loop);
     ask(snapshot_tells_voters);
     ask(voters_match_log);
@@ -45,6 +46,7 @@ struct Detecting {
   }
 
   KnownBugDetector detector;
+  NoFatalFault no_fatal_fault;
   NoBusyLoop no_busy_loop;
   SnapshotTellsVoters snapshot_tells_voters;
   VotersMatchLog voters_match_log;
@@ -282,6 +284,25 @@ TEST_CASE("the busy loops of a follower depend on the release, the voter set and
   CHECK(bug_of("4.4.0", {2, 3}, 2s) == "fetch_timeout_busy_loop");
   CHECK(bug_of("4.4.0", {2, 3}, 1s).empty());
   CHECK(bug_of("4.1.1", {2, 3}, 2s).empty());
+}
+
+TEST_CASE("wiped_leader_halts needs the exception, and an epoch that the node led on an earlier disk") {
+  const auto bug_of = [](const char* method, std::uint64_t disk, int named_epoch) {
+    Cluster cluster("4.4.0");
+    REQUIRE_FALSE(cluster.start(Role::kLeader, {1, 2, 3}));
+    cluster.node().view.disk_number = disk;
+    REQUIRE_FALSE(cluster.start(Role::kUnattached, {}));
+    const raft::FetchResponse response{.leader = {NodeId(1), Epoch(named_epoch)}};
+    const std::string fault = "java.lang.IllegalStateException: text (at KafkaRaftClient." + std::string(method) + ", ";
+    const bool broken =
+        cluster.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, response}, .fatal_fault = fault});
+    CHECK(broken == cluster.hits().empty());
+    return cluster.hits();
+  };
+  CHECK(bug_of("maybeTransition", 1, 1) == "wiped_leader_halts");
+  CHECK(bug_of("maybeTransition", 0, 1).empty());
+  CHECK(bug_of("maybeTransition", 1, 2).empty());
+  CHECK(bug_of("handleFetchResponse", 1, 1).empty());
 }
 
 TEST_CASE("KAFKA-17030 needs a voter that became a candidate without asking a bootstrap server") {
