@@ -120,7 +120,7 @@ def test_a_mixed_quorum_fails_over_in_both_directions(kafka_engine: Install, rel
         cluster={
             "controllers": {"count": 3, "config": FREQUENT_SNAPSHOTS},
             "brokers": {"count": 3},
-            "nodes": {"controller:1": {"engine": "native"}, "controller:2": {"engine": "kafka-raft"}},
+            "nodes": {"controller:1": {"engine": "native"}, "controller:3": {"engine": "kafka-raft"}},
         },
         workload=[TOPIC_LOAD, ADMINISTRATION],
         faults=[
@@ -129,7 +129,8 @@ def test_a_mixed_quorum_fails_over_in_both_directions(kafka_engine: Install, rel
         ],
     )
     assert_healthy(run)
-    on_kafka = [failover["leader"] == "controller 3" for failover in run.failovers]
+    assert not logged(run, "bootstrap record")  # a native controller began the log
+    on_kafka = [failover["leader"] == "controller 2" for failover in run.failovers]
     assert {(False, True), (True, False)} <= set(pairwise(on_kafka))
 
 

@@ -34,6 +34,7 @@ final class SteppedEventQueue {
     try {
       ((Condition) Reflection.get(handler, "cond")).signal();
       Reflection.set(handler, "cond", new NonBlockingCondition());
+      Reflection.set(queue, "time", justBefore(time));
     } finally {
       lock.unlock();
     }
@@ -59,6 +60,15 @@ final class SteppedEventQueue {
     } catch (Throwable e) {
       throw new IllegalStateException("the controller's event loop failed", e);
     }
+  }
+
+  /**
+   * With this clock in the queue, an event runs strictly after its deadline, as it does in real time. Kafka 3.9 depends
+   * on that: at the exact end of a broker's session, its fencing task schedules itself again for the same instant.
+   */
+  private static Time justBefore(Time time) {
+    return Interceptor.wrap(
+        Time.class, time, call -> call.name().equals("nanoseconds") ? time.nanoseconds() - 1 : call.proceed());
   }
 
   private static final class Idle extends Error {
