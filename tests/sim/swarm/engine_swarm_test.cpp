@@ -1,0 +1,104 @@
+// The scenarios that a swarm generates for the Kafka engine. No test here starts an engine.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "sim/external/releases.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/swarm/draw.hpp"
+#include "sim/swarm/swarm.hpp"
+
+namespace kraftsim::scenario {
+namespace engine_swarm_test {
+
+using cluster::Engine;
+
+Document generate(std::uint64_t seed, SwarmEngine engine, std::string_view release = {}) {
+  return draw_scenario(seed, Coordination::kKraft, engine, release);
+}
+
+/// Throws ScenarioError if an engine does not support the scenario.
+std::set<Engine> engines_of(const Document& document) {
+  const Scenario scenario = read_text(text_of(document), "generated.json");
+  std::set<Engine> engines;
+  for (const cluster::NodeSpec& node : scenario.spec(Coordination::kKraft).coordinators) engines.insert(node.engine);
+  return engines;
+}
+
+TEST_CASE("generated scenarios are valid for their engine and release") {
+  std::uint64_t seed = 0;
+  for (const std::string_view release : external::kReleases) {
+    for (int i = 0; i < 20; ++i) {
+      ++seed;
+      CAPTURE(release);
+      CAPTURE(seed);
+      const Document kafka = generate(seed, SwarmEngine::kKafka, release);
+      CHECK(kafka["kafka"] == std::string(release));
+      CHECK(engines_of(kafka) == std::set{Engine::kKafka});
+      const std::set<Engine> mixed = engines_of(generate(seed, SwarmEngine::kMixed, release));
+      CHECK(mixed.contains(Engine::kNative));
+      CHECK(mixed.size() >= 2);
+    }
+  }
+}
+
+TEST_CASE("a seed generates the same scenario for kafka and kafka-raft") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Document document = generate(seed, SwarmEngine::kKafkaRaft);
+    CHECK(engines_of(document) == std::set{Engine::kKafkaRaft});
+    document["engine"] = "kafka";
+    CHECK(document == generate(seed, SwarmEngine::kKafka, external::kReleases.back()));
+  }
+}
+
+TEST_CASE("generated scenarios pass on the native engine and cover the Raft features") {
+  check::MarkerCounts hits{};
+  std::set<std::string> fault_types;
+  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+    CAPTURE(seed);
+    Document document = generate(seed, SwarmEngine::kKafka);
+    document.erase("engine");
+    const RunResult run = run_document(document, "generated.json", {});
+    CHECK_MESSAGE(run.verdict != Verdict::kViolated, run.detail);
+    for (std::size_t i = 0; i < check::kMarkers; ++i) hits[i] += run.markers[i];
+    for (const Document& fault : document["faults"]) {
+      for (const auto& member : fault.items()) fault_types.insert(member.key());
+    }
+  }
+  using enum check::Marker;
+  for (const check::Marker marker : {kSplitVote, kCheckQuorumResignation, kTruncation, kUnsyncedLost, kVotersChanged,
+                                     kLeaderRemovedItself, kAutoJoined, kLogCut, kBelowLogStart, kSnapshotFetched}) {
+    CHECK_MESSAGE(hits[static_cast<std::size_t>(marker)] > 0, line(marker));
+  }
+  for (const char* type : {"crash", "stop", "pause", "partition", "cut", "clock", "slow_disk", "fail_disk"}) {
+    CHECK_MESSAGE(fault_types.contains(type), type);
+  }
+}
+
+TEST_CASE("a swarm refuses an engine or release that it cannot use") {
+  CHECK_FALSE(swarm_usage_error(Coordination::kZookeeper, SwarmEngine::kNative, ""));
+  CHECK_FALSE(swarm_usage_error(Coordination::kKraft, SwarmEngine::kMixed, ""));
+  CHECK_FALSE(swarm_usage_error(Coordination::kKraft, SwarmEngine::kKafka, "4.1"));
+  CHECK(swarm_usage_error(Coordination::kKraft, SwarmEngine::kNative, "4.1"));
+  CHECK(swarm_usage_error(Coordination::kKraft, SwarmEngine::kKafka, "3.8"));
+  CHECK(swarm_usage_error(Coordination::kMigration, SwarmEngine::kKafkaRaft, ""));
+}
+
+TEST_CASE("only a safety bug that ended the run explains a violation") {
+  RunResult run;
+  run.verdict = Verdict::kViolated;
+  run.known_bugs.push_back({.name = "busy_loop"});
+  CHECK(known_bug_of(run).empty());
+  run.known_bugs.push_back({.name = "lost_write", .affects_safety = true});
+  CHECK(known_bug_of(run) == "lost_write");
+
+  SwarmResult result;
+  result.failures.resize(3);
+  result.failures[1].known_bug = "lost_write";
+  CHECK(result.unexplained() == 2);
+}
+
+}  // namespace engine_swarm_test
+}  // namespace kraftsim::scenario
