@@ -7,9 +7,9 @@
 #include <tuple>
 
 #include "python/bindings/bindings.hpp"
-#include "python/bindings/engine.hpp"
 #include "sim/experiment/caveats.hpp"
 #include "sim/experiment/fault_roles.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/sweep_expect.hpp"
 
@@ -110,7 +110,7 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
   for (const scenario::RunResult& run : runs) {
     std::string bugs;
     for (const check::KnownBugHit& bug : run.known_bugs) bugs += (bugs.empty() ? "" : " ") + bug.name;
-    engines.add(run, {engine_name(scenario.spec(run.coordination)), run.engine_release, bugs});
+    engines.add(run, {report::engine_name(scenario.spec(run.coordination)), run.engine_release, bugs});
     values.add(run, {encode_run_values(run)});
     for (const report::Caveat& caveat : report::caveats_of(run.measures, run.seed)) {
       caveats.add(run, {caveat.name, caveat.text}, caveat.is_loss, caveat.amount.value_or(0));

@@ -13,7 +13,6 @@
 #include "sim/external/machine/installation.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_document.hpp"
-#include "sim/swarm/swarm_engine.hpp"
 
 namespace kraftsim::python {
 namespace engine_bindings {
@@ -86,13 +85,6 @@ std::vector<scenario::Override> overrides_of(const std::vector<std::pair<std::st
     if (engine) overrides.back() = scenario::engine_override(*engine);  // reproduction lines then say --engine
   }
   return overrides;
-}
-
-std::string engine_name(const cluster::ClusterSpec& spec) {
-  if (!cluster::uses_external_engine(spec)) return line(cluster::Engine::kNative);
-  const cluster::Engine first = spec.coordinators.front().engine;
-  const bool same = std::ranges::all_of(spec.coordinators, [&](const auto& node) { return node.engine == first; });
-  return same ? line(first) : line(scenario::SwarmEngine::kMixed);
 }
 
 void write_engine_of_mode(const std::string& text, const std::string& path, scenario::Coordination mode,

@@ -21,9 +21,6 @@ namespace kraftsim::python {
 [[nodiscard]] std::vector<scenario::Override> overrides_of(
     const std::vector<std::pair<std::string, std::string>>& settings);
 
-/// "native", "kafka", "kafka-raft", or "mixed" if the controllers differ.
-[[nodiscard]] std::string engine_name(const cluster::ClusterSpec& spec);
-
 /// Makes `document`, which was parsed from `text`, state the engine and release of one metadata mode.
 void write_engine_of_mode(const std::string& text, const std::string& path, scenario::Coordination mode,
                           scenario::Document& document);

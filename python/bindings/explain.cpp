@@ -60,7 +60,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
   if (!stopped) tell();
   const std::string command = fmt::format("kraftsim run {} --seed {} --coordination {}{}{}", scenario::shell_word(path),
                                           seed, chosen, arguments, shuffle_ties ? " --shuffle-ties" : "");
-  return py::make_tuple(report::explanation_text(found, command, {}),
+  return py::make_tuple(report::explanation_text(scenario, found, command, {}),
                         report::explanation_json(report::this_build(), scenario, found), exception_of(stopped));
 }
 

@@ -9,6 +9,7 @@
 #include "sim/ops/bad_request.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/output/output_file.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/reader.hpp"
@@ -60,7 +61,7 @@ void remove_discarded_engines(const Scenario& checked, scenario::Document& docum
 
 std::string kraft_engine(const Scenario& scenario) {
   const auto external = std::ranges::find_if(scenario.clusters, cluster::uses_external_engine);
-  return engine_name(external == scenario.clusters.end() ? scenario.clusters.front() : *external);
+  return report::engine_name(external == scenario.clusters.end() ? scenario.clusters.front() : *external);
 }
 
 std::optional<std::size_t> list_length(const std::string& text, const Settings& settings, const std::string& pointer) {

@@ -194,7 +194,7 @@ class Comparison:
         code = [f"kraftsim.run(comparison.designs[{name!r}].scenario, {{seed}}, coordination={side.coordination!r}).show()"
                 for name, side in self._sides()]
         notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
-                 *self.different_roles]
+                 *self.different_roles, *sides.engine_notes(self._sides())]
         with engine_for(*(one_mode(side.scenario, side.coordination) for _, side in self._sides())):
             return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
 
@@ -202,12 +202,16 @@ class Comparison:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
         return Shown(self.to_html(), height)
 
+    @property
+    def _notes(self) -> list[str]:
+        return [*sides.engine_notes(self._sides()), *self.caveats, *self.different_roles]
+
     def __repr__(self) -> str:
-        return "\n".join([*self.caveats, *self.different_roles,
+        return "\n".join([*self._notes,
                           f"<comparison of {', '.join(self.designs)} over {self.looks[-1][0]:,} seeds>"])
 
     def _repr_html_(self) -> str:
-        notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in [*self.caveats, *self.different_roles])
+        notes = "".join(f"<p><b>{html.escape(note)}</b></p>" for note in self._notes)
         return notes + self.findings._repr_html_()
 
 

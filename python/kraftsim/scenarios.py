@@ -85,7 +85,7 @@ class Scenario:
     @property
     def engine(self) -> str:
         """The engine of the KRaft controllers: "native", "kafka", "kafka-raft", or "mixed" if they differ."""
-        return self._checked.engine
+        return self._checked.engine or "native"
 
     @property
     def kafka_home(self) -> str | None:

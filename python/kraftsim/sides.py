@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -70,6 +71,13 @@ class Side:
         """Whether it is a loss, and a sentence."""
         return _core.caveats(self.rows("_caveats"), label, self.runs)
 
+    def engine_notes(self, label: str) -> list[str]:
+        """The Kafka releases that ran and the known bugs that they triggered. Empty for native runs."""
+        rows = [row for row in self.rows("_engines") if row[2]]
+        engines = dict.fromkeys(f"{label}: engine {engine}, Kafka {release}" for _, engine, release, _ in rows)
+        bugs = Counter(name for *_, names in rows for name in names.split())
+        return [*engines, *(f"{label}: known Kafka bug {bug} in {n} of {self.runs} runs" for bug, n in bugs.items())]
+
     def different_roles(self, name: str, other: Side, other_name: str) -> list[str]:
         """A sentence for each fault that hits different roles on the other side."""
         return _core.different_roles(
@@ -106,6 +114,11 @@ def caveats(sides: Iterable[tuple[str, Side]]) -> list[str]:
     """Lost data first, then what is not modelled. Each side comes with its label."""
     found = [caveat for label, side in sides for caveat in side.caveats(label)]
     return [text for _, text in sorted(found, key=lambda caveat: not caveat[0])]
+
+
+def engine_notes(sides: Iterable[tuple[str, Side]]) -> list[str]:
+    """The notes of all sides, each of which comes with its label."""
+    return [note for label, side in sides for note in side.engine_notes(label)]
 
 
 def different_roles(sides: Iterable[Side]) -> list[str]:

@@ -123,6 +123,10 @@ class Sweep:
         return sides.caveats((side.label, side) for side in sides.sides_of(self))
 
     @property
+    def _engine_notes(self) -> list[str]:
+        return sides.engine_notes((side.label, side) for side in sides.sides_of(self))
+
+    @property
     def different_roles(self) -> list[str]:
         """A warning for each fault that affects different roles in the metadata modes, making them not comparable."""
         return sides.different_roles(sides.sides_of(self))
@@ -269,7 +273,7 @@ class Sweep:
         found = [side for side in sides.sides_of(self) if side.runs]
         code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}).show()"
                 for side in found]
-        notes = [*self.caveats, *(result.text for result in self.expectations), *self.different_roles]
+        notes = [*self._engine_notes, *self.caveats, *(result.text for result in self.expectations), *self.different_roles]
         with engine_for(*(one_mode(side.scenario, side.coordination) for side in found)):
             return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
 
@@ -305,16 +309,16 @@ class Sweep:
         missing = sum(self.plan.runs(gap) for gap in self.gaps())
         of = f" of {len(self) + missing}" if missing else ""
         return "\n".join([
-            *self.caveats, *(result.text for result in self.expectations),
+            *self._engine_notes, *self.caveats, *(result.text for result in self.expectations),
             f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} passed, {self.failovers.rows} failovers>"])
 
 
 def _with_engine_columns(runs: Table, engines: Table) -> Table:
     """A grid over "/engine" already has a column of that name, which is kept."""
-    columns = [("engine", "_engine", "native, kafka, kafka-raft or mixed"),
-               ("engine_release", "_release", "the release of the Kafka jars; empty for the native engine"),
-               ("known_bugs", "_known_bugs", "the known Kafka bugs that the run triggered, separated by spaces")]
-    added = [_core.column(name, "", what, list(engines[key])) for name, key, what in columns if name not in runs]
+    columns = [("engine", "native, kafka, kafka-raft or mixed", [name or "native" for name in engines["_engine"]]),
+               ("engine_release", "the release of the Kafka jars; empty for the native engine", [*engines["_release"]]),
+               ("known_bugs", "the known Kafka bugs of the run, separated by spaces", [*engines["_known_bugs"]])]
+    added = [_core.column(name, "", what, values) for name, what, values in columns if name not in runs]
     return Table(runs.name, runs.what, [*runs.values(), *added])
 
 

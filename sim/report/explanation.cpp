@@ -11,7 +11,9 @@
 
 #include "core/base/digest.hpp"
 #include "sim/cluster/fault_words.hpp"
+#include "sim/report/data/engine_json.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/engine_notes.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
@@ -125,11 +127,13 @@ Json names_json(const std::vector<cluster::NodeId>& nodes, cluster::Coordination
 
 }  // namespace
 
-std::string explanation_text(const Explanation& explanation, const std::string& command, const TextOptions& options) {
+std::string explanation_text(const scenario::Scenario& scenario, const Explanation& explanation,
+                             const std::string& command, const TextOptions& options) {
   const Paint paint(options.colour);
+  const std::string engine = engine_lines(scenario, explanation.run);
   if (!explanation.effect)
-    return "This run has no symptom to explain.\n" + not_modelled_text(explanation.run.measures);
-  std::string text = paragraph("Symptom: " + explanation.effect->text);
+    return "This run has no symptom to explain.\n" + engine + not_modelled_text(explanation.run.measures);
+  std::string text = paragraph("Symptom: " + explanation.effect->text) + engine;
   if (!explanation.causes.empty()) {
     text += explanation.causes.size() == 1 ? "Cause:\n" : "Causes:\n";
     for (const std::string& cause : explanation.causes) text += paragraph(cause, 4).replace(0, 4, "  - ");
@@ -217,6 +221,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
                    {"effect", Json()},
                    {"answer", explanation.answer},
                    {"doubt", explanation.doubt}});
+  add_engine_keys(scenario, explanation.run, json);
   if (const auto& effect = explanation.effect) {
     json["effect"] = {{"text", effect->text}, {"size", effect->size}, {"unit", effect->is_time ? "ns" : "count"}};
     if (effect->entry) {

@@ -12,7 +12,8 @@
 namespace kraftsim::report {
 
 /// `command`: runs what is explained, "kraftsim run demo --seed 7".
-[[nodiscard]] std::string explanation_text(const scenario::Explanation& explanation, const std::string& command,
+[[nodiscard]] std::string explanation_text(const scenario::Scenario& scenario,
+                                           const scenario::Explanation& explanation, const std::string& command,
                                            const TextOptions& options);
 /// One object: "effect", "answer", "steps", "tried", "luck". Durations are nanoseconds of simulated time.
 [[nodiscard]] std::string explanation_json(const Build& build, const scenario::Scenario& scenario,

@@ -24,7 +24,7 @@ class ForkableRun {
               bool always_replay = false);
   /// Throws EngineError if `stop` returns true, the engine fails, or the replay does not reach the same state.
   ForkableRun(const ForkableRun& other, const Stop& stop = {});
-  ForkableRun(ForkableRun&&) = default;
+  ForkableRun(ForkableRun&&) noexcept = default;
   ForkableRun& operator=(const ForkableRun&) = delete;
   ForkableRun& operator=(ForkableRun&&) = delete;
   ~ForkableRun() = default;

@@ -23,7 +23,7 @@ def test_number_of_reruns(monkeypatch: pytest.MonkeyPatch, options: dict[str, in
     requested = []
 
     def record(*arguments: object) -> tuple[str, str, None]:
-        *_, reruns, _jobs = arguments
+        *_, reruns, _jobs, _options, _progress = arguments
         requested.append(reruns)
         return "", "{}", None
 

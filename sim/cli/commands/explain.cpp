@@ -159,7 +159,7 @@ int explain_main(const Arguments& arguments) {
   }
   print(format(arguments) == Format::kJson
             ? report::explanation_json(report::this_build(), scenario, explanation)
-            : report::explanation_text(explanation, "kraftsim run " + run, text_options(arguments)));
+            : report::explanation_text(scenario, explanation, "kraftsim run " + run, text_options(arguments)));
   if (!explanation.interrupted) return kHeld;
   std::fputs("kraftsim: interrupted; some counterfactual reruns were not completed\n", stderr);
   return kInterrupted;
