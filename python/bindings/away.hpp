@@ -21,7 +21,7 @@ namespace kraftsim::python {
 
 /// The number of calls that a signal is stopping. Meanwhile, threads give up waiting for the engine's processes.
 inline std::atomic<int>& signalled_calls() {
-  static std::atomic<int> count{0};  // tidy: allow(static) because signals concern the whole process
+  static std::atomic<int> count{0};
   return count;
 }
 

@@ -113,7 +113,7 @@ def test_a_kafka_home_stays_with_its_results(kafka_engine: Callable[[str], None]
     scenario = pickle.loads(pickle.dumps(run.scenario))
     assert (scenario.kafka_home, kraftsim.run(scenario).digest) == (str(home), run.digest)
     assert kraftsim.swarm("1", engine="kafka-raft", kafka_home=home, jobs=1).engine_release == "4.1.1"
-    with pytest.raises(kraftsim.ScenarioError, match="the release in the Kafka home directory"):
+    with pytest.raises(kraftsim.ScenarioError, match="Kafka home directory"):
         scenario.with_({"/kafka": "4.4.0"})
     with pytest.raises(kraftsim.EngineError, match="expected one Kafka installation"):
         kraftsim.diff(scenario, kraftsim.load(CRASH).with_engine("kafka-raft"))

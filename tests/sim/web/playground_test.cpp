@@ -149,7 +149,8 @@ TEST_CASE("everything that can be chosen can be had") {
 
 TEST_CASE("a scenario for the Kafka engine is refused by every request that would run it") {
   Page page;
-  for (const char* engine : {R"("engine": "kafka")", R"("cluster": {"nodes": {"controller:2": {"engine": "kafka"}}})"}) {
+  const char* const one_controller = R"("cluster": {"nodes": {"controller:2": {"engine": "kafka"}}})";
+  for (const char* engine : {R"("engine": "kafka")", one_controller}) {
     const std::string text = R"({"version": 1, "description": "d", "duration": "5s", )" + std::string(engine) + "}";
     for (const char* what : {"check", "whole", "replay", "measure", "start"}) {
       const Document answer = page.ask({{"do", what}, {"text", text}, {"seed", "1"}, {"coordination", "kraft"}});
