@@ -14,7 +14,7 @@ from cli_process import BIN, ROOT, kraftsim
 
 HELP = json.loads(kraftsim("help", "--json").stdout)
 COMMANDS = {command["name"]: command for group in HELP["groups"] for command in group["commands"]}
-TOPICS = re.findall(r"^  (\w+) ", COMMANDS["list"]["description"], re.MULTILINE)
+TOPICS = re.findall(r"^  ([\w-]+) ", COMMANDS["list"]["description"], re.MULTILINE)
 MAX_WIDTH = 120
 
 

@@ -57,7 +57,9 @@ def test_scenarios_are_grouped_by_area_with_the_validation_inputs_last():
     assert sorted(name for area in areas.values() for name in area) == names
     assert "Other:" not in areas and list(areas)[-1] == "Validation inputs:"
     validation = ("kafka_", "outcome_", "raft_", "thesis_", "zookeeper_loopback")
-    assert areas["Validation inputs:"] == [name for name in names if name.startswith(validation)]
+    bugs = areas["Known Kafka bugs (run with --engine kafka):"]
+    assert bugs == [name for name in names if name.startswith("kafka_bug_")]
+    assert areas["Validation inputs:"] == [name for name in names if name.startswith(validation) and name not in bugs]
 
 
 def test_scenarios_of_no_known_area_are_listed_without_headings(write, tmp_path):
