@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/external/session.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
@@ -50,6 +51,7 @@ bool KraftCluster::settle_incidents(Host& host) {
     logged.at = world_->now();
     if (engine_log_level_ != external::LogLevel::kOff) engine_log_.push_back(std::move(logged));
   }
+  if (const auto cause = engine_->take_resignation_cause()) emit(host.id, cluster::GaveUp{"Kafka threw " + *cause});
   busy_loop_ = busy_loop_ || incidents.busy_loop;
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);

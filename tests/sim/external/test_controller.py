@@ -153,7 +153,7 @@ def test_a_batch_that_is_too_large_makes_the_controller_resign(kafka_engine: Ins
         workload=[{"administration": {"every": "2s", "throttle_bytes": 30000}}],
     )
     assert run.passed, run.detail
-    assert logged(run, "Non-fatal controller fault")
+    assert "RecordBatchTooLargeException" in entries(run, "gave_up")[0]["text"]
     assert len({line.node for line in logged(run, "Becoming the active controller")}) > 1
 
 

@@ -18,6 +18,12 @@ public final class Faults {
 
   /** Halts the node after the current operation. Only the first report counts. Both arguments are optional. */
   public static void report(String context, Throwable error) {
+    String description = describe(context, error);
+    if (pending == null) pending = description;
+  }
+
+  /** Describes a failure of Kafka's code. Throws {@link HostException} for a failure of the engine. */
+  public static String describe(String context, Throwable error) {
     StringBuilder text = new StringBuilder(context == null ? "" : context);
     Throwable cause = error;
     for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
@@ -26,7 +32,7 @@ public final class Faults {
       if (text.length() > 0) text.append(depth == 0 ? ": " : "; caused by ");
       text.append(cause).append(kafkaFrames(cause));
     }
-    if (pending == null) pending = withoutAddresses(text.toString());
+    return withoutAddresses(text.toString());
   }
 
   /** Returns the description of the reported fault, or null, and forgets it. */

@@ -18,12 +18,9 @@ import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.MetadataVersion;
-import org.apache.kafka.server.fault.FaultHandlerException;
-import org.kraftsim.engine.Faults;
 import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.Reflection;
-import org.slf4j.LoggerFactory;
 
 final class ControllerFactory {
   private static final String ELR_FEATURE = "eligible.leader.replicas.version";
@@ -35,12 +32,13 @@ final class ControllerFactory {
     this.config = config;
   }
 
-  QuorumController build(Time time, RaftClient<ApiMessageAndVersion> raft, DelegationTokens tokens) {
+  QuorumController build(
+      Time time, RaftClient<ApiMessageAndVersion> raft, DelegationTokens tokens, ControllerFaults faults) {
     QuorumController.Builder builder = new QuorumController.Builder(config.id(), config.clusterId());
     builder.setTime(time);
     builder.setRaftClient(raft);
-    builder.setFatalFaultHandler(ControllerFactory::onFatalFault);
-    builder.setNonFatalFaultHandler(ControllerFactory::onNonFatalFault);
+    builder.setFatalFaultHandler(faults::onFatal);
+    builder.setNonFatalFaultHandler(faults::onNonFatal);
     builder.setBootstrapMetadata(bootstrapMetadata());
     // Simulated controllers do not register, so a feature update must not wait for the other voters to do so.
     builder.setQuorumFeatures(new QuorumFeatures(config.id(), ReleaseFeatures.supported(), List.of(config.id())));
@@ -114,16 +112,5 @@ final class ControllerFactory {
 
   private long number(String key) {
     return Long.parseLong(setting(key));
-  }
-
-  private static RuntimeException onFatalFault(String message, Throwable cause) {
-    Faults.report(message, cause);
-    return new FaultHandlerException(message, cause);
-  }
-
-  /** A Kafka server logs the fault and continues. The controller itself decides whether to renounce. */
-  private static RuntimeException onNonFatalFault(String message, Throwable cause) {
-    LoggerFactory.getLogger(QuorumController.class).error("Non-fatal controller fault: {}", message, cause);
-    return new FaultHandlerException(message, cause);
   }
 }

@@ -17,6 +17,7 @@ public final class KafkaController implements NodeController {
   private final Effects effects;
   private final ControllerClock clock;
   private final CommittedImage image = new CommittedImage();
+  private final ControllerFaults faults = new ControllerFaults();
   private final RaftLink raft;
   private final QuorumController controller;
   private final SteppedEventQueue queue;
@@ -28,7 +29,7 @@ public final class KafkaController implements NodeController {
     DelegationTokens tokens = new DelegationTokens();
     raft = new RaftLink(node.raft(), effects, image, tokens);
     ControllerFactory factory = new ControllerFactory(node.config());
-    controller = factory.build(clock, raft.client(), tokens);
+    controller = factory.build(clock, raft.client(), tokens, faults);
     queue = new SteppedEventQueue((KafkaEventQueue) Reflection.get(controller, "queue"), clock);
     requests = new RequestDispatcher(controller, clock, effects, factory.heartbeatTimeoutMs());
   }
@@ -59,6 +60,10 @@ public final class KafkaController implements NodeController {
 
   private void runQueue() {
     long wakeAt = queue.run();
-    effects.begin(Effect.CONTROLLER_STATE).i32(controller.curClaimEpoch()).i64(wakeAt).end();
+    effects.begin(Effect.CONTROLLER_STATE)
+        .i32(controller.curClaimEpoch())
+        .i64(wakeAt)
+        .string(faults.takeNonFatal())
+        .end();
   }
 }

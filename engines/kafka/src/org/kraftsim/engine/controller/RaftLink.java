@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
-import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.raft.Batch;
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.LeaderAndEpoch;
@@ -27,8 +26,6 @@ import org.kraftsim.engine.controller.Interceptor.Call;
  * delivers the same change to the controller thread, so that they keep their place among the queued requests.
  */
 final class RaftLink {
-  private static final long TOO_LARGE = -1;
-
   /** A listener call, with the node's epoch at that moment and the committed offset that it implies. */
   private record Notification(int epoch, long committedEnd, Runnable delivery) {}
 
@@ -67,21 +64,12 @@ final class RaftLink {
   }
 
   private long append(int epoch, List<ApiMessageAndVersion> records) {
-    try {
-      long lastOffset = raft.prepareAppend(epoch, records);
-      reportAppend(epoch, lastOffset, records);
-      return lastOffset;
-    } catch (RecordBatchTooLargeException e) {
-      reportAppend(epoch, TOO_LARGE, records);
-      throw e;
-    }
-  }
-
-  private void reportAppend(int epoch, long lastOffset, List<ApiMessageAndVersion> records) {
+    long lastOffset = raft.prepareAppend(epoch, records);
     List<ByteBuffer> values = records.stream().map(MetadataRecords::serialize).toList();
     effects.begin(Effect.CONTROLLER_APPEND).i32(epoch).i64(lastOffset).i32(values.size());
     values.forEach(effects::bytes);
     effects.end();
+    return lastOffset;
   }
 
   private void hold(long committedEnd, Runnable delivery) {
