@@ -175,7 +175,12 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   step.sent = cluster.sent();
   if (const auto* arrived = get_if<world::Arrived>(&happening.what);
       arrived != nullptr && kraft_host::KraftCluster::speaks_on(arrived->channel)) {
-    step.received = get_if<Message>(&static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message());
+    const kraft::node::Message& message = static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message();
+    step.received = get_if<Message>(&message);
+    if (step.received == nullptr && step.after->is_external()) {
+      const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&get<kraft::node::Rpc>(message).body);
+      if (deletion != nullptr) known_bugs_.observe_deletion(*deletion, step, committed());
+    }
   }
   const bool is_external = step.after->is_external();
   if (is_external) {
@@ -184,7 +189,7 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   }
   note_facets(step);
   if (is_external) known_bugs_.observe(step);
-  auto violation = check(step);
+  auto violation = step.fatal_fault == nullptr ? check(step) : check_halt(step);
   if (step.is_about(about::kProcess | about::kLog | about::kDisk | about::kSnapshots)) held_[index] = Held::by(*host);
   forget_process(nodes_[index]);
   return violation;
@@ -225,13 +230,19 @@ bool Checker::continues_after(std::optional<Violation>& found, const Step& step)
   return !found;
 }
 
+std::optional<Violation> Checker::check_halt(Step step) {
+  std::optional<Violation> found;
+  if (breaks(no_fatal_fault_, found, step) && !continues_after(found, step)) return found;
+  step.received = nullptr;  // the process halted instead of handling it
+  return check(step);
+}
+
 std::optional<Violation> Checker::check(const Step& step) {
   std::optional<Violation> found;
   const auto ask = [&](auto& invariant, const auto&... facts) {
     return step.is_about(std::remove_reference_t<decltype(invariant)>::kLooksAt) &&
            breaks(invariant, found, facts...) && !continues_after(found, step);
   };
-  if (ask(no_fatal_fault_, step)) return found;  // first, because the step's effects are incomplete
   if (step.is_about(about::kTalk)) markers_.hear(step);
   static_cast<void>(ask(vote_once_, step) || ask(observer_only_follows_, step) || ask(vote_repeated_, step) ||
                     ask(vote_needs_up_to_date_log_, step) || ask(live_follower_denies_pre_vote_, step) ||

@@ -96,6 +96,8 @@ class Checker {
   void look_at_all(const kraft_host::KraftCluster& cluster);
   /// All invariants that look at what the step was about, in order; the first that is broken.
   [[nodiscard]] std::optional<Violation> check(const Step& step);
+  /// The same for a step with a fatal fault.
+  [[nodiscard]] std::optional<Violation> check_halt(Step step);
   /// Clears the violation and returns true if it is that of a known bug after which the run continues.
   bool continues_after(std::optional<Violation>& found, const Step& step);
 

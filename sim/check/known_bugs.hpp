@@ -17,8 +17,14 @@ enum class KnownBugId : std::uint8_t {
   kObserverBusyLoop,
   kFetchTimeoutBusyLoop,
   kWipedLeaderHalts,
+  kUnknownLeaderEndpointHalts,
+  kRemovedVoterAckHalts,
+  kRemovedVoterCannotStart,
+  kRemovedLeaderKeepsLeading,
+  kStaleTopicDeletion,
   kVoterIgnoresBootstrapServers,
   kObserverIgnoresLeader,
+  kFencedLeaderElected,
   kUpdateVoterBusyLoop,
 };
 
@@ -40,7 +46,7 @@ struct KnownBug {
   std::string_view summary{};    // one sentence
   std::string_view invariant{};  // the one that detects it first
   std::vector<ReleaseRange> releases{};
-  /// It can lose or contradict committed metadata. KnownBugHit::affects_safety says whether it did so in a run.
+  /// It can commit wrong metadata or lose some. KnownBugHit::affects_safety says whether it did so in a run.
   bool affects_safety = false;
   BugEvidence evidence = BugEvidence::kSimulationOnly;
   std::string_view scenario{};  // the built-in scenario that reproduces it

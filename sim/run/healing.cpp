@@ -83,9 +83,9 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     schedule(world, world.now() + kLookEvery, Due::kLook, 0);
     return;
   }
-  const auto why = liveness_->excuse(check::candidates(kraft(plane), judge.committed()));
+  const auto why = liveness_->excuse(check::candidates(kraft(plane), judge.committed()), judge.known_bugs());
   if (!why.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: the voter set changed after the faults ended, and " + why);
+    judge.end(Verdict::kInconclusive, "unrecoverable: " + why);
   } else {
     judge.violated(
         liveness_->missing().invariant,

@@ -72,7 +72,10 @@ void Judge::at_the_end(const cluster::ControlPlane& plane) {
   if (verdict_ != Verdict::kHeld) return;
   if (const auto broken = promises_->migration.at_the_end()) violated(broken->invariant, broken->detail, plane);
   if (!judges() || verdict_ != Verdict::kHeld) return;
-  if (const auto broken = promises_->clients.judge(committed())) violated(broken->invariant, broken->detail, plane);
+  const auto broken = promises_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
+    return known_bugs().tolerates_rejected_deletion(topic, violation);
+  });
+  if (broken) violated(broken->invariant, broken->detail, plane);
 }
 
 void Judge::end(Verdict verdict, std::string detail) {

@@ -4,9 +4,12 @@
 #include <algorithm>
 
 #include "core/base/variant.hpp"
+#include "sim/check/known_bugs/fatal_faults.hpp"
+#include "sim/check/metadata/fenced_broker_leads_nothing.hpp"
 #include "sim/check/raft/committed_is_durable.hpp"
 #include "sim/check/raft/no_busy_loop.hpp"
 #include "sim/check/raft/no_fatal_fault.hpp"
+#include "sim/check/raft/removed_leader_resigns.hpp"
 #include "sim/check/raft/snapshot_tells_voters.hpp"
 #include "sim/check/raft/voters_match_log.hpp"
 
@@ -21,8 +24,9 @@ void KnownBugDetector::observe(const Step& step) {
   Process& own = processes_[step.index] ? *processes_[step.index] : processes_[step.index].emplace(Process{});
   own.scan.observe(step);
   own.search.observe(step);
+  own.history.observe(step);
   own.role = node.role;
-  if (node.role == Role::kLeader) own.led_on_disk[node.epoch] = node.disk_number;
+  own.cannot_start = false;
   own.leader = {.leader_id = node.leader_id, .epoch = node.epoch};
   own.is_voter = node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory});
   own.is_only_voter = own.is_voter && node.voter_set->size() == 1;
@@ -40,6 +44,7 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
   const std::optional<Match> found = match(violation, step, committed);
   if (!found || !affects(known_bug(found->bug), release_)) return false;
   if (!found->violates_safety) {
+    if (found->bug == KnownBugId::kRemovedVoterCannotStart) processes_[step.index]->cannot_start = true;
     if (found->is_new) record(found->bug, violation, step.now);
     return true;
   }
@@ -55,6 +60,9 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
 std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& violation, const Step& step,
                                                                const CommittedHistory& committed) const {
   if (violation.invariant == CommittedIsDurable::kCard.name) return match_unsynced_commit(step, committed);
+  if (violation.invariant == FencedBrokerLeadsNothing::kCard.name && matches_fenced_leader(step)) {
+    return Match{.bug = KnownBugId::kFencedLeaderElected, .violates_safety = true};
+  }
   const Process* own = process(step.index);
   if (own == nullptr || !step.after->up) return std::nullopt;
   std::optional<KnownBugId> bug;
@@ -65,7 +73,11 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
   } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop) {
     bug = match_busy_loop(*step.after, *own);
   } else if (violation.invariant == NoFatalFault::kCard.name) {
-    bug = match_fatal_fault(step, *own);
+    bug = match_fatal_fault(step, own->history);
+  } else if (violation.invariant == RemovedLeaderResigns::kCard.name &&
+             own->history.own_removal_timed_out(step.after->epoch)) {
+    // RemoveVoterHandler.highWatermarkUpdated resigns only on behalf of a request that is still pending.
+    bug = KnownBugId::kRemovedLeaderKeepsLeading;
   }
   if (!bug) return std::nullopt;
   return Match{.bug = *bug, .violates_safety = known_bug(*bug).affects_safety};
@@ -79,8 +91,8 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match_unsynced_commit(
     if (own == nullptr || !own->is_only_voter) continue;
     const bool ended = i == step.index && !step.after->up;
     const NodeView& node = ended ? *step.before : step.nodes[i];
-    if (node.up && node.role == Role::kLeader && node.writing && node.high_watermark == committed.end() &&
-        node.synced_end < committed.end()) {
+    if (node.up && own->history.has_led(committed.batches().back()->epoch) && node.writing &&
+        node.high_watermark == committed.end() && node.synced_end < committed.end()) {
       return Match{.bug = KnownBugId::kCommitBeforeFsync, .violates_safety = ended, .is_new = committed.grew()};
     }
   }
@@ -107,21 +119,55 @@ std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const NodeView& node
   return std::nullopt;
 }
 
-/// hasConsistentLeader compares node IDs without directory IDs, so maybeTransition takes the new replica for the leader.
-std::optional<KnownBugId> KnownBugDetector::match_fatal_fault(const Step& step, const Process& process) {
-  const std::string& fault = *step.fatal_fault;
-  if (step.received == nullptr || !fault.starts_with("java.lang.IllegalStateException") ||
-      fault.find("(at KafkaRaftClient.maybeTransition,") == std::string::npos) {
-    return std::nullopt;
+/// PartitionChangeBuilder.electAnyLeader elects the last known leader uncleanly, without checking that it is active.
+/// The node that first applies the record need not be the one that wrote it.
+bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
+  const kraft::metadata::Image& image = *step.after->image;
+  bool written_by_kafka = false;
+  for (std::size_t i = 0; i < step.nodes.size(); ++i) {
+    const bool runs_controller = step.nodes[i].engine == cluster::Engine::kKafka && process(i) != nullptr;
+    written_by_kafka = written_by_kafka || (runs_controller && process(i)->history.has_led(image.epoch));
   }
-  const auto leader_in = [](const auto& body) -> kraft::raft::LeaderAndEpoch {
-    if constexpr (requires { body.leader.leader_id; }) return body.leader;
-    return {};
-  };
-  const kraft::raft::LeaderAndEpoch named = visit(leader_in, step.received->body);
-  const auto led = process.led_on_disk.find(named.epoch);
-  if (named.leader_id != step.after->id || led == process.led_on_disk.end()) return std::nullopt;
-  return led->second != step.after->disk_number ? std::optional(KnownBugId::kWipedLeaderHalts) : std::nullopt;
+  const std::int16_t* level = image.features.find("eligible.leader.replicas.version");
+  if (!written_by_kafka || level == nullptr || *level == 0) return false;
+  for (const auto& [id, broker] : image.brokers) {
+    if (!broker.fenced) continue;
+    for (const kraft::metadata::TopicPartition& replica : image.replicas_on(id)) {
+      const kraft::metadata::Partition& partition = *image.partition(replica);
+      if (partition.leader == id && !(partition.is_recovering && partition.isr.size() == 1)) return false;
+    }
+  }
+  return true;
+}
+
+/// ControllerApis.deleteTopics resolves names with QuorumController.findTopicIds, which any controller serves from its
+/// own state. Only the deletion itself, which is skipped if no name is found, needs the active controller.
+void KnownBugDetector::observe_deletion(const kraft::node::DeleteTopicsRequest& request, const Step& step,
+                                        const CommittedHistory& committed) {
+  const NodeView& node = *step.after;
+  if (node.engine != cluster::Engine::kKafka || !node.up || node.image_end >= committed.end()) return;
+  for (const kraft::records::BatchRef& batch : committed.between(node.image_end, committed.end())) {
+    const auto* records = get_if<kraft::records::MetadataRecords>(&batch->records);
+    if (records == nullptr) continue;
+    for (const kraft::records::MetadataRecord& record : *records) {
+      const auto* created = get_if<kraft::records::TopicRecord>(&record);
+      const auto is_named = [&](const auto& topic) { return topic.name == created->name; };
+      if (created != nullptr && std::ranges::any_of(request.topics, is_named)) {
+        stale_lookups_.emplace(created->name, step.now);
+      }
+    }
+  }
+}
+
+bool KnownBugDetector::tolerates_rejected_deletion(const std::string& topic, const Violation& violation) {
+  const auto lookup = stale_lookups_.find(topic);
+  if (lookup == stale_lookups_.end() || !affects(known_bug(KnownBugId::kStaleTopicDeletion), release_)) return false;
+  record(KnownBugId::kStaleTopicDeletion, violation, lookup->second);
+  return true;
+}
+
+bool KnownBugDetector::cannot_start(std::size_t node) const {
+  return process(node) != nullptr && process(node)->cannot_start;
 }
 
 bool KnownBugDetector::ignores_bootstrap_servers(std::size_t node) const {
@@ -149,11 +195,12 @@ KnownBugHit& KnownBugDetector::hit_of(KnownBugId bug, const Violation& violation
   const KnownBug& entry = known_bug(bug);
   const auto found = std::ranges::find(hits_, entry.name, &KnownBugHit::name);
   if (found != hits_.end()) return *found;
-  return hits_.emplace_back(KnownBugHit{.name = std::string(entry.name),
-                                        .summary = std::string(entry.summary),
-                                        .invariant = violation.invariant,
-                                        .detail = violation.detail,
-                                        .first_at = now});
+  const auto later = std::ranges::upper_bound(hits_, now, {}, &KnownBugHit::first_at);
+  return *hits_.insert(later, KnownBugHit{.name = std::string(entry.name),
+                                          .summary = std::string(entry.summary),
+                                          .invariant = violation.invariant,
+                                          .detail = violation.detail,
+                                          .first_at = now});
 }
 
 void KnownBugDetector::record(KnownBugId bug, const Violation& violation, Time now) {

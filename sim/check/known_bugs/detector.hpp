@@ -5,16 +5,17 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/node/message.hpp"
 #include "sim/check/committed_history.hpp"
 #include "sim/check/known_bug_hit.hpp"
 #include "sim/check/known_bugs.hpp"
+#include "sim/check/known_bugs/leader_history.hpp"
 #include "sim/check/known_bugs/leader_search.hpp"
 #include "sim/check/known_bugs/voter_scan.hpp"
 #include "sim/check/view.hpp"
@@ -32,6 +33,14 @@ class KnownBugDetector {
   /// affected, adds the name of the bug to the violation.
   [[nodiscard]] bool tolerates(Violation& violation, const Step& step, const CommittedHistory& committed);
 
+  /// To be called when the node's controller has handled this request.
+  void observe_deletion(const kraft::node::DeleteTopicsRequest& request, const Step& step,
+                        const CommittedHistory& committed);
+  /// True if a known bug caused the deletion of this topic to be rejected although the topic existed.
+  [[nodiscard]] bool tolerates_rejected_deletion(const std::string& topic, const Violation& violation);
+
+  /// True if a known bug halted the node's last process at its start, and will halt every later one.
+  [[nodiscard]] bool cannot_start(std::size_t node) const;
   /// True if the node has stopped searching for a leader without asking its bootstrap servers.
   [[nodiscard]] bool ignores_bootstrap_servers(std::size_t node) const;
   /// The bug that keeps this node from catching up with `leader`. `knows_no_voter`: no voter of its log is reachable.
@@ -48,12 +57,13 @@ class KnownBugDetector {
   struct Process {
     VoterScan scan{};
     LeaderSearch search{};
+    LeaderHistory history{};
     kraft::raft::Role role{};
     kraft::raft::LeaderAndEpoch leader{};
+    bool cannot_start = false;
     bool is_voter = false;
     bool is_only_voter = false;
     bool leader_is_bootstrap_server = false;
-    std::map<Epoch, std::uint64_t> led_on_disk{};  // the epochs that the node has led, in any process
   };
   struct Match {
     KnownBugId bug{};
@@ -66,11 +76,12 @@ class KnownBugDetector {
                                            const CommittedHistory& committed) const;
   [[nodiscard]] std::optional<Match> match_unsynced_commit(const Step& step, const CommittedHistory& committed) const;
   [[nodiscard]] static std::optional<KnownBugId> match_busy_loop(const NodeView& node, const Process& process);
-  [[nodiscard]] static std::optional<KnownBugId> match_fatal_fault(const Step& step, const Process& process);
+  [[nodiscard]] bool matches_fenced_leader(const Step& step) const;
   KnownBugHit& hit_of(KnownBugId bug, const Violation& violation, Time now);
 
   std::string release_;
   std::vector<std::optional<Process>> processes_;  // by the index of the node; empty for a native node
+  std::map<std::string, Time> stale_lookups_;      // the topics that a lagging controller did not find, and when
   std::vector<KnownBugHit> hits_;
 };
 

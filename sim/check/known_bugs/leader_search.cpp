@@ -41,16 +41,19 @@ void LeaderSearch::observe(const Step& step) {
   }
   if (step.is_about(about::kProcess | about::kStanding)) {
     clock_ = role_since_ = fetch_timer_since_ = step.local;
-    awaits_leader_ = false;
+    awaits_leader_ = leader_resigned_ = false;
     fetches_past_leader_ = 0;
   }
-  if (step.received != nullptr && step.received->from == node.leader_id &&
-      leader_search::is_successful_fetch(*step.received)) {
+  const bool from_leader = step.received != nullptr && step.received->from == node.leader_id;
+  if (from_leader && leader_search::is_successful_fetch(*step.received)) {
     fetch_timer_since_ = clock_;
-    had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = false;
+    had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = leader_resigned_ = false;
     fetches_past_leader_ = 0;
   }
-  fetch_timer_expired_ = node.role == Role::kFollower && has_elapsed(fetch_timer_since_, node.config->fetch_timeout);
+  if (from_leader && holds_alternative<kraft::raft::EndQuorumEpochRequest>(step.received->body))
+    leader_resigned_ = true;
+  fetch_timer_expired_ =
+      node.role == Role::kFollower && (leader_resigned_ || has_elapsed(fetch_timer_since_, node.config->fetch_timeout));
   for (const Message* message : step.sent) {
     if (leader_search::is_fetch(*message)) note_fetch(*message, node);
   }

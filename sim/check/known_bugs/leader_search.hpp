@@ -11,7 +11,7 @@ class LeaderSearch {
   /// Follows a step of a running process.
   void observe(const Step& step);
 
-  /// The node has been a follower for a fetch timeout without a response from its leader.
+  /// The node has been a follower for a fetch timeout without a response from its leader, or the leader has resigned.
   [[nodiscard]] bool fetch_timer_expired() const { return fetch_timer_expired_; }
   /// The node has had its present role and epoch for this long.
   [[nodiscard]] bool has_waited(kraft::Duration timeout) const { return has_elapsed(role_since_, timeout); }
@@ -32,6 +32,7 @@ class LeaderSearch {
   Time role_since_{};
   Time fetch_timer_since_{};
   bool fetch_timer_expired_ = false;
+  bool leader_resigned_ = false;  // EndQuorumEpoch replaces the fetch timeout by a backoff, which may be zero
   bool in_initial_state_ = true;
   bool had_opportunity_ = false;
   bool asked_bootstrap_server_ = false;

@@ -87,6 +87,13 @@ bool is_ahead_for_itself(const kraft_host::HostedReplica& replica, kraft::Epoch 
   return !replica.is_voter() && replica.epoch() > epoch;
 }
 
+/// A broker in a controller's process halts with that controller.
+bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const KnownBugDetector& known_bugs) {
+  const NodeId controller = cluster::is_broker(node) ? cluster::partner_of(cluster.spec(), node).value_or(node) : node;
+  const auto host = std::ranges::find(cluster.hosts(), controller, &Host::id);
+  return known_bugs.cannot_start(static_cast<std::size_t>(host - cluster.hosts().begin()));
+}
+
 }  // namespace
 
 const std::vector<Card>& liveness_demands() {
@@ -145,9 +152,19 @@ bool Liveness::lacks(const Card& card, std::string detail) {
   return false;
 }
 
-std::string Liveness::excuse(const std::vector<Candidate>& now) const {
+std::string Liveness::excuse(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
   const bool same = std::ranges::equal(then_, now, {}, &Candidate::voters, &Candidate::voters);
-  return same ? std::string() : why_stuck(core_, now);
+  if (const std::string why = why_stuck(core_, now); !same && !why.empty()) {
+    return "the voter set changed after the faults ended, and " + why;
+  }
+  std::string halted;
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    if (!known_bugs.cannot_start(i)) continue;
+    now[i].sound = false;
+    halted = "n" + line(now[i].key.id);
+  }
+  if (halted.empty() || why_stuck(core_, now).empty()) return {};
+  return "no leader can be elected without " + halted + ", which a known bug keeps from starting";
 }
 
 Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const {
@@ -175,9 +192,10 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
   std::vector<std::pair<KnownBugId, Violation>> exempt;
   for (const Host& host : cluster.hosts()) {
     if (!std::ranges::binary_search(core_, host.id) || !linked(cluster, host.id, leader->id)) continue;
+    const auto index = static_cast<std::size_t>(&host - cluster.hosts().data());
+    if (is_kept_from_starting(cluster, host.id, known_bugs)) continue;
     const kraft_host::HostedReplica* replica = host.replica();
     if (replica == nullptr) return lacks(kConverges, "n" + line(host.id) + " is down");
-    const auto index = static_cast<std::size_t>(&host - cluster.hosts().data());
     const bool knows_nobody = knows_nobody_of(core_, *replica);
     const bool could_have_asked =
         known_bugs.ignores_bootstrap_servers(index) && has_bootstrap_server_in(core_, *replica);

@@ -27,12 +27,20 @@ class ActiveControllerLeads {
       but = " but its Raft role is " + line(now.role);
     } else if (now.image_end <= now.epoch_start) {
       but = ", which starts at " + line(now.epoch_start) + ", but its image ends at " + line(now.image_end);
-    } else if (now.ahead_end != now.next_append) {
+    } else if (now.ahead_end != now.next_append && !awaits_control_records(step)) {
       but = " with state as of offset " + line(now.ahead_end) + ", but its next record is at " + line(now.next_append);
     } else {
       return {};
     }
     return "n" + line(now.id) + " is the active controller in epoch " + line(now.epoch) + but;
+  }
+
+ private:
+  /// Kafka's controller gets its offsets from BatchAccumulator, which may hold control records that are not in the log
+  /// yet. The Raft client appends those without waiting.
+  static bool awaits_control_records(const Step& step) {
+    const NodeView& now = *step.after;
+    return now.engine == cluster::Engine::kKafka && now.ahead_end > now.next_append && now.wake_at <= step.local;
   }
 };
 

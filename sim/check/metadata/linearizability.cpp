@@ -65,6 +65,22 @@ std::string story(const std::vector<Call>& calls) {
   return text;
 }
 
+bool is_linearizable_within(const std::vector<Call>& calls, int changes, int unseen) {
+  for (int more = 0; more <= unseen; ++more) {
+    if (is_linearizable(calls, changes + more)) return true;
+  }
+  return false;
+}
+
+/// The broker may have sent such a deletion before, so its outcome is unknown.
+std::vector<Call> without_rejected_deletions(std::vector<Call> calls) {
+  for (Call& call : calls) {
+    const bool rejected = call.kind == Kind::kDeleteTopic && call.outcome == Outcome::kWasSo;
+    if (rejected) call = {.kind = call.kind, .called = call.called};
+  }
+  return calls;
+}
+
 }  // namespace
 
 bool is_linearizable(const std::vector<Call>& calls, int changes) { return Search(calls, changes).explains(0, 0); }
@@ -120,7 +136,7 @@ std::optional<Violation> ClientHistory::settle(const CommittedHistory& committed
   return {};
 }
 
-std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed) {
+std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed, const Tolerates& tolerates) {
   if (auto violation = settle(committed)) return violation;
   for (const auto& [name, index] : by_name_) {
     const Topic& topic = topics_[index];
@@ -130,12 +146,13 @@ std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed)
     // topic changed.
     const bool shown = topic.answered < committed.end();
     const int unseen = shown ? 0 : static_cast<int>(topic.calls.size());
-    bool explained = false;
-    for (int more = 0; more <= unseen && !explained; ++more) explained = is_linearizable(topic.calls, changes + more);
-    if (explained) continue;
-    return Violation{kLinearizable.name,
-                     name + " was created or deleted " + std::to_string(changes) +
-                         " times in total, which matches no ordering of these calls: " + story(topic.calls)};
+    if (is_linearizable_within(topic.calls, changes, unseen)) continue;
+    Violation violation{kLinearizable.name,
+                        name + " was created or deleted " + std::to_string(changes) +
+                            " times in total, which matches no ordering of these calls: " + story(topic.calls)};
+    const bool fits_otherwise =
+        tolerates && is_linearizable_within(without_rejected_deletions(topic.calls), changes, unseen);
+    if (!fits_otherwise || !tolerates(name, violation)) return violation;
   }
   return {};
 }

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -52,8 +53,10 @@ class ClientHistory {
   /// `error` is Kafka's name of it, empty for success.
   [[nodiscard]] std::optional<Violation> answer(std::uint64_t operation, const std::string& error, Time now,
                                                 const CommittedHistory& committed);
-  /// The run is over: whether all that clients saw fits together.
-  [[nodiscard]] std::optional<Violation> judge(const CommittedHistory& committed);
+  /// The run is over: whether all that clients saw fits together. `tolerates` is asked about a topic whose calls fit
+  /// together except for deletions that were rejected because the topic was unknown.
+  using Tolerates = std::function<bool(const std::string& topic, const Violation& violation)>;
+  [[nodiscard]] std::optional<Violation> judge(const CommittedHistory& committed, const Tolerates& tolerates = {});
 
  private:
   /// How often a topic was created and removed.

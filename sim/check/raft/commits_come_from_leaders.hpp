@@ -18,7 +18,9 @@ class CommitsComeFromLeaders {
     if (!now.up || !now.high_watermark || *now.high_watermark <= made_) return {};
     // One that removed itself resigns in the step that commits it (KIP-853).
     const NodeView& was = *step.before;
-    const bool led = same_process(step) && was.role == kraft::raft::Role::kLeader && was.epoch == now.epoch;
+    // A single Kafka voter commits what it appends, and may learn of a newer epoch in the same call of poll.
+    const bool led = same_process(step) && was.role == kraft::raft::Role::kLeader &&
+                     (was.epoch == now.epoch || (now.is_external() && now.voter_set->size() == 1));
     if (now.role == kraft::raft::Role::kLeader || led) {
       made_ = *now.high_watermark;
       return {};

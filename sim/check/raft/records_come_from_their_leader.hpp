@@ -32,7 +32,10 @@ class RecordsComeFromTheirLeader {
           (now.role == kraft::raft::Role::kLeader ||
            (now.role == kraft::raft::Role::kResigned && (step.before->role == kraft::raft::Role::kCandidate ||
                                                          step.before->role == kraft::raft::Role::kLeader)));
-      if (!leads && !given) {
+      // One call of KafkaRaftClient.poll appends and then handles a message, which may be of a newer epoch.
+      const bool was_deposed = now.is_external() && same_process(step) &&
+                               step.before->role == kraft::raft::Role::kLeader && step.before->epoch == batch.epoch;
+      if (!leads && !was_deposed && !given) {
         return "n" + line(now.id) + ", " + line(now.role) + " of epoch " + line(now.epoch) + ", has " + line(batch) +
                ", which no leader of epoch " + line(batch.epoch) + " appended";
       }

@@ -16,6 +16,8 @@ class RemovedLeaderResigns {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader || now.writing || now.voter_history == nullptr) return {};
+    // Kafka resigns at its next poll (LeaderState.requestResign), which is still due after a write in the same poll.
+    if (now.is_external() && now.wake_at <= step.local) return {};
     const auto& latest = now.voter_history->latest();
     if (latest.voters.contains(now.id) || now.high_watermark <= std::optional(latest.offset)) return {};
     return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " although its removal at " + line(latest.offset) +

@@ -25,7 +25,10 @@ class StaleResponseIgnored {
     if (answer != nullptr && !kraft::raft::is_request(*answer)) {
       const auto open = std::ranges::find(questions, answer->from, &Question::peer);
       const bool expected = open != questions.end() && open->id == answer->correlation_id;
-      if (!expected && same_process(step) && before.wake_at > step.local && !same(before, now)) {
+      // Kafka's controller appends to the accumulator itself, so any poll may write records that are on their way.
+      const bool had_work = before.wake_at <= step.local ||
+                            (before.engine == cluster::Engine::kKafka && !before.settled);
+      if (!expected && same_process(step) && !had_work && !same(before, now)) {
         broken = "n" + line(now.id) + " processed " + line(*answer) +
                  ", which matches no request in flight: " + line(before.role) + " of epoch " + line(before.epoch) +
                  " became " + line(now.role) + " of epoch " + line(now.epoch) + "; its log end offset is " +

@@ -32,7 +32,9 @@ class VoteNotForgotten {
                                 matches(*before.voted_key, *after.voted_key);
     const bool vote_kept = !before.voted_key || after.voted_key == before.voted_key || own_vote_told_by_leading ||
                            replaced_by_leader || same_candidate;
-    const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id;
+    // After a restart, Kafka resumes a candidacy that it lost (QuorumState.initialize). Its vote rules out another.
+    const bool candidate_again = same_candidate && after.voted_key->id == self && !after.leader_id;
+    const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id || candidate_again;
     if (vote_kept && leader_kept) return {};
     return "n" + line(self) + "'s state on disk regressed from " + line(before) + " to " + line(after);
   }

@@ -146,4 +146,87 @@ TEST_CASE("LiveFollowerDeniesPreVote lets Kafka's timer expire less than a milli
   CHECK(fires(Engine::kNative, 1999001us));
 }
 
+TEST_CASE("a Kafka leader may append, and commit as the only voter, in the step that deposes it") {
+  const auto fires = []<class Invariant>(History<Invariant> h, Engine engine, int epoch) {
+    h[1].view.engine = engine;
+    h.lead(1, 1);
+    REQUIRE_FALSE(h.broken(1));
+    h.store(1, batch(0, epoch));
+    h[1].view.high_watermark = Offset(1);
+    h.be(1, Role::kUnattached, 2);
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(History<RecordsComeFromTheirLeader>(), Engine::kKafka, 1));
+  CHECK(fires(History<RecordsComeFromTheirLeader>(), Engine::kKafka, 2));
+  CHECK(fires(History<RecordsComeFromTheirLeader>(), Engine::kNative, 1));
+  History<CommitsComeFromLeaders> quorum;
+  CHECK(fires(quorum, Engine::kKafka, 1));
+  quorum.voters() = raft::VoterSet(std::vector<raft::ReplicaKey>{{NodeId(1), {}}});
+  CHECK_FALSE(fires(quorum, Engine::kKafka, 1));
+  CHECK(fires(quorum, Engine::kNative, 1));
+}
+
+TEST_CASE("ActiveControllerLeads lets Kafka's controller be ahead only while the Raft client is about to append") {
+  const auto fires = [](Engine engine, int decided_end, kraft::Duration wait) {
+    History<ActiveControllerLeads> h;
+    h.lead(1, 1);
+    NodeView& view = h[1].view;
+    view.engine = engine;
+    view.active = true;
+    view.image_end = Offset(1);
+    view.next_append = Offset(5);
+    view.ahead_end = Offset(decided_end);
+    view.wake_at = h.now() + wait;
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 6, 0ms));
+  CHECK(fires(Engine::kKafka, 6, 1ms));
+  CHECK(fires(Engine::kKafka, 4, 0ms));
+  CHECK(fires(Engine::kKafkaRaft, 6, 0ms));
+}
+
+TEST_CASE("VoteNotForgotten lets Kafka forget a leader only if it keeps its vote for itself") {
+  const auto fires = [](Engine engine, int voted) {
+    History<VoteNotForgotten> h;
+    h[1].view.engine = engine;
+    h[1].view.disk_state = {Epoch(3), NodeId(2), raft::ReplicaKey{NodeId(voted), {}}};
+    REQUIRE_FALSE(h.broken(1));
+    h[1].view.disk_state.leader_id.reset();
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 1));
+  CHECK(fires(Engine::kKafka, 2));
+  CHECK(fires(Engine::kNative, 1));
+}
+
+TEST_CASE("StaleResponseIgnored lets Kafka append the records that its controller has queued") {
+  const auto fires = [](Engine engine, bool settled) {
+    History<StaleResponseIgnored> h;
+    h[1].view.engine = engine;
+    h[1].view.settled = settled;
+    h.lead(1, 1);
+    REQUIRE_FALSE(h.broken(1));
+    h.store(1, batch(0, 1));
+    return h.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, raft::VoteResponse{}}});
+  };
+  CHECK_FALSE(fires(Engine::kKafka, false));
+  CHECK(fires(Engine::kKafka, true));
+  CHECK(fires(Engine::kKafkaRaft, false));
+}
+
+TEST_CASE("RemovedLeaderResigns lets Kafka resign at a poll that is due") {
+  const auto fires = [](Engine engine, kraft::Duration wait) {
+    History<RemovedLeaderResigns> h;
+    h[1].voters.emplace(h.voters().without({NodeId(1), {}}));
+    h.lead(1, 1);
+    h[1].view.engine = engine;
+    h[1].view.high_watermark = Offset(1);
+    h[1].view.wake_at = h.now() + wait;
+    return h.broken(1);
+  };
+  CHECK_FALSE(fires(Engine::kKafka, 0ms));
+  CHECK(fires(Engine::kKafka, 1ms));
+  CHECK(fires(Engine::kNative, 0ms));
+}
+
 }  // namespace kraftsim::check::external_nodes_test

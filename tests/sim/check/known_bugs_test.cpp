@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/check/checker.hpp"
+#include "sim/check/metadata/linearizability.hpp"
 #include "sim/external/releases.hpp"
 #include "tests/sim/check/history.hpp"
 
@@ -29,6 +30,8 @@ struct Detecting {
 
   Broken check(const Step& step, const CommittedHistory& committed) {
     if (step.after->is_external()) detector.observe(step);
+    detector.observe_deletion(deletion, step, committed);
+    history = committed;
     Broken first;
     const auto ask = [&]<class Invariant>(Invariant& invariant, const auto&... facts) {
       if (first || !step.is_about(Invariant::kLooksAt)) return;
@@ -41,15 +44,22 @@ struct Detecting {
     ask(no_busy_loop);
     ask(snapshot_tells_voters);
     ask(voters_match_log);
+    ask(removed_leader_resigns);
     ask(committed_is_durable, committed);
+    Violation violation{reported, "detail"};
+    if (!reported.empty() && !detector.tolerates(violation, step, committed)) first = violation.detail;
     return first;
   }
 
+  std::string reported;                       // another invariant, which reports a violation at every step
+  kraft::node::DeleteTopicsRequest deletion;  // that the node handles at every step
+  CommittedHistory history;
   KnownBugDetector detector;
   NoFatalFault no_fatal_fault;
   NoBusyLoop no_busy_loop;
   SnapshotTellsVoters snapshot_tells_voters;
   VotersMatchLog voters_match_log;
+  RemovedLeaderResigns removed_leader_resigns;
   CommittedIsDurable committed_is_durable;
 };
 
@@ -110,6 +120,13 @@ struct Cluster : History<Detecting> {
   void send_fetch(int to, bool as_bootstrap) {
     const Message fetch{NodeId(1), NodeId(to), kraft::CorrelationId(1), raft::FetchRequest{}, as_bootstrap};
     REQUIRE_FALSE(look(1, {.sent = {fetch}}));
+  }
+  /// Returns the known bug that explains the exception.
+  std::string halts(const Message& message, const std::string& exception, const std::string& frames) {
+    const std::string fault = "java.lang." + exception + ": text (at " + frames + ", KafkaRaftClient.poll)";
+    const bool unexplained = broken(1, {.received = message, .fatal_fault = fault});
+    CHECK(unexplained == hits().empty());
+    return hits();
   }
   bool spins_unexplained() { return broken(1, {.busy_loop = true}); }
 
@@ -287,22 +304,154 @@ TEST_CASE("the busy loops of a follower depend on the release, the voter set and
 }
 
 TEST_CASE("wiped_leader_halts needs the exception, and an epoch that the node led on an earlier disk") {
-  const auto bug_of = [](const char* method, std::uint64_t disk, int named_epoch) {
+  const auto bug_of = [](const std::string& method, std::uint64_t disk, int named_epoch) {
     Cluster cluster("4.4.0");
     REQUIRE_FALSE(cluster.start(Role::kLeader, {1, 2, 3}));
     cluster.node().view.disk_number = disk;
     REQUIRE_FALSE(cluster.start(Role::kUnattached, {}));
     const raft::FetchResponse response{.leader = {NodeId(1), Epoch(named_epoch)}};
-    const std::string fault = "java.lang.IllegalStateException: text (at KafkaRaftClient." + std::string(method) + ", ";
-    const bool broken =
-        cluster.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, response}, .fatal_fault = fault});
-    CHECK(broken == cluster.hits().empty());
-    return cluster.hits();
+    return cluster.halts({NodeId(2), NodeId(1), {}, response}, "IllegalStateException", "KafkaRaftClient." + method);
   };
   CHECK(bug_of("maybeTransition", 1, 1) == "wiped_leader_halts");
   CHECK(bug_of("maybeTransition", 0, 1).empty());
   CHECK(bug_of("maybeTransition", 1, 2).empty());
   CHECK(bug_of("handleFetchResponse", 1, 1).empty());
+}
+
+TEST_CASE("unknown_leader_endpoint_halts needs a leader outside the voter set, in a message without its endpoint") {
+  const auto bug_of = [](const std::vector<int>& voter_ids, int sender, const raft::Body& body) {
+    Cluster cluster("4.4.0");
+    REQUIRE_FALSE(cluster.start(Role::kUnattached, voter_ids));
+    return cluster.halts({NodeId(sender), NodeId(1), {}, body}, "IllegalArgumentException",
+                         "KafkaRaftClient.transitionToFollower, KafkaRaftClient.maybeTransition");
+  };
+  raft::EndQuorumEpochRequest end{};
+  end.leader_id = NodeId(2);
+  const raft::FetchResponse response{.leader = {NodeId(2), Epoch(1)}};
+  CHECK(bug_of({}, 2, end) == "unknown_leader_endpoint_halts");
+  CHECK(bug_of({3}, 3, response) == "unknown_leader_endpoint_halts");
+  CHECK(bug_of({2, 3}, 2, end).empty());
+  CHECK(bug_of({3}, 2, response).empty());
+}
+
+TEST_CASE("removed_voter_ack_halts needs a response from a voter that the leader was asked to remove") {
+  const auto bug_of = [](int removed, Engine engine = Engine::kKafka) {
+    Cluster cluster("4.4.0", engine);
+    REQUIRE_FALSE(cluster.start(Role::kLeader, {1, 2, 3}));
+    const raft::RemoveRaftVoterRequest removal{.voter = {NodeId(removed), {}}};
+    REQUIRE_FALSE(cluster.broken(1, {.received = Message{NodeId(100), NodeId(1), {}, removal}}));
+    return cluster.halts({NodeId(2), NodeId(1), {}, raft::BeginQuorumEpochResponse{}}, "IllegalArgumentException",
+                         "LeaderState.ensureValidVoter, LeaderState.addAcknowledgementFrom");
+  };
+  CHECK(bug_of(2) == "removed_voter_ack_halts");
+  CHECK(bug_of(3).empty());
+  CHECK(bug_of(2, Engine::kNative).empty());
+}
+
+TEST_CASE("removed_voter_cannot_start needs a lost election on disk, and exempts the node until it starts") {
+  const auto bug_of = [](const char* release, const std::vector<int>& voter_ids, int voted) {
+    Cluster cluster(release);
+    cluster.node().view.disk_state = {Epoch(1), NodeId(2), raft::ReplicaKey{NodeId(voted), {}}};
+    REQUIRE_FALSE(cluster.start(Role::kUnattached, voter_ids));
+    std::string bug = cluster.halts({}, "IllegalArgumentException", "CandidateState.<init>, QuorumState.initialize");
+    CHECK(cluster.detector().cannot_start(0) == !bug.empty());
+    REQUIRE_FALSE(cluster.start(Role::kUnattached, voter_ids));
+    CHECK_FALSE(cluster.detector().cannot_start(0));
+    return bug;
+  };
+  CHECK(bug_of("4.0.0", {2, 3}, 1) == "removed_voter_cannot_start");
+  CHECK(bug_of("3.9.2", {2, 3}, 1).empty());
+  CHECK(bug_of("4.0.0", {1, 2, 3}, 1).empty());
+  CHECK(bug_of("4.0.0", {2, 3}, 2).empty());
+}
+
+TEST_CASE("removed_leader_keeps_leading needs a removal that timed out") {
+  const auto bug_of = [](kraft::Error error, Engine engine = Engine::kKafka) {
+    Cluster cluster("4.4.0", engine);
+    REQUIRE_FALSE(cluster.start(Role::kLeader, {2, 3}));
+    const Message response{NodeId(1), NodeId(100), {}, raft::RemoveRaftVoterResponse{.error = error}};
+    REQUIRE_FALSE(cluster.broken(1, {.sent = {response}}));
+    cluster.node().view.high_watermark = Offset(0);
+    const bool unexplained = cluster.broken(1);
+    CHECK(unexplained == cluster.hits().empty());
+    return cluster.hits();
+  };
+  CHECK(bug_of(kraft::Error::kRequestTimedOut) == "removed_leader_keeps_leading");
+  CHECK(bug_of(kraft::Error::kNone).empty());
+  CHECK(bug_of(kraft::Error::kRequestTimedOut, Engine::kNative).empty());
+}
+
+TEST_CASE("stale_topic_deletion needs a Kafka controller that has not applied the creation of the topic") {
+  const auto bug_of = [](Engine engine, int image_end, const char* deletion_error) {
+    Cluster cluster("4.4.0", engine);
+    const records::MetadataRecords creation{records::TopicRecord{.name = "t", .topic_id = {0, 7}}};
+    for (const auto& committed : {records::make_batch(Offset(0), Epoch(1), Time{}, creation), batch(1, 1)}) {
+      for (const int id : {2, 3}) cluster.store(id, committed);
+    }
+    cluster[2].view.high_watermark = Offset(2);
+    REQUIRE_FALSE(cluster.broken(2));
+    cluster.invariant().deletion.topics = {{.name = "t"}};
+    cluster.node().view.image_end = Offset(image_end);
+    REQUIRE_FALSE(cluster.broken(1, {.timer = true}));
+
+    using Kind = cluster::Operation::Kind;
+    ClientHistory clients;
+    clients.call({.id = 1, .kind = Kind::kCreateTopic, .topic = "t"}, Time(1s));
+    REQUIRE_FALSE(clients.answer(1, "", Time(2s), CommittedHistory()));
+    clients.call({.id = 2, .kind = Kind::kDeleteTopic, .topic = "t"}, Time(3s));
+    REQUIRE_FALSE(clients.answer(2, deletion_error, Time(4s), CommittedHistory()));
+    const auto violation = clients.judge(cluster.invariant().history, [&](const auto& topic, const auto& found) {
+      return cluster.detector().tolerates_rejected_deletion(topic, found);
+    });
+    CHECK(violation.has_value() == cluster.hits().empty());
+    return cluster.hits();
+  };
+  CHECK(bug_of(Engine::kKafka, 0, "UNKNOWN_TOPIC_OR_PARTITION") == "stale_topic_deletion");
+  CHECK(bug_of(Engine::kKafka, 1, "UNKNOWN_TOPIC_OR_PARTITION").empty());
+  CHECK(bug_of(Engine::kKafkaRaft, 0, "UNKNOWN_TOPIC_OR_PARTITION").empty());
+  CHECK(bug_of(Engine::kKafka, 0, "").empty());
+}
+
+TEST_CASE("KAFKA-19522 needs an unclean election by Kafka's controller with eligible leader replicas") {
+  const auto bug_of = [](const char* release, Engine engine, bool has_elr, bool unclean) {
+    Cluster cluster(release, engine);
+    REQUIRE_FALSE(cluster.start(Role::kLeader, {1, 2, 3}));
+    const kraft::TopicId topic{0, 7};
+    const NodeId broker(101);
+    records::RegisterBrokerRecord registration{};
+    registration.broker_id = broker;
+    registration.fenced = true;
+    records::PartitionRecord partition{};
+    partition.topic_id = topic;
+    partition.partition_id = kraft::PartitionId(0);
+    partition.replicas = partition.isr = {broker};
+    partition.leader = broker;
+    partition.leader_recovery_state = unclean ? 1 : 0;
+    records::MetadataRecords written{registration, records::TopicRecord{.name = "t", .topic_id = topic}, partition};
+    if (has_elr) {
+      written.emplace_back(records::FeatureLevelRecord{.name = "eligible.leader.replicas.version", .feature_level = 1});
+    }
+    kraft::metadata::Image& image = cluster.image();
+    for (const records::MetadataRecord& record : written) kraft::metadata::apply(image, record);
+    image.epoch = Epoch(1);
+    cluster.invariant().reported = FencedBrokerLeadsNothing::kCard.name;
+    CHECK(cluster.broken(1, {.timer = true}));
+    return cluster.hits();
+  };
+  CHECK(bug_of("4.0.2", Engine::kKafka, true, true) == "KAFKA-19522");
+  CHECK(bug_of("4.1.0", Engine::kKafka, true, true).empty());
+  CHECK(bug_of("4.0.2", Engine::kKafkaRaft, true, true).empty());
+  CHECK(bug_of("4.0.2", Engine::kKafka, false, true).empty());
+  CHECK(bug_of("4.0.2", Engine::kKafka, true, false).empty());
+}
+
+TEST_CASE("fetch_timeout_busy_loop also follows the resignation of the leader") {
+  Cluster cluster("4.4.0");
+  REQUIRE_FALSE(cluster.start(Role::kFollower, {2, 3}));
+  const Message end{NodeId(2), NodeId(1), {}, raft::EndQuorumEpochRequest{}};
+  CHECK_FALSE(cluster.broken(1, {.received = end, .busy_loop = true}));
+  REQUIRE_FALSE(cluster.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, raft::FetchResponse{}}}));
+  CHECK(cluster.spins_unexplained());
 }
 
 TEST_CASE("KAFKA-17030 needs a voter that became a candidate without asking a bootstrap server") {

@@ -23,7 +23,7 @@ final class Messaging {
     return new BlockingMessageQueue() {
       @Override
       public RaftMessage poll(long timeoutMs) {
-        return loop.takeEntry(timeoutMs) ? super.poll(0) : null;
+        return loop.takeMessage(timeoutMs) ? super.poll(0) : null;
       }
 
       @Override
@@ -35,7 +35,6 @@ final class Messaging {
       @Override
       public void wakeup() {
         loop.onWakeUp();
-        super.wakeup();
       }
     };
   }

@@ -24,7 +24,7 @@ final class Messaging {
     return new BlockingMessageQueue() {
       @Override
       public Optional<QueueEntry> poll(long timeoutMs) {
-        return loop.takeEntry(timeoutMs) ? super.poll(0) : Optional.empty();
+        return loop.takeMessage(timeoutMs) ? super.poll(0) : Optional.empty();
       }
 
       @Override
@@ -36,7 +36,6 @@ final class Messaging {
       @Override
       public void wakeup() {
         loop.onWakeUp();
-        super.wakeup();
       }
     };
   }

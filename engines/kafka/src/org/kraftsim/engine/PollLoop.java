@@ -20,8 +20,8 @@ final class PollLoop {
   private final StateReporter reporter;
   private final Disk disk;
 
-  /** Messages and wake-ups in the client's queue. */
-  private int entries;
+  private int messages;
+  private boolean wokenUp;
   private int idlePolls;
   private boolean waiting;
   private long waitsSince;
@@ -37,22 +37,26 @@ final class PollLoop {
 
   void onMessage() {
     messageEndsWait = waiting && clock.nanoseconds() < waitsUntil;
-    onWakeUp();
-  }
-
-  void onWakeUp() {
-    entries++;
+    messages++;
     waiting = false;
   }
 
-  /** Called when the client polls its queue. Returns whether the queue has an entry. */
-  boolean takeEntry(long timeoutMs) {
+  /** A wake-up is not queued, so that a message is always handled in the step that delivers it. */
+  void onWakeUp() {
+    wokenUp = true;
+    waiting = false;
+  }
+
+  /** Called when the client polls its queue. Returns whether the queue has a message. */
+  boolean takeMessage(long timeoutMs) {
     clock.catchUp();
     reporter.reportChanges();
-    if (entries > 0) {
-      entries--;
+    if (messages > 0 || wokenUp) {
+      boolean hasMessage = messages > 0;
+      if (hasMessage) messages--;
+      wokenUp = false;
       idlePolls = 0;
-      return true;
+      return hasMessage;
     }
     if (timeoutMs > 0) {
       waiting = true;
