@@ -22,7 +22,9 @@ bool is_valid(const AccessControlEntryRecord& acl) {
   return within(acl.resource_type, AclResource::kTopic, AclResource::kUser) &&
          within(acl.pattern_type, AclPattern::kLiteral, AclPattern::kPrefixed) &&
          within(acl.operation, AclOperation::kAll, AclOperation::kTwoPhaseCommit) &&
-         within(acl.permission_type, AclPermission::kDeny, AclPermission::kAllow) && !acl.resource_name.empty();
+         within(acl.permission_type, AclPermission::kDeny, AclPermission::kAllow) && !acl.resource_name.empty() &&
+         acl.principal.find(':') != std::string::npos &&
+         (acl.resource_type != number(AclResource::kCluster) || acl.resource_name == "kafka-cluster");
 }
 
 /// The rule's pattern holds for a resource of this name.

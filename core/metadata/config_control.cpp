@@ -25,38 +25,42 @@ struct TopicConfig {
   Kind kind{};
   std::int64_t least = std::numeric_limits<std::int64_t>::min();
   std::string_view words{};  // that are allowed, between commas; empty: any
+  std::int64_t most = std::numeric_limits<std::int64_t>::max();
 };
+constexpr std::int64_t kMaxInt = std::numeric_limits<std::int32_t>::max();
+constexpr std::string_view kMinIsrKey = "min.insync.replicas";
+constexpr std::string_view kGzipLevelKey = "compression.gzip.level";  // 0 is not a level
 constexpr TopicConfig kTopicConfigs[] = {
     {"cleanup.policy", Kind::kList, 0, ",compact,delete,"},
-    {"compression.gzip.level", Kind::kInteger, -1},
-    {"compression.lz4.level", Kind::kInteger, 1},
+    {kGzipLevelKey, Kind::kInteger, -1, {}, 9},
+    {"compression.lz4.level", Kind::kInteger, 1, {}, 17},
     {"compression.type", Kind::kWord, 0, ",uncompressed,zstd,lz4,snappy,gzip,producer,"},
-    {"compression.zstd.level", Kind::kInteger},
+    {"compression.zstd.level", Kind::kInteger, -131'072, {}, 22},
     {"delete.retention.ms", Kind::kInteger, 0},
     {"file.delete.delay.ms", Kind::kInteger, 0},
     {"flush.messages", Kind::kInteger, 1},
     {"flush.ms", Kind::kInteger, 0},
     {"follower.replication.throttled.replicas", Kind::kReplicas},
-    {"index.interval.bytes", Kind::kInteger, 0},
+    {"index.interval.bytes", Kind::kInteger, 0, {}, kMaxInt},
     {"leader.replication.throttled.replicas", Kind::kReplicas},
     {"local.retention.bytes", Kind::kInteger, -2},
     {"local.retention.ms", Kind::kInteger, -2},
     {"max.compaction.lag.ms", Kind::kInteger, 1},
-    {"max.message.bytes", Kind::kInteger, 0},
+    {"max.message.bytes", Kind::kInteger, 0, {}, kMaxInt},
     {"message.timestamp.after.max.ms", Kind::kInteger, 0},
     {"message.timestamp.before.max.ms", Kind::kInteger, 0},
     {"message.timestamp.type", Kind::kWord, 0, ",CreateTime,LogAppendTime,"},
     {"min.cleanable.dirty.ratio", Kind::kRatio, 0},
     {"min.compaction.lag.ms", Kind::kInteger, 0},
-    {"min.insync.replicas", Kind::kInteger, 1},
+    {kMinIsrKey, Kind::kInteger, 1, {}, kMaxInt},
     {"preallocate", Kind::kFlag},
     {"remote.log.copy.disable", Kind::kFlag},
     {"remote.log.delete.on.disable", Kind::kFlag},
     {"remote.storage.enable", Kind::kFlag},
     {"retention.bytes", Kind::kInteger},
     {"retention.ms", Kind::kInteger, -1},
-    {"segment.bytes", Kind::kInteger, 1'048'576},
-    {"segment.index.bytes", Kind::kInteger, 4},
+    {"segment.bytes", Kind::kInteger, 1'048'576, {}, kMaxInt},
+    {"segment.index.bytes", Kind::kInteger, 4, {}, kMaxInt},
     {"segment.jitter.ms", Kind::kInteger, 0},
     {"segment.ms", Kind::kInteger, 1},
     {"unclean.leader.election.enable", Kind::kFlag},
@@ -67,7 +71,20 @@ const TopicConfig* find(std::string_view name) {
   return found == std::end(kTopicConfigs) ? nullptr : found;
 }
 
+/// ConfigDef ignores white space around a value and around the items of a list.
+std::string trimmed(std::string_view text) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
+  return std::string(text.substr(0, text.find_last_not_of(kSpace) + 1));
+}
+
+bool is_flag(std::string text) {
+  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return text == "true" || text == "false";
+}
+
 template <std::integral Number> bool parses(std::string_view text, Number& number) {
+  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   return error == std::errc() && end == text.data() + text.size();
 }
@@ -135,7 +152,8 @@ Error check(const Image& image, const ConfigResource& resource) {
       if (resource.name.empty()) return Error::kNone;
       std::int32_t id = -1;
       if (!parses(resource.name, id) || id < 0) return Error::kInvalidRequest;
-      return image.brokers.contains(NodeId(id)) ? Error::kNone : Error::kBrokerIdNotRegistered;
+      const bool registered = image.brokers.contains(NodeId(id)) || image.controllers.contains(NodeId(id));
+      return registered ? Error::kNone : Error::kBrokerIdNotRegistered;
     }
     case ResourceType::kClientMetrics:
     case ResourceType::kGroup: return resource.name.empty() ? Error::kInvalidRequest : Error::kNone;
@@ -143,19 +161,31 @@ Error check(const Image& image, const ConfigResource& resource) {
   return kNoSuchType;
 }
 
-void append(const Image& image, const ConfigResource& resource, const std::string& name,
-            const std::optional<std::string>& value, MetadataRecords& records) {
-  records.push_back(ConfigRecord{.resource_type = static_cast<std::int8_t>(resource.type),
-                                 .resource_name = resource.name,
-                                 .name = name,
-                                 .value = value});
-  // An eligible leader replica is known to have every committed record only while min.insync.replicas stays as it is
-  // (KIP-966).
-  const bool of_many =
-      resource.type == ResourceType::kTopic || (resource.type == ResourceType::kBroker && resource.name.empty());
-  if (of_many && name == "min.insync.replicas" && image.features.contains("eligible.leader.replicas.version")) {
-    records.push_back(records::ClearElrRecord{.topic_name = resource.name});
+ConfigRecord config_record(const ConfigResource& resource, const std::string& name,
+                           const std::optional<std::string>& value) {
+  return {.resource_type = static_cast<std::int8_t>(resource.type),
+          .resource_name = resource.name,
+          .name = name,
+          .value = value};
+}
+
+bool has_elr(const Image& image) { return image.features.contains("eligible.leader.replicas.version"); }
+
+/// An eligible leader replica is known to have every committed record only while min.insync.replicas stays as it is
+/// (KIP-966). The ClearElrRecords follow all ConfigRecords from `first` on.
+void append_elr_resets(const Image& image, std::size_t first, MetadataRecords& records) {
+  for (std::size_t i = first, end = records.size(); i < end; ++i) {
+    const auto& config = get<ConfigRecord>(records[i]);
+    if (config.name != kMinIsrKey || !has_elr(image)) continue;
+    const bool of_topic = ResourceType{config.resource_type} == ResourceType::kTopic;
+    records.push_back(records::ClearElrRecord{.topic_name = of_topic ? config.resource_name : ""});
   }
+}
+
+/// With ELR, the cluster-wide min.insync.replicas cannot be deleted and a single broker cannot have its own.
+bool conflicts_with_elr(const Image& image, const ConfigResource& resource, const std::string& name, bool deletes) {
+  return resource.type == ResourceType::kBroker && name == kMinIsrKey && (deletes || !resource.name.empty()) &&
+         has_elr(image);
 }
 
 ConfigResource resource_of(const ConfigChanges& asked) {
@@ -165,7 +195,11 @@ ConfigResource resource_of(const ConfigChanges& asked) {
 Error alter(const Image& image, const ConfigChanges& asked, MetadataRecords& records) {
   const ConfigResource resource = resource_of(asked);
   MetadataRecords changes;
-  for (const auto& [name, operation, value] : asked.configs) {
+  bool valid = true;
+  for (auto config = asked.configs.begin(); config != asked.configs.end(); ++config) {
+    const auto& [name, operation, value] = *config;
+    const auto same_key = [&](const auto& other) { return other.name == config->name; };
+    if (std::any_of(std::next(config), asked.configs.end(), same_key)) continue;  // the last operation on a key counts
     const ConfigOp op{operation};
     const std::string* before = image.settings.config(resource, name);
     std::optional<std::string> after;
@@ -181,14 +215,17 @@ Error alter(const Image& image, const ConfigChanges& asked, MetadataRecords& rec
       }
       after = joined(list);
     }
-    const bool valid = !after || resource.type != ResourceType::kTopic || is_valid_topic_config(name, *after);
-    if (!valid) return Error::kInvalidConfig;
+    if (conflicts_with_elr(image, resource, name, !after)) return Error::kInvalidConfig;
+    valid = valid && (!after || resource.type != ResourceType::kTopic || is_valid_topic_config(name, *after));
     // A broker's are written even if nothing changes, so that it loads its key stores anew (KAFKA-14136).
     const bool same = before == nullptr ? !after : after == *before;
     if (same && resource.type != ResourceType::kBroker) continue;
-    append(image, resource, name, after, changes);
+    changes.push_back(config_record(resource, name, after));
   }
-  if (const Error error = check(image, resource); error != Error::kNone) return error;
+  // Kafka checks the name, then the values, then that the topic exists.
+  const Error error = check(image, resource);
+  if (!valid && (error == Error::kNone || error == Error::kUnknownTopicOrPartition)) return Error::kInvalidConfig;
+  if (error != Error::kNone) return error;
   std::ranges::move(changes, std::back_inserter(records));
   return Error::kNone;
 }
@@ -198,23 +235,29 @@ Error alter(const Image& image, const ConfigChanges& asked, MetadataRecords& rec
 bool is_valid_topic_config(const std::string& name, const std::string& value) {
   const TopicConfig* config = find(name);
   if (config == nullptr) return false;
+  const std::string text = trimmed(value);
   std::int64_t integer = 0;
   records::Float64 ratio = 0;
   switch (config->kind) {
-    case Kind::kInteger: return parses(value, integer) && integer >= config->least;
-    case Kind::kRatio: return parses(value, ratio) && ratio >= 0 && ratio <= 1;
-    case Kind::kFlag: return value == "true" || value == "false";
-    case Kind::kWord: return is_among(config->words, value);
+    case Kind::kInteger:
+      return parses(text, integer) && integer >= config->least && integer <= config->most &&
+             (integer != 0 || name != kGzipLevelKey);
+    case Kind::kRatio: return parses(text, ratio) && ratio >= 0 && ratio <= 1;
+    case Kind::kFlag: return is_flag(text);
+    case Kind::kWord: return is_among(config->words, text);
     case Kind::kList:
-      return std::ranges::all_of(parts(value), [&](const std::string& part) { return is_among(config->words, part); });
-    case Kind::kReplicas: return is_replicas(value);
+      return std::ranges::all_of(parts(text), [&](const auto& part) { return is_among(config->words, trimmed(part)); });
+    case Kind::kReplicas: return is_replicas(text);
   }
   return false;
 }
 
-void append_new_config(const Image& image, const std::string& topic, const std::string& name, const std::string& value,
-                       MetadataRecords& records) {
-  append(image, {ResourceType::kTopic, topic}, name, value, records);
+void append_new_configs(const Image& image, const NewTopic& topic, MetadataRecords& records) {
+  const std::size_t first = records.size();
+  for (const auto& [name, value] : topic.configs) {
+    records.push_back(config_record({ResourceType::kTopic, topic.name}, name, value));
+  }
+  append_elr_resets(image, first, records);
 }
 
 ConfigChanges change_of(const ConfigResource& resource, std::string name, std::string value, ConfigOp op) {
@@ -235,6 +278,7 @@ Decision<IncrementalAlterConfigsResponse> decide(const Image& image, const Incre
     const bool once = named.at(resource_of(asked)) == 1;
     result++->error_code = once ? alter(image, asked, decision.records) : Error::kInvalidRequest;
   }
+  append_elr_resets(image, 0, decision.records);
   return decision;
 }
 

@@ -22,9 +22,8 @@ using ConfigChanges = IncrementalAlterConfigsRequest::AlterConfigsResource;
 [[nodiscard]] Decision<IncrementalAlterConfigsResponse> decide(const Image& image,
                                                                const IncrementalAlterConfigsRequest& request);
 
-/// Configures a topic that is being created; the value is valid.
-void append_new_config(const Image& image, const std::string& topic, const std::string& name, const std::string& value,
-                       records::MetadataRecords& records);
+/// Configures a topic that is being created; the values are valid.
+void append_new_configs(const Image& image, const NewTopic& topic, records::MetadataRecords& records);
 
 /// Whether a topic's configuration may have this value. `name` may be unknown.
 [[nodiscard]] bool is_valid_topic_config(const std::string& name, const std::string& value);

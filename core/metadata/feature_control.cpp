@@ -45,7 +45,8 @@ records::ConfigRecord cluster_min_isr(const ElectionRules& rules) {
 
 using FeatureUpdate = UpdateFeaturesRequest::FeatureUpdateKey;
 
-bool is_supported(const Image& image, const FeatureUpdate& update) {
+/// `metadata_version` is the level that the cluster has after the request.
+bool is_supported(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version) {
   const std::int16_t now = level_of(image, update.feature);
   const std::int16_t level = update.max_version_level;
   if (update.feature == kMetadataVersionName) {
@@ -56,15 +57,29 @@ bool is_supported(const Image& image, const FeatureUpdate& update) {
   const auto feature = std::ranges::find(kFeatures, update.feature, &Feature::name);
   return feature != std::end(kFeatures) && update.feature != "kraft.version" && level >= 0 &&
          level <= feature->level_at(kUnstableDefaultMetadataVersion) &&
-         (level == 0 || level_of(image, kMetadataVersionName) >= feature->needs_metadata_version);
+         (level == 0 || metadata_version >= feature->needs_metadata_version);
 }
 
-bool is_permitted(const Image& image, const FeatureUpdate& update) {
+bool is_permitted(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version) {
   const std::int16_t now = level_of(image, update.feature);
   const UpgradeType type{update.upgrade_type};
   const bool down = type == UpgradeType::kSafeDowngrade || type == UpgradeType::kUnsafeDowngrade;
-  return is_supported(image, update) &&
+  return is_supported(image, update, metadata_version) &&
          (down ? update.max_version_level <= now : type == UpgradeType::kUpgrade && update.max_version_level >= now);
+}
+
+/// With ELR, min.insync.replicas must not depend on the active controller or on the partition leader (KIP-966;
+/// ConfigurationControlManager.maybeGenerateElrSafetyRecords).
+void append_uniform_min_isr(const Image& image, const ElectionRules& rules, records::MetadataRecords& records) {
+  if (image.settings.config({ResourceType::kBroker, ""}, kMinIsrConfig) == nullptr) {
+    records.push_back(cluster_min_isr(rules));
+  }
+  for (const auto& [resource, values] : image.settings.configs) {
+    if (resource.type != ResourceType::kBroker || resource.name.empty() || !values.contains(kMinIsrConfig)) continue;
+    records.push_back(records::ConfigRecord{.resource_type = static_cast<std::int8_t>(ResourceType::kBroker),
+                                            .resource_name = resource.name,
+                                            .name = kMinIsrConfig});
+  }
 }
 
 }  // namespace
@@ -112,18 +127,19 @@ records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rule
 Decision<UpdateFeaturesResponse> decide(const Image& image, const UpdateFeaturesRequest& request,
                                         const ElectionRules& rules) {
   Decision<UpdateFeaturesResponse> decision;
+  std::int16_t metadata_version = level_of(image, kMetadataVersionName);
   for (const FeatureUpdate& update : request.feature_updates) {
-    if (!is_permitted(image, update)) {
+    if (update.feature == kMetadataVersionName) metadata_version = update.max_version_level;
+    if (update.feature == kEligibleLeaderReplicas && update.max_version_level > 0) {
+      append_uniform_min_isr(image, rules, decision.records);
+    }
+  }
+  for (const FeatureUpdate& update : request.feature_updates) {
+    if (!is_permitted(image, update, metadata_version)) {
       return {.records = {}, .response = {.error_code = Error::kInvalidUpdateVersion}};
     }
-    const std::int16_t level = update.max_version_level;
-    // From now on it must not depend on the settings of whoever is the active controller (KIP-966).
-    const ConfigResource all_brokers{ResourceType::kBroker, ""};
-    if (update.feature == kEligibleLeaderReplicas && level > 0 &&
-        image.settings.config(all_brokers, kMinIsrConfig) == nullptr) {
-      decision.records.push_back(cluster_min_isr(rules));
-    }
-    decision.records.push_back(records::FeatureLevelRecord{.name = update.feature, .feature_level = level});
+    decision.records.push_back(
+        records::FeatureLevelRecord{.name = update.feature, .feature_level = update.max_version_level});
   }
   return decision;
 }

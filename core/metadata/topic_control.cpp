@@ -60,14 +60,19 @@ std::vector<std::vector<NodeId>> chosen_replicas(const NewTopic& topic) {
   return replicas;
 }
 
+/// These topics do not reach Kafka's QuorumController (ControllerApis.createTopics).
+bool is_rejected_early(const NewTopics& topics, const NewTopic& topic) {
+  return topic.name == "__cluster_metadata" || std::ranges::count(topics, topic.name, &NewTopic::name) > 1;
+}
+
 Error validate(const Image& image, const NewTopics& topics, const NewTopic& topic) {
+  if (is_rejected_early(topics, topic)) return Error::kInvalidRequest;
   if (!is_valid_topic_name(topic.name)) return Error::kInvalidTopicException;
-  if (std::ranges::count(topics, topic.name, &NewTopic::name) > 1) return Error::kInvalidRequest;
+  if (image.topics_by_name.contains(topic.name)) return Error::kTopicAlreadyExists;
   for (const NewTopic& earlier : topics) {
     if (&earlier == &topic) break;
     if (collides(earlier.name, topic.name)) return Error::kInvalidTopicException;
   }
-  if (image.topics_by_name.contains(topic.name)) return Error::kTopicAlreadyExists;
   if (image.colliding_name(topic.name) != nullptr) return Error::kInvalidTopicException;
   for (const auto& [name, value] : topic.configs) {
     if (!value || !is_valid_topic_config(name, *value)) return Error::kInvalidConfig;
@@ -112,7 +117,7 @@ std::size_t partitions_of(const NewTopic& topic) {
 void append_topic(const Image& image, const NewTopic& topic, TopicId id, const std::vector<UsableBroker>& usable,
                   Rng& rng, MetadataRecords& records) {
   records.push_back(TopicRecord{.name = topic.name, .topic_id = id});
-  for (const auto& [name, value] : topic.configs) append_new_config(image, topic.name, name, *value, records);
+  append_new_configs(image, topic, records);
   const auto chosen = chosen_replicas(topic);
   for (std::size_t p = 0; p < chosen.size(); ++p) records.push_back(new_partition(image, id, p, chosen[p]));
   if (!chosen.empty()) return;
@@ -174,15 +179,17 @@ Decision<CreateTopicsResponse> decide(const Image& image, const CreateTopicsRequ
   const std::vector<UsableBroker> usable = usable_brokers(image);
   Decision<CreateTopicsResponse> decision;
   std::int64_t count = 0;
+  std::int64_t partitions = 0;  // also of invalid topics (ReplicationControlManager.validateTotalNumberOfPartitions)
   for (const NewTopic& topic : request.topics) {
     Error error = validate(image, request.topics, topic);
     if (error == Error::kNone && topic.assignments.empty()) {
       error = check_replication_factor(or_default(topic.replication_factor), usable);
     }
     decision.response.topics.push_back({.name = topic.name, .error_code = error});
-    if (error != Error::kNone) continue;
-    count += std::int64_t(1 + topic.configs.size() + partitions_of(topic));
-    if (count > max_records) {
+    const bool has_partitions = topic.num_partitions >= -1 || !topic.assignments.empty();
+    if (has_partitions && error != Error::kInvalidRequest) partitions += std::int64_t(partitions_of(topic));
+    if (error == Error::kNone) count += std::int64_t(1 + topic.configs.size() + partitions_of(topic));
+    if (count > max_records || partitions > max_records) {
       return {.records = {},
               .response = refused<CreateTopicsResponse>(request, Error::kPolicyViolation),
               .refused = true};
@@ -211,25 +218,34 @@ Decision<CreatePartitionsResponse> decide(const Image& image, const CreatePartit
 }
 
 Decision<DeleteTopicsResponse> decide(const Image& image, const DeleteTopicsRequest& request) {
+  const auto is_malformed = [](const auto& topic) { return topic.name.has_value() == (topic.topic_id != TopicId()); };
+  const auto is_repeated = [&](const auto& topic) { return std::ranges::count(request.topics, topic) > 1; };
   std::vector<const TopicId*> ids;  // nullptr: there is none
-  for (const auto& [name, id] : request.topics) {
-    const TopicId* const known = image.topics.contains(id) ? &id : nullptr;
-    ids.push_back(name ? image.topics_by_name.find(*name) : known);
+  for (const auto& topic : request.topics) {
+    const TopicId* const known = image.topics.contains(topic.topic_id) ? &topic.topic_id : nullptr;
+    const bool rejected = is_malformed(topic) || (topic.name && is_repeated(topic));
+    ids.push_back(rejected ? nullptr : topic.name ? image.topics_by_name.find(*topic.name) : known);
   }
   Decision<DeleteTopicsResponse> decision;
   auto id = ids.begin();
-  for (const auto& [name, asked] : request.topics) {
+  for (const auto& topic : request.topics) {
     const TopicId* const found = *id++;
-    Error error = Error::kNone;
+    auto& result = decision.response.responses.emplace_back();
+    result = {.name = topic.name, .topic_id = found == nullptr ? topic.topic_id : *found};
+    if (is_malformed(topic) || is_repeated(topic)) {
+      result.error_code = Error::kInvalidRequest;
+      continue;
+    }
     if (found == nullptr) {
-      error = name ? Error::kUnknownTopicOrPartition : Error::kUnknownTopicId;
-    } else if (std::ranges::count_if(ids, [&](const TopicId* other) { return other && *other == *found; }) > 1) {
-      error = Error::kInvalidRequest;
+      result.error_code = topic.name ? Error::kUnknownTopicOrPartition : Error::kUnknownTopicId;
+      continue;
+    }
+    result.name = image.topics.find(*found)->name;
+    if (std::ranges::count_if(ids, [&](const TopicId* other) { return other && *other == *found; }) > 1) {
+      result.error_code = Error::kInvalidRequest;
     } else {
       decision.records.push_back(RemoveTopicRecord{.topic_id = *found});
     }
-    decision.response.responses.push_back(
-        {.name = name, .topic_id = found == nullptr ? asked : *found, .error_code = error});
   }
   return decision;
 }
