@@ -86,8 +86,10 @@ Decision<BrokerRegistrationResponse> decide(const Image& image, const BrokerRegi
   // The process that led is gone. Its session ended, but nobody may have looked since; the registration is fenced
   // (ReplicationControlManager.handleBrokerShutdown).
   // If it did not end cleanly, it may have lost records that it had acknowledged (KIP-966).
-  if (known != nullptr && !amends) {
-    const bool unclean = rules.eligible_leader_replicas && request.previous_broker_epoch != known->epoch;
+  // A broker that was unregistered can still be in an ISR or ELR.
+  if (!amends) {
+    const bool clean = known != nullptr && request.previous_broker_epoch == known->epoch;
+    const bool unclean = rules.eligible_leader_replicas && !clean;
     append_changes_without(image, {.leaving = request.broker_id, .unclean = unclean}, records, rules);
   }
   records.push_back(std::move(record));
@@ -163,6 +165,14 @@ Decision<UnregisterBrokerResponse> decide(const Image& image, const UnregisterBr
     return decision;
   }
   append_changes_without(image, {.leaving = request.broker_id}, decision.records, rules);
+  // It stays in each ELR, but Kafka evaluates those partitions again, which can elect a leader.
+  for (const TopicPartition& id : image.replicas_on(request.broker_id)) {
+    const Partition& partition = *image.partition(id);
+    if (!contains(partition.eligible_leader_replicas, request.broker_id)) continue;
+    if (auto record = change_partition(image, id, partition, {}, rules, {.leaving = request.broker_id})) {
+      decision.records.push_back(std::move(*record));
+    }
+  }
   decision.records.push_back(
       records::UnregisterBrokerRecord{.broker_id = request.broker_id, .broker_epoch = broker->epoch});
   return decision;

@@ -2,6 +2,7 @@
 #include "core/metadata/directory_control.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace kraft::metadata {
@@ -9,23 +10,29 @@ namespace {
 
 using records::MetadataRecords;
 
-/// Kafka writes a second record for a replica whose directory has failed; here one says both.
+/// Records the directory, which never causes an unclean election.
 Error assign(const Image& image, const AssignReplicasToDirsRequest& request, const DirectoryId& directory,
-             const TopicPartition& id, const ElectionRules& rules, MetadataRecords& records) {
+             const TopicPartition& id, ElectionRules rules, MetadataRecords& records) {
   if (!image.topics.contains(id.topic_id)) return Error::kUnknownTopicId;
   const Partition* const partition = image.partition(id);
   if (partition == nullptr) return Error::kUnknownTopicOrPartition;
   const NodeId broker = request.broker_id;
   if (!contains(partition->replicas, broker)) return Error::kNotLeaderOrFollower;
-  PartitionWish wish{.directory = std::pair(broker, directory)};
-  BrokerShift shift;
-  if (!image.brokers.find(broker)->has_online(directory)) {
-    const auto rest = without(partition->isr, broker);  // by name: g++ 12 warns of the same in one expression
-    wish.isr = rest;
-    shift.leaving = broker;
-  }
-  if (auto record = change_partition(image, id, *partition, wish, rules, shift)) records.push_back(std::move(*record));
+  const PartitionWish wish{.directory = std::pair(broker, directory)};
+  rules.heeds_unclean = false;
+  if (auto record = change_partition(image, id, *partition, wish, rules)) records.push_back(std::move(*record));
   return Error::kNone;
+}
+
+/// Takes a replica whose directory has failed out of the ISR.
+void take_offline(const Image& image, NodeId broker, const TopicPartition& id, const ElectionRules& rules,
+                  MetadataRecords& records) {
+  const Partition& partition = *image.partition(id);
+  const auto rest = without(partition.isr, broker);  // by name: g++ 12 warns of the same in one expression
+  const PartitionWish wish{.isr = rest};
+  if (auto record = change_partition(image, id, partition, wish, rules, {.leaving = broker})) {
+    records.push_back(std::move(*record));
+  }
 }
 
 }  // namespace
@@ -37,6 +44,7 @@ Decision<AssignReplicasToDirsResponse> decide(const Image& image, const AssignRe
     return {.records = {}, .response = {.error_code = Error::kStaleBrokerEpoch}, .refused = true};
   }
   Decision<AssignReplicasToDirsResponse> decision;
+  std::set<TopicPartition> offline;
   for (const auto& [directory, topics] : request.directories) {
     auto& told = decision.response.directories.emplace_back();
     told.id = directory;
@@ -46,9 +54,11 @@ Decision<AssignReplicasToDirsResponse> decide(const Image& image, const AssignRe
       for (const auto& [partition] : partitions) {
         const Error error = assign(image, request, directory, {topic, partition}, rules, decision.records);
         lying.partitions.push_back({.partition_index = partition, .error_code = error});
+        if (error == Error::kNone && !broker->has_online(directory)) offline.insert({topic, partition});
       }
     }
   }
+  for (const TopicPartition& id : offline) take_offline(image, request.broker_id, id, rules, decision.records);
   return decision;
 }
 
@@ -58,13 +68,8 @@ void append_changes_of_failed(const Image& image, NodeId id, std::span<const Dir
   const auto has_failed = [&](const DirectoryId& directory) { return contains(failed, directory); };
   if (std::ranges::none_of(broker.log_dirs, has_failed)) return;  // the controller has heard of them
   for (const TopicPartition& replica : image.replicas_on(id)) {
-    const Partition& partition = *image.partition(replica);
-    if (!contains(partition.isr, id) || !has_failed(partition.directory_of(id))) continue;
-    const auto rest = without(partition.isr, id);
-    const PartitionWish wish{.isr = rest};
-    if (auto record = change_partition(image, replica, partition, wish, rules, {.leaving = id})) {
-      records.push_back(std::move(*record));
-    }
+    const DirectoryId directory = image.partition(replica)->directory_of(id);
+    if (has_failed(directory) && contains(broker.log_dirs, directory)) take_offline(image, id, replica, rules, records);
   }
   records::BrokerRegistrationChangeRecord change{.broker_id = id, .broker_epoch = broker.epoch};
   std::ranges::copy_if(broker.log_dirs, std::back_inserter(change.log_dirs),

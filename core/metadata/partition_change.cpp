@@ -19,7 +19,6 @@ struct Target {
   Replicas isr;
   records::Array<NodeId> eligible{};
   NodeId leader = kNoLeader;
-  NodeId last_known = kNoLeader;
   bool is_recovering = false;
 };
 
@@ -39,7 +38,9 @@ void end_reassignment(Target& target, const ElectionRules& rules) {
     return std::ranges::all_of(awaited, [&](NodeId id) { return contains(isr, id); });
   };
   const bool waits_for_all = rules.reassignment_waits_for_all || moving.adding.size() < moving.removing.size();
-  if (isr.empty() || !(waits_for_all ? in_sync(replicas) : in_sync(moving.adding))) return;
+  if (isr.empty() || (waits_for_all && !in_sync(replicas))) return;
+  // This never holds if a second reassignment removes a replica that the first one added.
+  if (!rules.reassignment_waits_for_all && !in_sync(moving.adding)) return;
   target.replicas = replicas;
   target.isr = isr;
   target.reassignment = {};
@@ -49,9 +50,8 @@ void end_reassignment(Target& target, const ElectionRules& rules) {
 /// any more is not eligible, though Kafka may leave it there.
 records::Array<NodeId> eligible(const Partition& partition, const Target& target, const BrokerShift& shift,
                                 const ElectionRules& rules) {
-  const auto min_isr = std::min(static_cast<std::size_t>(rules.min_isr), partition.replicas.size());
   records::Array<NodeId> eligible;
-  if (!rules.eligible_leader_replicas || target.isr.size() >= min_isr) return eligible;
+  if (std::ssize(target.isr) >= rules.min_isr) return eligible;
   for (const NodeId replica : target.replicas) {
     const bool has_all = contains(partition.isr, replica) || contains(partition.eligible_leader_replicas, replica);
     const bool forgot = shift.unclean && replica == shift.leaving;
@@ -74,29 +74,30 @@ void elect(const Image& image, const Partition& partition, Target& target, Elect
     const auto first = std::ranges::find_if(target.replicas, fits);
     return first == target.replicas.end() ? kNoLeader : *first;
   };
-  target.eligible = eligible(partition, target, shift, rules);
+  // After ELR has been disabled, the members that are left count until the partition's next change.
+  target.eligible =
+      rules.eligible_leader_replicas ? eligible(partition, target, shift, rules) : partition.eligible_leader_replicas;
   target.leader = first_of(target.isr);
   if (target.leader == kNoLeader) {
-    const bool nobody = target.isr.empty() && target.eligible.empty();
+    const bool nobody = rules.eligible_leader_replicas && target.isr.empty() && target.eligible.empty();
     const bool allowed = rules.unclean && rules.heeds_unclean;
     const bool unclean = election == Election::kUnclean || (election == Election::kOnline && allowed);
     NodeId outsider = target.isr.empty() ? first_of(target.eligible) : kNoLeader;
     const bool clean = outsider != kNoLeader;
-    if (nobody && may_lead(partition.last_known_leader)) outsider = partition.last_known_leader;
+    if (nobody) outsider = first_of(Replicas{partition.last_known_leader});
     if (outsider == kNoLeader && unclean) outsider = first_of(target.replicas);
     if (outsider != kNoLeader) {  // it alone is in sync with itself
       target.leader = outsider;
       target.isr = {outsider};
       target.is_recovering = target.is_recovering || !clean;
-      target.eligible = eligible(partition, target, shift, rules);
+      if (clean) target.eligible.erase(std::ranges::find(target.eligible, outsider));
       // The former members have not followed an unclean leader (PartitionChangeBuilder.maybeUpdateRecordElr).
       if (!clean) target.eligible = {};
     }
   }
   if (!rules.eligible_leader_replicas) {
     if (target.isr.empty()) target.isr = partition.isr;  // its last member alone may lead again without losing data
-  } else if (target.leader == kNoLeader) {
-    target.last_known = partition.leader == kNoLeader ? partition.last_known_leader : partition.leader;
+    target.eligible.clear();
   }
 }
 
@@ -124,10 +125,8 @@ PartitionChangeRecord difference(const TopicPartition& id, const Partition& part
   const Reassignment moving = partition.reassignment ? *partition.reassignment : Reassignment{};
   say(record.removing_replicas, moving.removing, target.reassignment.removing);
   say(record.adding_replicas, moving.adding, target.reassignment.adding);
-  say(record.eligible_leader_replicas, partition.eligible_leader_replicas, target.eligible);
-  if (target.last_known != partition.last_known_leader) {
-    record.last_known_elr.emplace();
-    if (target.last_known != kNoLeader) record.last_known_elr->push_back(target.last_known);
+  if (!std::ranges::is_permutation(partition.eligible_leader_replicas, target.eligible)) {  // the ELR is a set
+    record.eligible_leader_replicas = target.eligible;
   }
   if (target.is_recovering != partition.is_recovering) {
     record.leader_recovery_state = target.is_recovering ? records::kRecovering : records::kRecovered;
@@ -140,6 +139,13 @@ PartitionChangeRecord difference(const TopicPartition& id, const Partition& part
   const bool shrinks = rules.migrating && loses(partition.isr, target.isr);
   if (target.leader != partition.leader || shrinks || loses(partition.replicas, target.replicas)) {
     record.leader = target.leader;
+    // PartitionChangeBuilder.maybeUpdateLastKnownLeader.
+    const bool has_last_known = partition.last_known_leader != kNoLeader;
+    if (rules.eligible_leader_replicas && target.leader != kNoLeader && has_last_known) {
+      record.last_known_elr.emplace();
+    } else if (rules.eligible_leader_replicas && target.leader == kNoLeader && !has_last_known) {
+      if (partition.leader != kNoLeader) record.last_known_elr.emplace(1, partition.leader);
+    }
   }
   return record;
 }
@@ -152,10 +158,11 @@ ElectionRules rules_of(const Image& image, TopicId topic, ElectionRules rules) {
                                       {ResourceType::kTopic, image.topics.find(topic)->name}};
   for (const ConfigResource& resource : resources) {
     if (const std::string* value = image.settings.config(resource, "min.insync.replicas")) {
-      std::from_chars(value->data(), value->data() + value->size(), rules.min_isr);
+      const std::size_t digits = std::min(value->find_first_not_of(" +"), value->size());
+      std::from_chars(value->data() + digits, value->data() + value->size(), rules.min_isr);
     }
     if (const std::string* value = image.settings.config(resource, "unclean.leader.election.enable")) {
-      rules.unclean = *value == "true";
+      rules.unclean = value->find_first_of("tT") != std::string::npos;  // of the valid values, any form of "true"
     }
   }
   return rules;
@@ -170,7 +177,12 @@ std::optional<PartitionChangeRecord> change_partition(const Image& image, const 
                 .isr = wish.isr.value_or(partition.isr),
                 .is_recovering = partition.is_recovering && !wish.recovered};
   end_reassignment(target, rules);
-  elect(image, partition, target, wish.election, shift, rules_of(image, id.topic_id, rules));
+  ElectionRules of_topic = rules_of(image, id.topic_id, rules);
+  if (of_topic.min_isr > 1) {  // partition 0 caps it (ReplicationControlManager.getTopicEffectiveMinIsr)
+    const Replicas& first = image.topics.find(id.topic_id)->partitions.begin()->value.replicas;
+    of_topic.min_isr = std::min(of_topic.min_isr, static_cast<std::int32_t>(first.size()));
+  }
+  elect(image, partition, target, wish.election, shift, of_topic);
   PartitionChangeRecord record = difference(id, partition, target, rules);
   record.directories = new_directories(image, partition, target.replicas, wish.directory);
   if (record == PartitionChangeRecord{.partition_id = id.partition_id, .topic_id = id.topic_id}) return std::nullopt;

@@ -35,6 +35,9 @@ Error validate(const Image& image, const Partition& partition, NodeId broker, co
   if (request.partition_epoch < partition.partition_epoch) return Error::kInvalidUpdateVersion;
   if (!is_subset_without_repeats(new_isr, partition.replicas)) return Error::kInvalidRequest;
   if (!contains(new_isr, broker)) return Error::kInvalidRequest;
+  // A recovering leader is alone in the ISR, and only an election makes it recover (KIP-704).
+  const bool recovers = request.leader_recovery_state == records::kRecovering;
+  if (recovers && (new_isr.size() > 1 || !partition.is_recovering)) return Error::kInvalidRequest;
   // A process that the leader knew and that has gone since is not the one that is there now (KIP-903).
   const auto eligible = [&](const auto& replica) {
     return image.is_active(replica.broker_id) && (replica.broker_epoch == BrokerEpoch(-1) ||
@@ -69,12 +72,15 @@ AlteredPartition alter(const Image& image, NodeId broker, const TopicPartition& 
           .partition_epoch = partition.partition_epoch};
 }
 
+bool needs_election(const Partition& partition, bool unclean) {
+  return unclean ? partition.leader == kNoLeader : partition.leader != partition.replicas.front();
+}
+
 Error elect(const Image& image, const TopicPartition& id, bool unclean, const ElectionRules& rules,
             MetadataRecords& records) {
   const Partition* const partition = image.partition(id);
   if (partition == nullptr) return Error::kUnknownTopicOrPartition;
-  const bool needed = unclean ? partition->leader == kNoLeader : partition->leader != partition->replicas.front();
-  if (!needed) return Error::kElectionNotNeeded;
+  if (!needs_election(*partition, unclean)) return Error::kElectionNotNeeded;
   const Election election = unclean ? Election::kUnclean : Election::kPreferred;
   auto record = change_partition(image, id, *partition, {.election = election}, rules);
   if (!record) return unclean ? Error::kEligibleLeadersNotAvailable : Error::kPreferredLeaderNotAvailable;
@@ -120,8 +126,9 @@ Decision<AlterPartitionResponse> decide(const Image& image, const AlterPartition
     for (const AskedPartition& asked : topic.partitions) {
       const TopicPartition id{topic.topic_id, asked.partition_index};
       if (image.partition(id) == nullptr) {
-        altered.partitions.push_back(
-            {.partition_index = asked.partition_index, .error_code = Error::kUnknownTopicOrPartition});
+        const bool has_topic = image.topics.contains(topic.topic_id);
+        const Error error = has_topic ? Error::kUnknownTopicOrPartition : Error::kUnknownTopicId;
+        altered.partitions.push_back({.partition_index = asked.partition_index, .error_code = error});
       } else {
         altered.partitions.push_back(alter(image, request.broker_id, id, asked, rules, decision.records));
       }
@@ -134,14 +141,12 @@ Decision<ElectLeadersResponse> decide(const Image& image, const ElectLeadersRequ
                                       const ElectionRules& rules) {
   Decision<ElectLeadersResponse> decision;
   const ElectionType type{request.election_type};
-  if (type != ElectionType::kPreferred && type != ElectionType::kUnclean) {
-    decision.response.error_code = Error::kInvalidRequest;
-    return decision;
-  }
+  const bool is_valid = type == ElectionType::kPreferred || type == ElectionType::kUnclean;
+  if (!is_valid) decision.response.error_code = Error::kInvalidRequest;
   const bool unclean = type == ElectionType::kUnclean;
   auto& results = decision.response.replica_election_results;
   const auto one = [&](const TopicPartition& id) {
-    const Error error = elect(image, id, unclean, rules, decision.records);
+    const Error error = is_valid ? elect(image, id, unclean, rules, decision.records) : Error::kInvalidRequest;
     results.back().partition_result.push_back({.partition_id = id.partition_id, .error_code = error});
   };
   if (request.topic_partitions) {
@@ -151,20 +156,23 @@ Decision<ElectLeadersResponse> decide(const Image& image, const ElectLeadersRequ
     }
     return decision;
   }
-  const TopicId* last = nullptr;
-  for (const auto& [id, unit] : unclean ? image.leaderless : image.displaced) {
-    if (last == nullptr || *last != id.topic_id) results.push_back({.topic = image.topics.find(id.topic_id)->name});
-    last = &id.topic_id;
-    one(id);
+  if (!is_valid) return decision;
+  for (const auto& [topic_id, topic] : image.topics) {
+    results.push_back({.topic = topic.name});
+    for (const auto& [partition_id, partition] : topic.partitions) {
+      if (needs_election(partition, unclean)) one({topic_id, partition_id});
+    }
   }
   return decision;
 }
 
 MetadataRecords balance_leaders(const Image& image, const ElectionRules& rules) {
   MetadataRecords records;
-  for (const auto& [id, unit] : image.displaced) {
-    if (records.size() == kElectionsAtATime) break;
-    elect(image, id, false, rules, records);
+  for (const auto* imbalanced : {&image.displaced, &image.leaderless}) {
+    for (const auto& [id, unit] : *imbalanced) {
+      if (records.size() == kElectionsAtATime) break;
+      elect(image, id, false, rules, records);
+    }
   }
   return records;
 }

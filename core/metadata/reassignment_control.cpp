@@ -61,13 +61,15 @@ Error move(const Image& image, const TopicPartition& id, const records::Rare<rec
   Error error = Error::kNone;
   if (!wanted) {
     error = move_back(*partition, wish);
-  } else if (!may_resize && wanted->size() != replication_factor(*partition)) {
-    error = Error::kInvalidReplicationFactor;  // KIP-860
   } else {
     error = move_to(image, *partition, {wanted->begin(), wanted->end()}, wish);
+    const bool resizes = wanted->size() != replication_factor(*partition);
+    if (error == Error::kNone && resizes && !may_resize) error = Error::kInvalidReplicationFactor;  // KIP-860
   }
   if (error != Error::kNone) return error;
-  if (auto record = change_partition(image, id, *partition, wish, rules)) records.push_back(std::move(*record));
+  ElectionRules applied = rules;
+  if (wanted) applied.heeds_unclean = false;  // only a cancellation can cause an unclean election
+  if (auto record = change_partition(image, id, *partition, wish, applied)) records.push_back(std::move(*record));
   return Error::kNone;
 }
 

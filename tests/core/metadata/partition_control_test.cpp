@@ -132,7 +132,7 @@ TEST_CASE("partitions go back to their preferred leaders once these may lead") {
   const auto everywhere = decide(*image, ElectLeadersRequest{});
   CHECK(everywhere.records == moves);
   CHECK(everywhere.response.replica_election_results.at(0).partition_result.size() == 1);
-  CHECK(decide(*balanced, ElectLeadersRequest{}).response.replica_election_results.empty());
+  CHECK(decide(*balanced, ElectLeadersRequest{}).response.replica_election_results.at(0).partition_result.empty());
   ElectLeadersRequest here;
   here.topic_partitions.emplace().push_back({"only", {kOnly.partition_id}});
   const auto in_vain = decide(*balanced, here);
@@ -244,7 +244,7 @@ TEST_CASE("AlterPartition: the checks, in Kafka's order") {
   CHECK(error([&](R& r) {
           r.topics.front().topic_id = {9, 9};
           of(r).leader_epoch += 1;
-        }) == "UNKNOWN_TOPIC_OR_PARTITION");
+        }) == "UNKNOWN_TOPIC_ID");
   CHECK(error([&](R& r) { of(r).partition_index = PartitionId(1); }) == "UNKNOWN_TOPIC_OR_PARTITION");
   CHECK(error([&](R& r) {
           of(r).leader_epoch += 1;
@@ -286,7 +286,7 @@ TEST_CASE("AlterPartition: the checks, in Kafka's order") {
   both.topics.insert(both.topics.begin(), good.topics.front());
   both.topics.front().topic_id = {9, 9};
   const auto judged = decide(*image, both);
-  CHECK(judged.response.topics.at(0).partitions.at(0).error_code == Error::kUnknownTopicOrPartition);
+  CHECK(judged.response.topics.at(0).partitions.at(0).error_code == Error::kUnknownTopicId);
   CHECK(judged.response.topics.at(1).partitions.at(0).error_code == Error::kNone);
   CHECK(judged.records.size() == 1);
 }
