@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <type_traits>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -34,6 +35,17 @@ Duration fence_check_period(const ControllerConfig& config) {
 
 /// Before ZooKeeper's metadata are here nothing may be decided (ControllerOperationFlag.RUNS_IN_PREMIGRATION).
 bool waits_for_zookeeper(const metadata::Image& image) { return image.migration == metadata::MigrationPhase::kBefore; }
+
+/// The configuration decides whether a new cluster has ELR. From then on the finalized feature level does.
+metadata::ElectionRules rules_in_force(const ControllerConfig& config, const metadata::Image& image) {
+  metadata::ElectionRules rules = config.elections;
+  rules.eligible_leader_replicas = false;
+  for (const auto& [name, level] : image.features) {
+    rules.eligible_leader_replicas = name == std::string_view("eligible.leader.replicas.version");
+    if (rules.eligible_leader_replicas) break;
+  }
+  return rules;
+}
 
 }  // namespace
 
@@ -181,10 +193,16 @@ Rpc Controller::reply_to(const Rpc& rpc, Body&& body) const {
 }
 
 void Controller::handle(const Step& step, const Receive& received, const auto& administrators_request) {
-  const metadata::AdminRules rules{
-      .elections = config_.elections, .tokens = config_.tokens, .max_records = config_.max_records_per_user_op};
+  const metadata::AdminRules rules{.elections = rules_in_force(config_, *active_->ahead),
+                                   .tokens = config_.tokens,
+                                   .max_records = config_.max_records_per_user_op};
   const metadata::Administration with{*active_->ahead, rules, millis(step.now), placement_rng_};
-  carry_out(step, received.rpc, metadata::administer(with, administrators_request));
+  auto decision = metadata::administer(with, administrators_request);
+  if constexpr (std::is_same_v<decltype(administrators_request), const metadata::UnregisterBrokerRequest&>) {
+    // Its session must neither expire nor hold back a controlled shutdown.
+    if (!decision.refused) active_->heartbeats.fence(administrators_request.broker_id);
+  }
+  carry_out(step, received.rpc, std::move(decision));
 }
 
 void Controller::receive(const Step& step, Receive&& received) {
@@ -210,12 +228,20 @@ void Controller::handle(const Step& step, const Receive& received, const BrokerR
   const metadata::Broker* known = active_->ahead->brokers.find(request.broker_id);
   const bool is_over = known != nullptr && known->fenced && !config_.sessions.outlive_fencing;
   const bool has_session = !is_over && active_->heartbeats.has_session(request.broker_id, received.came);
-  auto decision = metadata::decide(*active_->ahead, request, has_session, config_.elections);
+  auto decision = metadata::decide(*active_->ahead, request, has_session, rules_in_force(config_, *active_->ahead));
   const bool accepted = !decision.refused;
+  // Only heartbeats start and extend a session (ClusterControlManager.trackBrokerHeartbeat).
+  const bool amends = known != nullptr && known->incarnation_id == request.incarnation_id;
   carry_out(step, received.rpc, std::move(decision));
   if (!accepted) return;
   const bool fenced = active_->ahead->brokers.find(request.broker_id)->fenced;
-  active_->heartbeats.registered(request.broker_id, fenced, step.now);
+  if (amends) {
+    active_->heartbeats.fence(request.broker_id);  // ends a controlled shutdown, as replaying the record does in Kafka
+    active_->heartbeats.answered(request.broker_id, fenced, Offset(-1));
+    if (!config_.sessions.outlive_fencing) active_->heartbeats.heard(request.broker_id, step.now);  // before Kafka 4.0
+  } else {
+    active_->heartbeats.registered(request.broker_id, fenced, Time::min());
+  }
 }
 
 void Controller::handle(const Step& step, const Receive& received, const BrokerHeartbeatRequest& request) {
@@ -231,13 +257,17 @@ void Controller::handle(const Step& step, const Receive& received, const BrokerH
     step.effects.answers.push_back(reply_to(received.rpc, refusal(received.rpc.body, Error::kRequestTimedOut)));
     return;
   }
-  auto decision = metadata::decide(*active_->ahead, active_->heartbeats, request, config_.elections);
+  auto decision =
+      metadata::decide(*active_->ahead, active_->heartbeats, request, rules_in_force(config_, *active_->ahead));
   const BrokerControlState before = decision.before;
   const BrokerControlState after = decision.after;
   const bool accepted = !decision.refused;
+  // Replaying a change of the registration makes Kafka forget the broker's offset until its next heartbeat
+  // (BrokerHeartbeatManager.register).
+  const Offset offset = decision.records.empty() ? request.current_metadata_offset : Offset(-1);
   carry_out(step, received.rpc, std::move(decision));
   if (!accepted) return;
-  active_->heartbeats.answered(request.broker_id, is_fenced(after), request.current_metadata_offset);
+  active_->heartbeats.answered(request.broker_id, is_fenced(after), offset);
   if (after == BrokerControlState::kControlledShutdown) {
     // Kafka takes the end of the batch that this heartbeat wrote.
     active_->heartbeats.begin_controlled_shutdown(request.broker_id, active_->ahead->last_offset());
@@ -250,11 +280,11 @@ void Controller::handle(const Step& step, const Receive& received, const BrokerH
 }
 
 void Controller::handle(const Step& step, const Receive& received, const AlterPartitionRequest& request) {
-  carry_out(step, received.rpc, metadata::decide(*active_->ahead, request, config_.elections));
+  carry_out(step, received.rpc, metadata::decide(*active_->ahead, request, rules_in_force(config_, *active_->ahead)));
 }
 
 void Controller::handle(const Step& step, const Receive& received, const AssignReplicasToDirsRequest& request) {
-  carry_out(step, received.rpc, metadata::decide(*active_->ahead, request, config_.elections));
+  carry_out(step, received.rpc, metadata::decide(*active_->ahead, request, rules_in_force(config_, *active_->ahead)));
 }
 
 void Controller::handle(const Step& step, const Receive& received, const ControllerRegistrationRequest& request) {
@@ -364,7 +394,7 @@ void Controller::run_timers(const Step& step) {
 /// interval starts when an election is `needed` (QuorumController.maybeScheduleNextBalancePartitionLeaders).
 void Controller::run_election(const Step& step, Election elect, Duration interval, Time& next, bool needed) {
   if (next <= step.now) {
-    MetadataRecords changes = elect(*active_->ahead, config_.elections);
+    MetadataRecords changes = elect(*active_->ahead, rules_in_force(config_, *active_->ahead));
     next = changes.size() == metadata::kElectionsAtATime ? step.now + kImmediatePeriod : kNever;
     if (!changes.empty()) {
       write(step, std::move(changes));
@@ -391,7 +421,7 @@ void Controller::fence_one_stale_broker(const Step& step) {
   }
   if (!stale) return;
   active_->heartbeats.fence(*stale);
-  write(step, metadata::fence(*active_->ahead, *stale, config_.elections));
+  write(step, metadata::fence(*active_->ahead, *stale, rules_in_force(config_, *active_->ahead)));
   step.effects.notices.emplace_back(BrokerFenced{.broker_id = *stale, .by_session = true});
 }
 

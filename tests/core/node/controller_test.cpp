@@ -272,6 +272,65 @@ BrokerEpoch register_broker(Cluster& cluster, int broker) {
   return get<BrokerRegistrationResponse>(cluster.answers.at(id).body).broker_epoch;
 }
 
+/// Sends a request to the active controller and returns the response.
+template <class Request> typename Request::Response call(Cluster& cluster, const Request& request) {
+  const auto id = cluster.request(NodeId(cluster.active().value()), request);
+  cluster.run_for(100ms);
+  return get<typename Request::Response>(cluster.answers.at(id).body);
+}
+
+/// Registers and unfences a broker, and returns its heartbeat.
+BrokerHeartbeatRequest start_broker(Cluster& cluster, int broker) {
+  const BrokerHeartbeatRequest beat{NodeId(broker), register_broker(cluster, broker), Offset(999)};
+  REQUIRE_FALSE(call(cluster, beat).is_fenced);
+  return beat;
+}
+
+TEST_CASE("a session starts with the first heartbeat, not with the registration") {
+  Cluster cluster = quorum();
+  register_broker(cluster, 101);
+  BrokerRegistrationRequest next = registration(101);
+  next.incarnation_id = {6, 6};
+  const BrokerRegistrationResponse response = call(cluster, next);
+  REQUIRE(response.error_code == Error::kNone);
+  call(cluster, BrokerHeartbeatRequest{NodeId(101), response.broker_epoch});
+  CHECK(call(cluster, registration(101)).error_code == Error::kDuplicateBrokerRegistration);
+}
+
+TEST_CASE("the session of an unregistered broker does not expire") {
+  Cluster cluster = quorum();
+  start_broker(cluster, 101);
+  CHECK(call(cluster, metadata::UnregisterBrokerRequest{NodeId(101)}).error_code == Error::kNone);
+  cluster.run_for(15s);
+  CHECK(cluster.controller(cluster.active().value()).committed_image()->brokers.empty());
+}
+
+TEST_CASE("a controlled shutdown waits for a second heartbeat of a broker that was just unfenced") {
+  Cluster cluster = quorum();
+  BrokerHeartbeatRequest leaving = start_broker(cluster, 101);
+  call(cluster, CreateTopicsRequest{{{"t", 1, 1}}});
+  const BrokerHeartbeatRequest staying = start_broker(cluster, 102);
+  leaving.want_shut_down = true;
+  call(cluster, leaving);
+  CHECK_FALSE(call(cluster, leaving).should_shut_down);
+  call(cluster, staying);
+  CHECK(call(cluster, leaving).should_shut_down);
+}
+
+TEST_CASE("elections follow the finalized level of eligible.leader.replicas.version") {
+  Cluster cluster = quorum();
+  BrokerHeartbeatRequest beat = start_broker(cluster, 101);
+  const TopicId topic = call(cluster, CreateTopicsRequest{{{"t", 1, 1}}}).topics.at(0).topic_id;
+  const metadata::UpdateFeaturesRequest disable{
+      .feature_updates = {{.feature = "eligible.leader.replicas.version", .upgrade_type = 2}}};
+  REQUIRE(call(cluster, disable).error_code == Error::kNone);
+  beat.want_fence = true;
+  call(cluster, beat);
+  const auto& image = *cluster.controller(cluster.active().value()).committed_image();
+  CHECK(image.partition({topic, PartitionId(0)})->leader == records::kNoLeader);
+  CHECK(image.partition({topic, PartitionId(0)})->isr == metadata::Replicas{NodeId(101)});  // with ELR it is empty
+}
+
 TEST_CASE("a heartbeat that waited too long is not dealt with, and its broker counts as heard of all the same") {
   Cluster cluster = quorum();
   const int active = cluster.active().value();
