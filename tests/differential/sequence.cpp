@@ -1,0 +1,148 @@
+// Configures both controllers from the seed, steps them, and describes a difference.
+#include "tests/differential/sequence.hpp"
+
+#include <fmt/format.h>
+
+#include "core/metadata/apply.hpp"
+#include "sim/kraft/config_keys.hpp"
+#include "sim/scenario/versions.hpp"
+#include "tests/differential/generator.hpp"
+#include "tests/differential/id_map.hpp"
+#include "tests/differential/known_differences.hpp"
+#include "tests/differential/normalise.hpp"
+#include "tests/differential/single_voter.hpp"
+
+namespace kraft::differential {
+namespace {
+
+namespace cluster = kraftsim::cluster;
+
+node::ControllerConfig config_of(std::uint64_t seed, const std::string& release, cluster::ConfigValues values) {
+  Rng rng = Rng::stream(seed, 0, "config");
+  values.emplace("min.insync.replicas", rng.chance(2, 3) ? 2 : 1);
+  values.emplace("eligible.leader.replicas.version", rng.chance(3, 4));
+  values.emplace("unclean.leader.election.enable", rng.chance(1, 6));
+  values.merge(kraftsim::scenario::settings_of(release, cluster::Coordination::kKraft, cluster::KeyRole::kController));
+  cluster::NodeSpec node;
+  node.config = std::move(values);
+  node::ControllerConfig config = kraftsim::kraft_host::controller_config(cluster::ClusterSpec{}, node);
+  config.raft.append_linger = {};
+  config.max_idle_interval = {};
+  config.broker_session_timeout = kSessionTimeout;
+  config.leader_imbalance_check_interval = kPreferredElectionInterval;
+  config.unclean_election_interval = kUncleanElectionInterval;
+  return config;
+}
+
+std::string describe(const Step& step) {
+  if (step.kind == Step::Kind::kRequest) return protocol::line(any(step.request));
+  return step.kind == Step::Kind::kWait ? "wait " + line(kWaitDuration) : "start the controller";
+}
+
+std::string describe(std::string_view side, const Outcome& outcome) {
+  std::string text = fmt::format("{}: {}\n", side, comparable_response(outcome));
+  for (const MetadataRecord& record : outcome.records) text += "  " + protocol::line(record) + "\n";
+  return text + outcome.log;
+}
+
+std::string describe(const Image& image) {
+  std::string text;
+  for (const auto& [id, broker] : image.brokers) {
+    text += fmt::format("  broker {} epoch={} fenced={} shuttingDown={}\n", line(id), line(broker.epoch), broker.fenced,
+                        broker.in_controlled_shutdown);
+  }
+  for (const auto& [topic_id, topic] : image.topics) {
+    for (const auto& [id, partition] : topic.partitions) {
+      text += fmt::format("  {} {} {}\n", topic.name, line(TopicPartition{topic_id, id}), line(partition));
+    }
+  }
+  for (const auto& [name, level] : image.features) text += fmt::format("  {}={}\n", name, level);
+  for (const MetadataRecord& record : settings_records(image.settings)) {
+    if (holds_alternative<ConfigRecord>(record)) text += "  " + protocol::line(record) + "\n";
+  }
+  return text;
+}
+
+bool have_same_effect(const Image& before, const MetadataRecords& native, const MetadataRecords& kafka) {
+  const Ref<Image> ours = metadata::apply(share<Image>(before), native, before.epoch);
+  const Ref<Image> theirs = metadata::apply(share<Image>(before), kafka, before.epoch);
+  const std::string elr = "eligible.leader.replicas.version";  // the only feature that changes decisions
+  return ours->brokers == theirs->brokers && ours->controllers == theirs->controllers &&
+         ours->topics == theirs->topics && ours->settings == theirs->settings &&
+         ours->features.contains(elr) == theirs->features.contains(elr);
+}
+
+enum class Agreement : std::uint8_t { kSameState, kDiverged, kUnexplained };
+
+Agreement compare(Comparison comparison, Coverage& coverage) {
+  Outcome& native = comparison.native;
+  Outcome& kafka = comparison.kafka;
+  hide_placement(comparison.step, comparison.before, native);
+  hide_placement(comparison.step, comparison.before, kafka);
+  const MetadataRecords native_records = native.records;
+  const MetadataRecords kafka_records = kafka.records;
+  const auto agree = [&] {
+    return sorted_records(comparison.step, native.records) == sorted_records(comparison.step, kafka.records) &&
+           comparable_response(native) == comparable_response(kafka);
+  };
+  if (agree()) return Agreement::kSameState;
+  for (const KnownDifference& difference : known_differences()) {
+    if (!difference.remove(comparison)) continue;
+    coverage.count_difference(difference.name);
+    if (!agree()) continue;
+    const bool same = !comparison.diverges && have_same_effect(comparison.before, native_records, kafka_records);
+    return same ? Agreement::kSameState : Agreement::kDiverged;
+  }
+  return Agreement::kUnexplained;
+}
+
+}  // namespace
+
+std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOptions& options, Coverage& coverage) {
+  SingleVoter native(config_of(seed, options.release, options.native_config), seed, nullptr);
+  SingleVoter kafka(config_of(seed, options.release, {}), ~seed,
+                    options.without_kafka ? nullptr : kraftsim::external::open_session(options.release));
+  Generator generator(seed);
+  IdMap ids;
+  Ref<Image> before = share<Image>();
+  Ref<Image> kafka_before = before;
+  StaleIndexes stale;
+  for (int number = 0; number <= options.steps; ++number) {
+    const Step step = number == 0 ? Step{.kind = Step::Kind::kRestart} : generator.next(*before);
+    Comparison comparison{.step = step,
+                          .before = *before,
+                          .kafka_before = *kafka_before,
+                          .stale = stale,
+                          .series = kraftsim::scenario::version_number(options.release)};
+    const auto report = [&] {
+      return fmt::format("seed {}, step {}: {}\n{}{}", seed, number, describe(step),
+                         describe("native", comparison.native), describe("Kafka", comparison.kafka));
+    };
+    try {
+      comparison.native = native.take(step);
+      comparison.kafka = kafka.take(ids.to_kafka(step));
+    } catch (const NodeFailure& failure) {
+      return report() + failure.what() + "\nstate before the step:\n" + describe(*before);
+    }
+    ids.to_native(comparison.native, comparison.kafka);
+    ids.align(native.last_offset(), kafka.last_offset());
+    sort_lists(comparison.native);
+    sort_lists(comparison.kafka);
+    if (options.verbose) fmt::print("{}", report());
+    coverage.count(step, comparison.native);
+    const Agreement agreement = compare(comparison, coverage);
+    if (agreement == Agreement::kUnexplained) return report() + "state before the step:\n" + describe(*before);
+    if (agreement == Agreement::kDiverged) {
+      coverage.count_sequence(true);
+      return std::nullopt;
+    }
+    generator.observe(step, comparison.native, *native.image());
+    stale.update(*before, comparison.native.records);
+    before = native.image();
+    kafka_before = kafka.image();
+  }
+  coverage.count_sequence(false);
+  return std::nullopt;
+}
+
+}  // namespace kraft::differential
