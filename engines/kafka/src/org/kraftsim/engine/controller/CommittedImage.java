@@ -50,7 +50,6 @@ final class CommittedImage {
       image = delta.apply(MetadataProvenance.EMPTY);
     }
     imageEnd = endOffset;
-    if (image == MetadataImage.EMPTY) return List.of(); // there is no metadata.version to write it in
     RecordListWriter writer = new RecordListWriter();
     image.write(writer, new ImageWriterOptions.Builder(image).build());
     List<ApiMessageAndVersion> records = writer.records();
