@@ -1,0 +1,137 @@
+"""The built-in scenarios of the known Kafka bugs, and the swarm's search for the stale voter set."""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+from cli_process import ROOT, kraftsim
+
+Json = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Case:
+    affected: tuple[str, ...]
+    setup: tuple[str, ...]  # patterns for entries of the timeline, in order, which show that the trigger occurred
+    unaffected: tuple[str, ...] = ()
+    ends_run: bool = False
+
+
+ALL = ("4.4.0", "4.1.1", "3.9.0")
+LEADER_ISOLATED = "controller 1, the active controller, is isolated"
+ADDED = "controller 4 is added to the voter set"
+CASES = {
+    "stale_voter_set": Case(ALL, (LEADER_ISOLATED, ADDED, "partition heals"), ends_run=True),
+    "stale_voter_set_after_snapshot": Case(ALL, (LEADER_ISOLATED, ADDED, "partition heals"), ends_run=True),
+    "commit_before_fsync": Case(ALL, ("the disk of controller 1, .* is slow", "fault: .*controller 1"), ends_run=True),
+    "observer_busy_loop": Case(ALL, ("controller 4 is isolated",)),
+    "fetch_timeout_busy_loop": Case(("4.4.0", "4.2.0"), ("controller 4 is isolated",), unaffected=("4.1.1",)),
+    "wiped_leader_halts": Case(ALL, ("the active controller, is killed",)),
+    "unknown_leader_endpoint_halts": Case(ALL, ("controller 2 is killed", "controller 1, the active controller, ")),
+    "removed_voter_ack_halts": Case(ALL, ("controller 2 pauses", "controller 2 is removed")),
+    "removed_voter_cannot_start": Case(
+        ("4.4.0", "4.1.1"), ("controller 3, the active controller, is killed", "controller 2 is removed")
+    ),
+    "removed_leader_keeps_leading": Case(ALL, ("controllers 2 and 3 are paused",)),
+    "stale_topic_deletion": Case(("4.4.0", "4.1.1"), ("the active controller, is killed",)),
+    "KAFKA-17030": Case(
+        ("3.9.0",),
+        (
+            "controller 3 is killed",
+            *(f"controller {node}.* is removed from the voter set" for node in (3, 1, 2)),
+            "controller 3 is started",
+            "controllers 3 to 5 are healed",
+        ),
+        unaffected=("3.9.2",),
+    ),
+    "KAFKA-19354": Case(
+        ("4.1.1",),
+        (ADDED, "controller 4 becomes the active controller", "controller 5 is isolated"),
+        unaffected=("4.2.0",),
+    ),
+    "KAFKA-19522": Case(("4.0.1",), ("broker 1 is killed", "broker 1 .*fenced"), unaffected=("4.1.1",), ends_run=True),
+    "KAFKA-19605": Case(("4.1.1",), (), unaffected=("4.2.0",)),  # every election in a static quorum triggers it
+}
+
+
+def scenario_of(bug: str) -> str:
+    return "kafka_bug_" + bug.removeprefix("KAFKA-")
+
+
+def run(bug: str, *options: str) -> tuple[int, Json]:
+    """Runs the bug's scenario, and checks that its set-up took place."""
+    done = kraftsim("run", f"scenarios/{scenario_of(bug)}.json", *options, "--format", "json")
+    assert done.returncode in (0, 1), done.stderr + done.stdout[:2000]
+    (result,) = json.loads(done.stdout)["runs"]
+    timeline = [entry["text"] for entry in result["story"]]
+    remaining = iter(timeline)
+    for pattern in CASES[bug].setup:
+        assert any(re.search(pattern, text) for text in remaining), (pattern, timeline)
+    assert result["commit_latency_ns"]["count"] > 0
+    return done.returncode, result
+
+
+def hits(result: Json) -> dict[str, Json]:
+    return {hit["name"]: hit for hit in result.get("known_bugs", [])}
+
+
+def test_every_known_bug_has_a_case_and_documentation() -> None:
+    table = json.loads(kraftsim("list", "kafka-bugs", "--format", "json").stdout)
+    assert {row["name"]: row["scenario"] for row in table} == {bug: scenario_of(bug) for bug in CASES}
+    page = (ROOT / "docs/kafka_bugs.md").read_text()
+    assert [bug for bug in CASES if f"kraftsim run {scenario_of(bug)} " not in page] == []
+
+
+@pytest.mark.parametrize("bug", CASES)
+def test_the_native_engine_has_none_of_the_bugs(bug: str) -> None:
+    status, result = run(bug)
+    assert (status, hits(result)) == (0, {})
+
+
+@pytest.mark.engine
+def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
+    kafka_engine("4.4.0")
+    options = ("--grid", "/engine=kafka,kafka-raft", "--seeds", "1-2", "--jobs", "1", "--format", "json")
+    done = kraftsim("sweep", scenario_of("stale_voter_set"), *options)
+    assert done.returncode == 1, done.stderr
+    sides = json.loads(done.stdout)["sides"]
+    assert [hits(side)["stale_voter_set"]["violations"] for side in sides] == [2, 2]
+    assert all(side["markers"]["truncation"] and side["markers"]["voters_changed"] for side in sides)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(("bug", "release"), [(bug, r) for bug, case in CASES.items() for r in case.affected])
+def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release: str) -> None:
+    kafka_engine(release)
+    status, result = run(bug, "--engine", "kafka", "--kafka", release)
+    assert bug in hits(result), result["detail"]
+    assert (status, hits(result)[bug]["affects_safety"]) == (int(CASES[bug].ends_run), CASES[bug].ends_run)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(("bug", "release"), [(bug, r) for bug, case in CASES.items() for r in case.unaffected])
+def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str) -> None:
+    """On such a release no signature applies, so the same behaviour would be a violation."""
+    kafka_engine(release)
+    status, result = run(bug, "--engine", "kafka", "--kafka", release)
+    assert status == 0 and bug not in hits(result), result["detail"]
+
+
+@pytest.mark.nightly
+def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_path: Any) -> None:
+    kafka_engine("4.4.0")
+    options = ("--engine", "kafka", "--seeds", "1-100", "--no-shrink", "--out", tmp_path, "--format", "json")
+    failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
+    found = next(failure for failure in failures if failure["known_bug"] == "stale_voter_set")
+
+    small = tmp_path / "small.json"
+    assert kraftsim("shrink", found["scenario"], "--out", small, "--for", "2m").returncode == 1
+    before, after = (json.loads((tmp_path / path).read_text()) for path in (found["scenario"], small))
+    assert len(after["faults"]) < len(before["faults"])
+    assert (after["engine"], after["kafka"]) == ("kafka", "4.4.0")
+    replayed = kraftsim("replay", small)
+    assert replayed.returncode == 1 and "known Kafka bug stale_voter_set" in replayed.stdout
