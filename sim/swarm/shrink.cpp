@@ -26,6 +26,10 @@ using Pointer = Document::json_pointer;
 
 /// Every removal that loses the failure costs one run per seed, and runs on the Kafka engine are slow.
 constexpr std::uint64_t kOtherSeedsOnEngine = 2;
+/// A smaller document can be far more expensive to run there: with a lower network latency, Kafka's voters exchange
+/// many more requests in an election. Such a candidate is abandoned at this multiple of the first run's events.
+constexpr std::uint64_t kEventBudgetFactor = 2;
+constexpr std::uint64_t kLeastEventBudget = 4'096;
 
 /// The act of a fault: its member that is an object.
 Document* act_of(Document& fault) {
@@ -131,6 +135,7 @@ class Shrinker {
       wanted_ = identity(best_run_);
       const Scenario scenario = read_text(text_of(best_), path_);
       engines_ = engines_of(scenario);
+      if (on_engine()) event_budget_ = std::max(kLeastEventBudget, best_run_.events * kEventBudgetFactor);
       expectation_ = ExpectationFailure::of(scenario, best_run_);
       if (!expectation_) best_.erase("expect");
       minimal_ = true;
@@ -165,9 +170,9 @@ class Shrinker {
   [[nodiscard]] RunResult run(const Document& document) {
     ++runs_;
     RunOptions run_options;
-    run_options.keep_going = [this](std::uint64_t, Time) {
+    run_options.keep_going = [this](std::uint64_t events, Time) {
       cut_short_ = options_.keep_going && !options_.keep_going();
-      return !cut_short_;
+      return !cut_short_ && (!event_budget_ || events <= *event_budget_);
     };
     return run_document(document, path_, run_options);
   }
@@ -559,6 +564,7 @@ class Shrinker {
   RunResult best_run_;
   std::string wanted_;
   std::set<cluster::Engine> engines_;
+  std::optional<std::uint64_t> event_budget_;  // of one run
   std::optional<external::EngineError> engine_error_;
   std::optional<ExpectationFailure> expectation_;  // none: an invariant is violated
   std::set<std::uint64_t> refused_;  // digests of candidates

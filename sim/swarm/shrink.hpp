@@ -10,7 +10,8 @@
 // own allows no more; the seed with which it failed is written into it. Deterministic, but for where it stops if it is
 // told to stop early.
 //
-// On the Kafka engine, the engines, the release and the known bug (or its absence) are preserved as well.
+// On the Kafka engine, the engines, the release and the known bug (or its absence) are preserved as well, and a
+// removal is rejected if it makes the run much more expensive.
 #pragma once
 
 #include <cstdint>
