@@ -2,8 +2,10 @@
 package org.kraftsim.engine;
 
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -45,7 +47,7 @@ final class RaftApis {
       try {
         reporter.reportChanges();
         if (error == null) {
-          request.respond(effects, serializable(response.data()));
+          respond(request, response.data());
         } else {
           request.fail(effects, error instanceof CompletionException ? error.getCause() : error);
         }
@@ -53,6 +55,19 @@ final class RaftApis {
         throw new HostException("cannot respond to " + header, e);
       }
     });
+  }
+
+  private void respond(InboundRequest request, ApiMessage response) {
+    if (response instanceof FetchSnapshotResponseData) {
+      // Kafka cannot serialize a partition error, whose records are null. ControllerApis sends UNKNOWN_SERVER_ERROR.
+      try {
+        response.size(new ObjectSerializationCache(), request.header().apiVersion());
+      } catch (NullPointerException e) {
+        request.fail(effects, new UnknownServerException());
+        return;
+      }
+    }
+    request.respond(effects, serializable(response));
   }
 
   /** Kafka writes a snapshot chunk directly to the socket. Only MemoryRecords can be written to a buffer. */
