@@ -63,10 +63,31 @@ const Host* newest_leader(const KraftCluster& cluster, const std::vector<NodeId>
   return leader;
 }
 
-bool has_bootstrap_server_in(const std::vector<NodeId>& core, const kraft_host::HostedReplica& replica) {
+std::vector<NodeId> bootstrap_servers_of(const kraft_host::HostedReplica& replica) {
   const auto& named = replica.config().bootstrap_servers;
-  return std::ranges::any_of(named.empty() ? replica.configured_voters().ids() : named, [&](NodeId id) {
+  return named.empty() ? replica.configured_voters().ids() : named;
+}
+
+bool has_bootstrap_server_in(const std::vector<NodeId>& core, const kraft_host::HostedReplica& replica) {
+  return std::ranges::any_of(bootstrap_servers_of(replica), [&](NodeId id) {
     return id != replica.self().id && std::ranges::binary_search(core, id);
+  });
+}
+
+/// A Kafka observer asks only its last leader and its bootstrap servers, and never the voters of its log
+/// (KafkaRaftClient.maybeSendFetchToAnyBootstrap). True if none of them is in the core and knows the present leader.
+/// Those that should know it are checked in their own right.
+bool is_uninformed_observer(const KraftCluster& cluster, const std::vector<NodeId>& core,
+                            const kraft_host::HostedReplica& replica, const kraft_host::HostedReplica& leader) {
+  if (replica.external_client() == nullptr || replica.is_voter() || leader.voters().contains(replica.self().id)) {
+    return false;
+  }
+  std::vector<NodeId> asked = bootstrap_servers_of(replica);
+  if (replica.leader_id()) asked.push_back(*replica.leader_id());
+  return std::ranges::none_of(cluster.hosts(), [&](const Host& host) {
+    const bool is_reachable = host.id == leader.self().id || std::ranges::binary_search(core, host.id);
+    return is_reachable && std::ranges::count(asked, host.id) > 0 && host.replica() != nullptr &&
+           host.replica()->leader_id() == leader.self().id;
   });
 }
 
@@ -200,6 +221,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
     const bool could_have_asked =
         known_bugs.ignores_bootstrap_servers(index) && has_bootstrap_server_in(core_, *replica);
     if ((knows_nobody && !could_have_asked) || is_ahead_for_itself(*replica, epoch_)) continue;
+    if (is_uninformed_observer(cluster, core_, *replica, led)) continue;
     if (Broken lag = lag_of(*replica, leader->id)) {
       const auto bug = known_bugs.explain_lag(index, {.leader_id = leader->id, .epoch = epoch_}, knows_nobody);
       if (!bug) return lacks(kConverges, std::move(*lag));

@@ -68,7 +68,8 @@ class WaitsAreDrawn {
   /// Kafka draws whole milliseconds (QuorumState.randomElectionTimeoutMs), and only 50 different ones for a candidate
   /// that backs off (RaftUtil.binaryExponentialElectionBackoffMs). Equal waits are accepted until they are as unlikely
   /// as three that are drawn in nanoseconds from a range of one millisecond.
-  static bool could_be_chance(int equal, Role role, kraft::raft::TimeoutRange range, const kraft::raft::Config& config) {
+  static bool could_be_chance(int equal, Role role, kraft::raft::TimeoutRange range,
+                              const kraft::raft::Config& config) {
     constexpr std::int64_t kBackoffChoices = 50;
     constexpr std::int64_t kOdds = 1'000'000'000'000;
     std::int64_t choices = (range.high - range.low) / std::chrono::milliseconds(1);
