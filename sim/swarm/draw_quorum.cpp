@@ -21,7 +21,12 @@ using std::chrono::milliseconds;
 class QuorumDrawing {
  public:
   QuorumDrawing(std::uint64_t seed, Duration tempo, Duration length, Document& document, const QuorumOptions& options)
-      : seed_(seed), tempo_(tempo), length_(length), options_(options), document_(document), faults_(document, length) {}
+      : seed_(seed),
+        tempo_(tempo),
+        length_(length),
+        options_(options),
+        document_(document),
+        faults_(document, length) {}
 
   void draw() {
     voters(Dice(seed_, "swarm voters"));
@@ -131,7 +136,8 @@ class QuorumDrawing {
 
 }  // namespace
 
-void draw_quorum(std::uint64_t seed, Duration tempo, Duration length, Document& document, const QuorumOptions& options) {
+void draw_quorum(std::uint64_t seed, Duration tempo, Duration length, Document& document,
+                 const QuorumOptions& options) {
   QuorumDrawing(seed, tempo, length, document, options).draw();
 }
 

@@ -59,7 +59,10 @@ void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult
       break;
   }
   for (const check::KnownBugHit& hit : run.known_bugs) {
-    ++total.known_bugs.try_emplace(hit.name, SwarmKnownBug{hit.summary, hit.affects_safety, 0, seed}).first->second.runs;
+    SwarmKnownBug& bug = total.known_bugs[hit.name];
+    if (bug.runs++ == 0) bug.seed = seed;
+    bug.summary = hit.summary;
+    bug.affects_safety = bug.affects_safety || hit.affects_safety;
   }
   total.last = std::max(total.last, seed);
   total.events += run.events;

@@ -34,7 +34,7 @@ struct SwarmFailure {
 /// The runs of a swarm that triggered one known Kafka bug.
 struct SwarmKnownBug {
   std::string summary{};
-  bool affects_safety = false;  // if so, these runs are among the failures
+  bool affects_safety = false;  // it was the violation of at least one run
   std::uint64_t runs = 0;
   std::uint64_t seed = 0;  // of the first of them
 };

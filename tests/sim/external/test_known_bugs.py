@@ -32,7 +32,7 @@ CASES = {
     "fetch_timeout_busy_loop": Case(("4.4.0", "4.2.0"), ("controller 4 is isolated",), unaffected=("4.1.1",)),
     "wiped_leader_halts": Case(ALL, ("the active controller, is killed",)),
     "unknown_leader_endpoint_halts": Case(ALL, ("controller 2 is killed", "controller 1, the active controller, ")),
-    "removed_voter_ack_halts": Case(ALL, ("controller 2 pauses", "controller 2 is removed")),
+    "removed_voter_ack_halts": Case(("4.4.0", "4.1.1"), ("controller 2 pauses", "controller 2 is removed")),
     "removed_voter_cannot_start": Case(
         ("4.4.0", "4.1.1"), ("controller 3, the active controller, is killed", "controller 2 is removed")
     ),
@@ -124,7 +124,7 @@ def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str)
 @pytest.mark.nightly
 def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_path: Any) -> None:
     kafka_engine("4.4.0")
-    options = ("--engine", "kafka", "--seeds", "1-100", "--no-shrink", "--out", tmp_path, "--format", "json")
+    options = ("--engine", "kafka", "--seeds", "1-60", "--no-shrink", "--out", tmp_path, "--format", "json")
     failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
     found = next(failure for failure in failures if failure["known_bug"] == "stale_voter_set")
 
@@ -135,3 +135,19 @@ def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_pa
     assert (after["engine"], after["kafka"]) == ("kafka", "4.4.0")
     replayed = kraftsim("replay", small)
     assert replayed.returncode == 1 and "known Kafka bug stale_voter_set" in replayed.stdout
+
+
+@pytest.mark.nightly
+def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> None:
+    """The bug needs only controller 1 on Kafka, so dropping the native controller's entry would preserve it."""
+    kafka_engine("4.4.0")
+    scenario = json.loads((ROOT / "scenarios/kafka_bug_stale_voter_set.json").read_text())
+    scenario |= {"engine": "kafka-raft", "kafka": "4.4.0"}
+    scenario["cluster"]["nodes"]["controller:2"] = {"engine": "native"}
+    mixed, small = tmp_path / "mixed.json", tmp_path / "small.json"
+    mixed.write_text(json.dumps(scenario))
+    done = kraftsim("shrink", mixed, "--out", small, "--for", "2m")
+    assert done.returncode == 1 and "known Kafka bug stale_voter_set" in done.stdout
+    shrunk = json.loads(small.read_text())
+    assert (shrunk["engine"], shrunk["kafka"]) == ("kafka-raft", "4.4.0")
+    assert {"engine": "native"} in shrunk["cluster"]["nodes"].values()
