@@ -46,12 +46,17 @@ void LeaderSearch::observe(const Step& step) {
   }
   const bool from_leader = step.received != nullptr && step.received->from == node.leader_id;
   if (from_leader && leader_search::is_successful_fetch(*step.received)) {
-    fetch_timer_since_ = clock_;
-    had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = leader_resigned_ = false;
-    fetches_past_leader_ = 0;
+    had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = false;
+    // A response that comes too late is ignored. Any other leads to a write or to the next request.
+    if (step.received->correlation_id == last_fetch_ && (node.writing || !step.sent.empty())) {
+      fetch_timer_since_ = clock_;
+      leader_resigned_ = false;
+      fetches_past_leader_ = 0;
+    }
   }
-  if (from_leader && holds_alternative<kraft::raft::EndQuorumEpochRequest>(step.received->body))
+  if (from_leader && holds_alternative<kraft::raft::EndQuorumEpochRequest>(step.received->body)) {
     leader_resigned_ = true;
+  }
   fetch_timer_expired_ =
       node.role == Role::kFollower && (leader_resigned_ || has_elapsed(fetch_timer_since_, node.config->fetch_timeout));
   for (const Message* message : step.sent) {
@@ -65,6 +70,7 @@ void LeaderSearch::note_fetch(const Message& fetch, const NodeView& node) {
   had_opportunity_ = had_opportunity_ || (to_leader && awaits_leader_);
   asked_bootstrap_server_ = asked_bootstrap_server_ || !to_leader;
   awaits_leader_ = to_leader;
+  last_fetch_ = fetch.correlation_id;
   const bool past_leader = fetch_timer_expired_ && fetch.to != node.leader_id;
   fetches_past_leader_ = past_leader ? std::min(fetches_past_leader_ + 1, kRepeatedly) : 0;
 }

@@ -31,6 +31,7 @@ class LeaderSearch {
   Time clock_{};  // the latest reading of the node's clock, because Kafka's timers do not run backwards
   Time role_since_{};
   Time fetch_timer_since_{};
+  kraft::CorrelationId last_fetch_{};
   bool fetch_timer_expired_ = false;
   bool leader_resigned_ = false;  // EndQuorumEpoch replaces the fetch timeout by a backoff, which may be zero
   bool in_initial_state_ = true;

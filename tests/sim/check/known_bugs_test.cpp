@@ -450,8 +450,13 @@ TEST_CASE("fetch_timeout_busy_loop also follows the resignation of the leader") 
   REQUIRE_FALSE(cluster.start(Role::kFollower, {2, 3}));
   const Message end{NodeId(2), NodeId(1), {}, raft::EndQuorumEpochRequest{}};
   CHECK_FALSE(cluster.broken(1, {.received = end, .busy_loop = true}));
-  REQUIRE_FALSE(cluster.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, raft::FetchResponse{}}}));
-  CHECK(cluster.spins_unexplained());
+  cluster.send_fetch(2, false);
+  cluster.node().view.writing = true;
+  for (const int id : {7, 1}) {  // only a response to the last request resets the timer
+    const Message response{NodeId(2), NodeId(1), kraft::CorrelationId(id), raft::FetchResponse{}};
+    REQUIRE_FALSE(cluster.broken(1, {.received = response}));
+    CHECK(cluster.spins_unexplained() == (id == 1));
+  }
 }
 
 TEST_CASE("KAFKA-17030 needs a voter that became a candidate without asking a bootstrap server") {
