@@ -53,7 +53,7 @@ KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lo
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults, digest,
               events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs, engine_release, known_bugs,
-              engine_log);
+              engine_log, engine_steps);
 
 #undef KRAFTSIM_KEPT
 #undef KRAFTSIM_VISIT_MEMBER

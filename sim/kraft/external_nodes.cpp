@@ -5,12 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/external/session.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
 
 std::string KraftCluster::engine_release() const { return engine_ ? external::release_of(*engine_.shared()) : ""; }
+
+std::uint64_t KraftCluster::engine_steps() const { return engine_ ? external::steps_of(*engine_.shared()) : 0; }
 
 void KraftCluster::start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
                                   std::uint64_t controller_seed) {
@@ -51,7 +52,7 @@ bool KraftCluster::settle_incidents(Host& host) {
     logged.at = world_->now();
     if (engine_log_level_ != external::LogLevel::kOff) engine_log_.push_back(std::move(logged));
   }
-  if (const auto cause = engine_->take_resignation_cause()) emit(host.id, cluster::GaveUp{"Kafka threw " + *cause});
+  if (incidents.resignation_cause) emit(host.id, cluster::GaveUp{"Kafka threw " + *incidents.resignation_cause});
   busy_loop_ = busy_loop_ || incidents.busy_loop;
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);

@@ -141,6 +141,7 @@ class KraftCluster final : public cluster::ControlPlane {
   // ---- external engines ----
   /// The release that the engine reports; empty if every node is native.
   [[nodiscard]] std::string engine_release() const;
+  [[nodiscard]] std::uint64_t engine_steps() const;
   /// Keeps the engine's log lines from now on. A trace has them too, at INFO or this level.
   void keep_engine_log(external::LogLevel level) { engine_log_level_ = level; }
   [[nodiscard]] const std::vector<external::LogLine>& engine_log() const { return engine_log_; }

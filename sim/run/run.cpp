@@ -307,6 +307,7 @@ RunResult Run::result() const {
     const auto& kraft = static_cast<const kraft_host::KraftCluster&>(*plane_);
     result.engine_release = kraft.engine_release();
     result.engine_log = kraft.engine_log();
+    result.engine_steps = kraft.engine_steps();
   }
   for (external::LogLine& logged : result.engine_log) logged.at -= zero;
   for (check::KnownBugHit& hit : result.known_bugs) hit.first_at -= zero;

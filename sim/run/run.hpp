@@ -73,6 +73,7 @@ struct RunResult {
   std::string engine_release;                  // of the Kafka jars that ran; empty if every node was native
   std::vector<check::KnownBugHit> known_bugs;  // in order of first occurrence
   std::vector<external::LogLine> engine_log;
+  std::uint64_t engine_steps = 0;  // requests to the engine
 };
 
 /// A broken invariant or a failed ENSURE within the run is a verdict. Throws only external::EngineError.

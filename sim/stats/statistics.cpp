@@ -6,6 +6,8 @@
 #include <cmath>
 #include <utility>
 
+// With long double, a static initialiser of Boost.Math overflows under Valgrind and aborts the program.
+#define BOOST_MATH_PROMOTE_DOUBLE_POLICY false
 #include <boost/math/distributions/students_t.hpp>
 #include <boost/math/special_functions/gamma.hpp>
 

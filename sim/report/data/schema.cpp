@@ -107,10 +107,11 @@ Json impact() {
 Json with_engine(Json schema, Json known_bug) {
   Json& properties = schema["properties"];
   properties["engine"] = {{"enum", Json::array({"kafka", "kafka-raft", "mixed"})},
-                          {"description", "absent if every controller is native, like the following three keys"}};
+                          {"description", "absent if every controller is native, like the keys that follow"}};
   properties["engine_release"] = text();
   properties["controller_engines"] = {{"type", "object"}, {"additionalProperties", {{"enum", cluster::kEngineNames}}}};
   properties["known_bugs"] = list_of(std::move(known_bug));
+  properties["engine_steps"] = count();
   return schema;
 }
 
