@@ -20,7 +20,8 @@ std::span<const KnownBug> known_bugs() {
        .scenario = "kafka_bug_stale_voter_set"},
       {.id = KnownBugId::kStaleVoterSetAfterSnapshot,
        .name = "stale_voter_set_after_snapshot",
-       .summary = "A replica ignores the voter set of a fetched snapshot that does not end beyond its former log.",
+       .summary = "A replica ignores the voter set of a fetched snapshot that does not end beyond its former log. "
+                  "Seen in simulation only.",
        .invariant = "VotersMatchLog",
        .releases = {{.first = "3.9.0"}},
        .affects_safety = true,
@@ -28,7 +29,8 @@ std::span<const KnownBug> known_bugs() {
        .scenario = "kafka_bug_stale_voter_set_after_snapshot"},
       {.id = KnownBugId::kCommitBeforeFsync,
        .name = "commit_before_fsync",
-       .summary = "A single voter commits records before its fsync, so a power failure in between loses them.",
+       .summary = "A single voter commits records before its fsync, so a power failure in between loses them. "
+                  "Seen in simulation only.",
        .invariant = "CommittedIsDurable",
        .releases = {{.first = "3.9.0"}},
        .affects_safety = true,
@@ -132,6 +134,13 @@ bool affects(const KnownBug& bug, std::string_view release) {
     return position(range.first) <= position(release) &&
            (range.last.empty() || position(release) <= position(range.last));
   });
+}
+
+std::string bug_label(std::string_view name) {
+  const bool is_unconfirmed = std::ranges::any_of(known_bugs(), [&](const KnownBug& bug) {
+    return bug.name == name && bug.affects_safety && bug.evidence == BugEvidence::kSimulationOnly;
+  });
+  return (is_unconfirmed ? "suspected Kafka bug " : "known Kafka bug ") + std::string(name);
 }
 
 std::string affected_releases(const KnownBug& bug) {

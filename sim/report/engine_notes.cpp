@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
+#include "sim/check/known_bugs.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/support/layout.hpp"
@@ -26,14 +28,17 @@ std::string side_engine_text(const Summary& summary) {
 
 std::string known_bug_text(const check::KnownBugHit& hit) {
   const std::string times = hit.count > 1 ? count_text(static_cast<std::uint64_t>(hit.count)) + " times, first " : "";
-  return fmt::format("{} ({}at {}; {}). {}", hit.name, times, duration_text(kraft::nanos(hit.first_at)),
+  return fmt::format("{} ({}at {}; {}). {}", check::bug_label(hit.name), times,
+                     duration_text(kraft::nanos(hit.first_at)),
                      hit.affects_safety ? "it ended the run" : "the run continued", hit.summary);
 }
 
 std::string bug_sentence(const KnownBugRuns& bug, const Side& side, bool with_label) {
   const std::string effect =
       bug.violations == 0 ? "no violation" : count_text(bug.violations, "violation", "violations");
-  return fmt::format("Known Kafka bug {} in {} of {}{} ({}; first seed {}). {}", bug.name, count_text(bug.runs),
+  std::string label = check::bug_label(bug.name);
+  label.front() = static_cast<char>(std::toupper(label.front()));
+  return fmt::format("{} in {} of {}{} ({}; first seed {}). {}", label, count_text(bug.runs),
                      count_text(side.runs.size(), "run", "runs"), with_label ? " of " + shown_label(side) : "", effect,
                      bug.first_seed, bug.summary);
 }
@@ -70,7 +75,7 @@ const check::KnownBugHit* violating_bug(const scenario::RunResult& run) {
 
 std::string invariant_text(const scenario::RunResult& run) {
   const check::KnownBugHit* const bug = violating_bug(run);
-  return run.invariant.value_or("") + (bug == nullptr ? "" : "; known Kafka bug " + bug->name);
+  return run.invariant.value_or("") + (bug == nullptr ? "" : "; " + check::bug_label(bug->name));
 }
 
 std::string engine_lines(const scenario::Scenario& scenario, const scenario::RunResult& run) {
@@ -78,7 +83,7 @@ std::string engine_lines(const scenario::Scenario& scenario, const scenario::Run
   if (engine.empty()) return {};
   std::string text = paragraph("engine: " + engine, 2);
   for (const check::KnownBugHit& hit : run.known_bugs) {
-    text += paragraph("known Kafka bug " + engine_notes::known_bug_text(hit), 2);
+    text += paragraph(engine_notes::known_bug_text(hit), 2);
   }
   return text;
 }

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/digest.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -36,7 +37,7 @@ std::string shrunk_operand(const SwarmFacts& facts, const Kept& files) {
 }
 
 std::string violation_text(const SwarmFailure& failure) {
-  return failure.invariant + (failure.known_bug.empty() ? "" : "; known Kafka bug " + failure.known_bug);
+  return failure.invariant + (failure.known_bug.empty() ? "" : "; " + check::bug_label(failure.known_bug));
 }
 
 std::string size_text(const scenario::ScenarioSize& size) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/digest.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
@@ -551,7 +552,7 @@ class Shrinker {
     const std::string from = best_.value("name", path_.find('<') == std::string::npos ? path_ : "");
     const std::string bug = known_bug_of(best_run_);
     best_["description"] = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from,
-                                       *best_run_.invariant, bug.empty() ? "" : " (known Kafka bug " + bug + ")");
+                                       *best_run_.invariant, bug.empty() ? "" : " (" + check::bug_label(bug) + ")");
     if (!best_["replay"].value("shuffle_ties", false)) best_["replay"].erase("shuffle_ties");
     best_["replay"]["invariant"] = *best_run_.invariant;
     best_["replay"]["digest"] = kraft::hex(best_run_.digest);

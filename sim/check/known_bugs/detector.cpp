@@ -51,9 +51,7 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
   KnownBugHit& hit = hit_of(found->bug, violation, step.now);
   hit.affects_safety = true;
   if (found->is_new) ++hit.count;
-  const bool confirmed = known_bug(found->bug).evidence != BugEvidence::kSimulationOnly;
-  violation.detail +=
-      confirmed ? " (known Kafka bug " + hit.name + ")" : " (known finding " + hit.name + ", seen in simulation only)";
+  violation.detail += " (" + bug_label(hit.name) + ")";
   return false;
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/digest.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report {
@@ -73,7 +74,7 @@ std::string replay_outcome_text(const scenario::Scenario& scenario, const scenar
     return fmt::format("{}{}; it no longer violates {}", verdict, why, told.invariant);
   }
   std::string broken = fmt::format("violates {}", *run.invariant);
-  if (const check::KnownBugHit* bug = violating_bug(run)) broken += fmt::format(" (known Kafka bug {})", bug->name);
+  if (const check::KnownBugHit* bug = violating_bug(run)) broken += " (" + check::bug_label(bug->name) + ")";
   if (told.invariant.empty()) return broken;
   if (told.invariant != *run.invariant) return fmt::format("{} (previously {})", broken, told.invariant);
   return broken + (told.digest == kraft::hex(run.digest) ? " again, with the same digest" : " again");

@@ -153,6 +153,13 @@ Broken commit_before_sync(Cluster& cluster, const std::vector<int>& voter_ids, b
 
 }  // namespace
 
+TEST_CASE("a safety finding is called a bug of Kafka's only if more than simulation shows it") {
+  CHECK(bug_label("stale_voter_set") == "known Kafka bug stale_voter_set");
+  CHECK(bug_label("KAFKA-19522") == "known Kafka bug KAFKA-19522");
+  CHECK(bug_label("commit_before_fsync") == "suspected Kafka bug commit_before_fsync");
+  CHECK(bug_label("stale_voter_set_after_snapshot") == "suspected Kafka bug stale_voter_set_after_snapshot");
+}
+
 TEST_CASE("the table of known bugs is in the order of its IDs and names supported releases and invariants") {
   std::set<std::string_view> names;
   const std::vector<Card> cards = promises();
@@ -219,7 +226,7 @@ TEST_CASE("stale_voter_set_after_snapshot needs a snapshot that does not end bey
     cluster.node().log.reset_to({Offset(end), Epoch(2)});
     const Broken broken = cluster.look_with({1, 2, 3});
     REQUIRE(broken);
-    CHECK(broken->ends_with("seen in simulation only)") == (end <= 5));
+    CHECK(broken->ends_with("(suspected Kafka bug stale_voter_set_after_snapshot)") == (end <= 5));
     CHECK(cluster.hits() == (end <= 5 ? "stale_voter_set_after_snapshot" : ""));
   }
 }
