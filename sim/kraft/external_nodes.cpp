@@ -8,6 +8,18 @@
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
+namespace {
+
+/// The simple name of the first exception class in an engine's description of a fault.
+std::string exception_in(std::string_view fault) {
+  constexpr std::string_view kSuffix = "Exception";
+  const std::size_t end = fault.find(kSuffix);
+  if (end == std::string_view::npos) return "a fatal fault";
+  const std::size_t begin = fault.find_last_of(". ", end) + 1;
+  return std::string(fault.substr(begin, end + kSuffix.size() - begin));
+}
+
+}  // namespace
 
 std::string KraftCluster::engine_release() const { return engine_ ? external::release_of(*engine_.shared()) : ""; }
 
@@ -56,7 +68,8 @@ bool KraftCluster::settle_incidents(Host& host) {
   busy_loop_ = busy_loop_ || incidents.busy_loop;
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
-    report(host.id, exit_with(kraft::Error::kUnknownServerError));
+    report(host.id,
+           cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = exception_in(*incidents.fatal_fault)});
     fatal_fault_ = std::move(incidents.fatal_fault);
     world_->stop(host.id);
     return false;

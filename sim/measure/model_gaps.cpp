@@ -1,4 +1,4 @@
-// Topic data never touch a simulated disk or processor, so every gap concerns a broker that holds replicas.
+// Topic data never touch a simulated disk or processor, so most gaps concern a broker that holds replicas.
 #include "sim/measure/model_gaps.hpp"
 
 #include <algorithm>
@@ -41,6 +41,11 @@ bool wipes(const FaultSeen& fault) {
   return crash != nullptr && crash->wipe;
 }
 
+bool steps_clock(const FaultSeen& fault) {
+  const auto* const clock = fault.action ? get_if<cluster::ClockFault>(&*fault.action) : nullptr;
+  return clock != nullptr && (clock->forward != Duration::zero() || clock->back != Duration::zero());
+}
+
 std::vector<NodeId> restarted_brokers(const Chronicle& seen, bool unclean_only) {
   std::vector<NodeId> brokers;
   for (const Restart& restart : seen.restarts) {
@@ -75,6 +80,11 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   if (pending != seen.waiting.end()) {
     gaps.push_back({.mechanism = "pending_fault",
                     .text = "the effect of '" + pending->fault + "'. The run ended before this fault was injected."});
+  }
+  if (seen.coordination == cluster::Coordination::kKraft && std::ranges::any_of(seen.faults, steps_clock)) {
+    gaps.push_back({.mechanism = "monotonic_clock",
+                    .text = "a monotonic clock. A clock step also moves broker sessions and heartbeats here, but only "
+                            "Raft's timers in Kafka, so fencing that follows the step may not happen in Kafka."});
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,

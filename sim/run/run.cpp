@@ -326,7 +326,8 @@ RunResult Run::finish(const RunOptions& options) {
     if (options.keep_going(world.events(), world.now())) continue;
     interrupted_ = true;
     RunResult result = this->result();
-    end_inconclusive(result, "interrupted after " + kraft::line(result.simulated));
+    const std::string early = !began_ || world.now() < *began_ ? ", before time 0" : "";
+    end_inconclusive(result, "interrupted after " + kraft::line(result.simulated) + early);
     return result;
   }
   return result();

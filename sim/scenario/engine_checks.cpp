@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_support.hpp"
@@ -113,6 +114,25 @@ void check_throttles(const ObjectView& root, const ClusterSpec& spec, Problems& 
   }
 }
 
+/// The simulator models these errors by dropping requests, so Kafka would see neither the address nor the error.
+void check_peers(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    const auto is_lost = [&](const cluster::NodeSpec& other) { return !cluster::finds(spec, node, other); };
+    const auto other = std::ranges::find_if(spec.coordinators, is_lost);
+    if (node.engine == cluster::Engine::kNative || other == spec.coordinators.end()) continue;
+    const bool is_foreign = node.cluster_id != other->cluster_id;
+    const std::string message = fmt::format("{} {} {}, which only engine \"native\" simulates, got \"{}\"",
+                                            cluster::name(node.id, spec.coordination),
+                                            is_foreign ? "has another cluster ID than" : "has a loopback address for",
+                                            cluster::name(other->id, spec.coordination), line(node.engine));
+    const char* const key = is_foreign ? "cluster_id" : "voters";
+    const std::vector<NodeEntry> entries = node_entries(root);
+    const auto stated = std::ranges::find_if(entries, [&](const NodeEntry& entry) { return entry.view.has(key); });
+    return stated == entries.end() ? root.wrong(problems, "cluster", message)
+                                   : stated->view.wrong(problems, key, message);
+  }
+}
+
 void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
   if (spec.raft_paper) {
     root.wrong(problems, "raft_paper",
@@ -125,6 +145,7 @@ void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& pr
   if (const auto refusal = engine_refuses_quorum(spec)) root.wrong(problems, "kafka", *refusal);
   check_keys(root, spec, problems);
   check_throttles(root, spec, problems);
+  check_peers(root, spec, problems);
   for (const ObjectView& load : root.objects("workload")) {
     if (!load.has("finalize") || engine_can_finalize(spec.release)) continue;
     load.wrong(problems, "finalize",

@@ -35,6 +35,13 @@ REFUSED = [
     (MIXED | {"raft_paper": {"timeout": ["150ms", "300ms"]}}, "/raft_paper", "own election algorithm"),
     (with_cluster(KAFKA, nodes={"broker:1": {"engine": "kafka"}}), "/cluster/nodes/broker:1/engine", "a controller"),
     (with_cluster(KAFKA, nodes={"controller:1": {"engine": "native"}}) | {"kafka": "4.0"}, "/kafka", "4.1 or later"),
+    *(
+        (with_cluster(KAFKA, nodes={"controller:2": {key: value}}), f"/cluster/nodes/controller:2/{key}", expected)
+        for key, value, expected in [
+            ("voters", "1@localhost:9093,2@b:9093,3@c:9093", "controller 2 has a loopback address for controller 1"),
+            ("cluster_id", "other-AAAAAAAAAAAAAAAA", "controller 1 has another cluster ID than controller 2"),
+        ]
+    ),
     (configured(PRE_VOTE, 0), CONFIG + PRE_VOTE, "expected 1, the behaviour of Kafka 4.4.0, got 0"),
     (configured(PRE_VOTE, 1, kafka="3.9.2", engine="kafka-raft"), CONFIG + PRE_VOTE, "expected 0"),
     (configured("controller.periodic.tasks", 0), CONFIG + "controller.periodic.tasks", "not a Kafka key"),

@@ -122,6 +122,13 @@ def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str)
 
 
 @pytest.mark.nightly
+def test_a_halt_is_reported_with_its_exception(kafka_engine: Any) -> None:
+    kafka_engine("4.4.0")
+    _, result = run("removed_voter_ack_halts", "--engine", "kafka")
+    assert any(entry["text"].endswith("exits: IllegalArgumentException") for entry in result["story"])
+
+
+@pytest.mark.nightly
 def test_a_swarm_finds_and_shrinks_the_stale_voter_set(kafka_engine: Any, tmp_path: Any) -> None:
     kafka_engine("4.4.0")
     options = ("--engine", "kafka", "--seeds", "1-60", "--no-shrink", "--out", tmp_path, "--format", "json")

@@ -111,7 +111,8 @@ auto ended_outages(const Measures& measures) {
 
 TEST_CASE("every count is within its total and every time within the run") {
   for_each_case(30, faulty_scenario, check_within_bounds);
-  for_each_case(8, scenario::draw_scenario, check_within_bounds);
+  const auto draw = [](std::uint64_t seed, Coordination mode) { return scenario::draw_scenario(seed, mode); };
+  for_each_case(8, draw, check_within_bounds);
 }
 
 TEST_CASE("outage figures equal a naive recomputation") {

@@ -132,10 +132,12 @@ def test_a_stalled_broker_disk_is_not_modelled(mode):
         ({"crash": {"node": "broker:1", "wipe": True, "restart_after": "20s"}}, ["log_recovery", "replica_catch_up"]),
         ({"stop": {"node": "broker:1", "restart_after": "20s"}}, ["replica_catch_up"]),
         ({"crash": {"node": "broker:1"}}, []),
+        ({"clock": {"node": "controller:1", "forward": "30s"}}, ["monotonic_clock"]),
+        ({"clock": {"node": "controller:1", "drift_ppm": 100}}, []),
         ({"crash": {"node": "controller:1", "restart_after": "20s"}}, []),
     ],
 )
-def test_recovery_time_is_not_modelled(fault, mechanisms):
+def test_gaps_in_the_model_are_reported(fault, mechanisms):
     result = run(small_cluster([{"at": "10s"} | fault]))
     assert [gap["mechanism"] for gap in result["not_modelled"]] == mechanisms
     assert not mechanisms or "no client-visible impact" not in result["summary"]
