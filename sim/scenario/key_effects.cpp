@@ -64,6 +64,9 @@ std::string why_not_on_controller(const Configured& controller, std::string_view
   if (key == "controller.quorum.auto.join.enable" && spec.kraft_version == 0 && spec.workload.quorum_changes.empty()) {
     return "the quorum is static (kraft.version 0)";
   }
+  if (key == "eligible.leader.replicas.version" && spec.coordination == Coordination::kMigration) {
+    return "a migration runs Kafka 3.9, which has no eligible leader replicas";
+  }
   if (key == cluster::kMinInsync && !has_eligible_leader_replicas(spec) &&
       controller.value(key) != first_node_of(spec, KeyRole::kBroker).value(key)) {
     return "without eligible leader replicas, the brokers' value applies";
@@ -75,7 +78,7 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
   const cluster::ClusterSpec& spec = *broker.spec;
   const Configured controller = first_node_of(spec, KeyRole::kController);
   if (key == cluster::kMinInsync) {
-    if (spec.coordination != Coordination::kKraft || !has_eligible_leader_replicas(spec)) return {};
+    if (!has_eligible_leader_replicas(spec)) return {};
     const std::int64_t applies =
         controller.values.contains(key) ? controller.value(key) : first_node_of(spec, KeyRole::kBroker).value(key);
     if (broker.value(key) == applies) return {};
@@ -120,7 +123,7 @@ std::int64_t Configured::value(std::string_view key) const {
 }
 
 bool has_eligible_leader_replicas(const cluster::ClusterSpec& spec) {
-  return spec.coordination != Coordination::kZookeeper &&
+  return spec.coordination == Coordination::kKraft &&
          first_node_of(spec, KeyRole::kController).value("eligible.leader.replicas.version") != 0;
 }
 
