@@ -127,9 +127,9 @@ pybind11::object exception_of(const std::exception_ptr& stopped, const std::opti
 void bind_engine(pybind11::module_& module) {
   using namespace engine_bindings;
   external::set_interrupt_check([] { return signalled_calls().load() > 0; });
-  py::register_exception_translator([](std::exception_ptr thrown) {  // NOLINT(performance-unnecessary-value-param)
+  py::register_exception_translator([](std::exception_ptr thrown) {
     try {
-      std::rethrow_exception(thrown);
+      std::rethrow_exception(std::move(thrown));
     } catch (const EngineError& error) {
       const py::object raised = python_exception(error);
       PyErr_SetObject(py::type::handle_of(raised).ptr(), raised.ptr());

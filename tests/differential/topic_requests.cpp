@@ -42,7 +42,7 @@ metadata::NewTopic new_topic(Choices& choose) {
   metadata::NewTopic topic{.name = choose.new_topic_name(), .num_partitions = -1, .replication_factor = -1};
   if (choose.percent(20)) {
     topic.num_partitions = choose.percent(3) ? 10'001 : choose.number(-2, 8);
-    topic.replication_factor = choose.code(-2, kBrokers + 1);
+    topic.replication_factor = choose.code(-2, kBrokers + 1);  // NOLINT(bugprone-signed-char-misuse): a number
   } else {
     const auto factor = static_cast<std::size_t>(choose.percent(50) ? 3 : choose.number(1, 4));
     const int partitions = choose.items();

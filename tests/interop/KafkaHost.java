@@ -67,8 +67,9 @@ public class KafkaHost {
       case "tool" -> tool(words[1], Arrays.copyOfRange(words, 2, words.length));
       case "validate" -> KafkaConfig.fromProps(Utils.loadProps(words[1]), false);
       case "property" -> System.out.println(Utils.loadProps(words[1]).getProperty(words[2]).chars().boxed().toList());
-      case "keys" -> KafkaConfig.configDef().configKeys().values()
-          .forEach(key -> System.out.println(key.name + " " + key.type + " " + key.validator));
+      case "keys" ->
+        KafkaConfig.configDef().configKeys().values().forEach(
+            key -> System.out.println(key.name + " " + key.type + " " + key.validator));
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
   }
@@ -93,7 +94,7 @@ public class KafkaHost {
   public static void main(String[] arguments) throws Exception {
     interceptExit();
     var commands = new BufferedReader(new InputStreamReader(System.in));
-    for (String line; (line = commands.readLine()) != null; ) {
+    for (String line; (line = commands.readLine()) != null;) {
       try {
         execute(line.split("\t"));
         System.out.println("\n=ok");

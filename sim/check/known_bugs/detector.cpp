@@ -132,7 +132,7 @@ bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
     if (!broker.fenced) continue;
     for (const kraft::metadata::TopicPartition& replica : image.replicas_on(id)) {
       const kraft::metadata::Partition& partition = *image.partition(replica);
-      if (partition.leader == id && !(partition.is_recovering && partition.isr.size() == 1)) return false;
+      if (partition.leader == id && (!partition.is_recovering || partition.isr.size() != 1)) return false;
     }
   }
   return true;
