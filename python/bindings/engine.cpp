@@ -97,7 +97,7 @@ external::LogLevel log_level_named(const std::optional<std::string>& name) {
   if (!name) return external::LogLevel::kOff;
   std::string upper = *name;
   for (char& letter : upper) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-  const auto* const found = std::ranges::find(external::kLogLevelNames, upper);
+  const auto found = std::ranges::find(external::kLogLevelNames, upper);
   if (found == external::kLogLevelNames.end()) {
     throw pybind11::value_error(
         fmt::format("engine_log: expected one of {}, got '{}'", fmt::join(external::kLogLevelNames, ", "), *name));

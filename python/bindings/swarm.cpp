@@ -33,7 +33,7 @@ scenario::Coordination named(const std::string& coordination) {
 /// Raises ValueError unless a swarm can run with these arguments.
 scenario::SwarmEngine swarm_engine(const std::string& coordination, const std::string& name,
                                    const std::string& release) {
-  const auto* const found = std::ranges::find(scenario::kSwarmEngineNames, name);
+  const auto found = std::ranges::find(scenario::kSwarmEngineNames, name);
   if (found == scenario::kSwarmEngineNames.end()) {
     throw py::value_error(
         fmt::format("engine: expected one of {}, got '{}'", fmt::join(scenario::kSwarmEngineNames, ", "), name));
@@ -55,9 +55,11 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
   std::exception_ptr stopped;
   const scenario::SwarmResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
-        const scenario::SwarmOptions options{.coordination = wanted, .stop_at_first = stop_at_first, .keep_going = [&] {
-                                               return going && (!seconds || passed() < *seconds);
-                                             }, .engine = engine, .release = release};
+        const scenario::SwarmOptions options{.coordination = wanted,
+                                             .stop_at_first = stop_at_first,
+                                             .keep_going = [&] { return going && (!seconds || passed() < *seconds); },
+                                             .engine = engine,
+                                             .release = release};
         return scenario::swarm({first, last}, jobs, options,
                                [&](std::uint64_t ended, const scenario::SwarmFailure*) { progress.done = ended; });
       },

@@ -20,7 +20,7 @@ external::LogLevel parse_level(const std::string& given) {
     return std::ranges::equal(name, given, {}, {}, [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   };
   const auto& names = external::kLogLevelNames;
-  const auto* const found = std::find_if(names.begin() + 1, names.end(), matches);
+  const auto found = std::find_if(names.begin() + 1, names.end(), matches);
   if (found == names.end()) {
     throw UsageError(fmt::format("--kafka-log-level: expected one of error|warn|info|debug|trace, got '{}'", given));
   }

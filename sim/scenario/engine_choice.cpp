@@ -30,7 +30,7 @@ std::array<int, 3> release_numbers(std::string_view release) {
 }  // namespace
 
 std::optional<cluster::Engine> parse_engine(std::string_view name) {
-  const auto* const found = std::ranges::find(cluster::kEngineNames, name);
+  const auto found = std::ranges::find(cluster::kEngineNames, name);
   if (found == cluster::kEngineNames.end()) return std::nullopt;
   return static_cast<cluster::Engine>(found - cluster::kEngineNames.begin());
 }
@@ -44,8 +44,7 @@ Override engine_override(cluster::Engine engine) {
 }
 
 std::string known_release(std::string_view jars_release) {
-  const auto* const newer =
-      std::ranges::upper_bound(external::kReleases, release_numbers(jars_release), {}, release_numbers);
+  const auto newer = std::ranges::upper_bound(external::kReleases, release_numbers(jars_release), {}, release_numbers);
   if (newer == external::kReleases.begin()) {
     throw external::EngineError(external::EngineError::Kind::kUnsupported,
                                 fmt::format("expected Kafka {} or later in the Kafka home directory, found {}",

@@ -61,7 +61,7 @@ scenario::SwarmOptions selected_options(const Arguments& arguments) {
   options.coordination = only(arguments).value_or(cluster::Coordination::kKraft);
   if (arguments.count("engine") > 0) {
     const auto& names = scenario::kSwarmEngineNames;
-    const auto* const found = std::ranges::find(names, arguments["engine"].as<std::string>());
+    const auto found = std::ranges::find(names, arguments["engine"].as<std::string>());
     options.engine = static_cast<scenario::SwarmEngine>(found - names.begin());
   }
   options.release = selected_release(arguments);
