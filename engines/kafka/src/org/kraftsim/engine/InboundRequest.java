@@ -1,4 +1,4 @@
-// A Kafka request that a node has received, and the way back for its response.
+// A Kafka request that a node has received, with the token that routes its response.
 package org.kraftsim.engine;
 
 import java.nio.ByteBuffer;
