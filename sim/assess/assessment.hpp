@@ -1,0 +1,272 @@
+// Assessment: the distinct failures of one cluster, simulated over several seeds and ranked by their impact.
+//
+// This header is the module's interface: options, results as plain data, and the entry point. Results are the same for
+// any number of jobs. Rendering is in sim/report.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "core/base/time.hpp"
+#include "sim/cluster/spec.hpp"
+#include "sim/scenario/diagnostic.hpp"
+#include "sim/scenario/reader.hpp"
+
+namespace kraftsim::assess {
+
+using kraft::Duration;
+
+// ---- options ----
+
+enum class FailureKind : std::uint8_t {
+  kCrash,           // kill -9
+  kPowerLoss,       // the machine fails: no connection resets, and the page cache is lost
+  kPause,           // a long GC pause
+  kIsolation,       // a network partition separates the node from all others and from clients
+  kDiskStall,       // no write or fsync completes
+  kDiskLoss,        // a node with ephemeral storage is replaced and returns with an empty disk
+  kRackLoss,        // every machine of a rack loses power
+  kRollingRestart,  // of all nodes, one at a time
+};
+[[nodiscard]] std::string line(FailureKind kind);   // "power_loss": the JSON name
+[[nodiscard]] std::string title(FailureKind kind);  // "power loss"
+[[nodiscard]] const std::vector<FailureKind>& failure_kinds();
+
+/// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`.
+struct Thresholds {
+  std::optional<Duration> partition_outage{};   // longest time that one partition is unavailable
+  std::optional<Duration> controller_outage{};  // longest time without an active controller
+  bool pairs = false;                           // pairs of failures count towards the verdict
+  bool stalls = false;                          // GC pauses and disk stalls count towards the verdict
+};
+
+struct Progress {
+  enum class Phase : std::uint8_t { kBaseline, kFailures, kSuggestions };
+  Phase phase = Phase::kBaseline;
+  cluster::Coordination mode{};
+  std::uint64_t done = 0;     // runs of this phase and mode
+  std::uint64_t planned = 0;  // may grow during kSuggestions
+};
+
+struct Options {
+  std::vector<std::uint64_t> seeds{1, 2, 3};
+  int depth = 1;                     // 2: also pairs of failures that overlap in time
+  std::vector<FailureKind> kinds{};  // empty: all. A subset is recorded in ModeAssessment::notes
+  bool suggest = true;
+  Thresholds thresholds{};
+  int jobs = 1;
+  std::function<bool()> keep_going{};                  // called from every thread; false interrupts the assessment
+  std::function<void(const Progress&)> on_progress{};  // called by one thread at a time
+};
+
+// ---- results ----
+
+/// The role of the failed node when the failure begins.
+enum class Role : std::uint8_t {
+  kActiveController,  // KRaft
+  kStandbyController,
+  kObserver,  // a KRaft controller that is not a voter
+  kZookeeperLeader,
+  kZookeeperFollower,
+  kBroker,
+  kControllerBroker,  // ZooKeeper mode: the broker that is the controller
+  kCombinedActive,    // broker and active controller in one process
+  kCombinedStandby,
+  kMachine,  // several processes on one machine
+  kRack,
+  kCluster,  // every node, for a rolling restart
+};
+[[nodiscard]] std::string line(Role role);   // "active_controller": the JSON name
+[[nodiscard]] std::string title(Role role);  // "active controller"
+
+/// One failure of a row. A row of depth 2 has two.
+struct Failure {
+  FailureKind kind{};
+  Role role{};
+  /// As scenario targets ("broker:3", "rack:a"): what failed in the worst run. Several for a shared machine.
+  std::vector<std::string> targets{};
+};
+
+/// The figures of one run, or their worst or median values over a row's runs.
+struct Figures {
+  std::int64_t lost_records = 0;          // acknowledged with acks=all, of the sampling clients
+  std::int64_t partitions_with_loss = 0;  // of all partitions: those that lost acknowledged acks=all data
+  std::int64_t metadata_lost = 0;         // committed metadata records or ZooKeeper transactions
+  bool quorum_lasting = false;            // no active controller until the fault ended
+  std::int64_t partitions_lasting = 0;    // unavailable (offline or below min ISR) until the fault ended
+  std::int64_t offline_lasting = 0;       // of those, the ones without a working leader
+  std::int64_t partitions_affected = 0;   // unavailable at any time
+  Duration controller_outage{};           // the longest time without an active controller
+  Duration partition_outage{};            // the longest time that one partition was unavailable
+  Duration client_outage{};               // the longest time that a sampling client could not write or read
+  std::optional<Duration> recovery{};     // from the end of the fault to full ISRs; none: not within the run
+  bool operator==(const Figures&) const = default;
+
+  [[nodiscard]] bool loses_data() const { return lost_records > 0 || partitions_with_loss > 0 || metadata_lost > 0; }
+  [[nodiscard]] bool lasts() const { return quorum_lasting || partitions_lasting > 0; }
+};
+
+/// The worst outcome of a row's runs. Rows are ranked by it, in descending order.
+enum class Severity : std::uint8_t {
+  kNone,           // no outage
+  kTransient,      // every outage ended while the fault was still active
+  kNotRecovered,   // the cluster had not recovered when the run ended, or a rolling restart did not complete
+  kInconclusive,   // a run was inconclusive or violated an invariant; see Row::problem
+  kLastingOutage,  // the quorum or a partition was unavailable until the fault ended
+  kDataLoss,
+};
+[[nodiscard]] std::string line(Severity severity);   // "lasting_outage": the JSON name
+[[nodiscard]] std::string title(Severity severity);  // "lasting outage"
+
+enum class CauseKind : std::uint8_t {
+  kQuorumMajority,    // the failure takes a majority of the voters or ZooKeeper servers
+  kSingleReplica,     // replication factor 1
+  kReplicasTogether,  // the failure takes all replicas of a partition, or too many for its min ISR
+  kMinIsr,            // min.insync.replicas equals the replication factor
+  kUncleanElection,
+  kUnflushedData,  // acknowledged data was only in the page cache or on the disk of the failed nodes
+  kHungDisk,       // a broker with a hung disk keeps its session, and so its leaderships
+  kSessionTimeout,
+  kReplicaLag,
+  kControllerFailover,
+  kClientTimeout,
+  kSlowRecovery,  // start-up, log recovery or catch-up
+  kSupervisor,    // a probe killed a process, or a crash loop
+  kRollBlocked,
+  kOther,
+};
+[[nodiscard]] std::string line(CauseKind kind);  // "quorum_majority": the JSON name
+
+struct Cause {
+  CauseKind kind{};
+  std::string text{};  // "2 of 3 voters are in rack a"
+  bool operator==(const Cause&) const = default;
+};
+
+struct TopicImpact {
+  std::string topic{};
+  std::int64_t affected = 0;  // partitions, as in Figures
+  std::int64_t lasting = 0;
+  std::int64_t with_loss = 0;
+};
+
+/// One simulated run of a row.
+struct Trial {
+  std::uint64_t seed = 0;
+  std::vector<std::string> targets{};     // what failed: "broker:3", "rack:a"; of all the row's failures
+  std::vector<std::string> stands_for{};  // the cases that are equivalent under this seed, as in Row::stands_for
+  Severity severity{};
+  Figures figures{};
+  std::string digest{};  // 16 hexadecimal digits, as `kraftsim run` prints them
+};
+
+/// A failure, or a pair of failures, that stands for all cases equivalent to it.
+struct Row {
+  std::string id{};     // unique within a mode: "crash/broker/broker:1"
+  std::string title{};  // "crash of broker 1", "loss of rack a"
+  std::vector<Failure> failures{};
+  /// The cases that the row covers under at least one seed: "broker:1", "rack:a"; "controller:1+broker:1" for a shared
+  /// machine; "broker:1 & broker:2" for a pair. A combined node is named by its controller. Empty for a roll.
+  std::vector<std::string> stands_for{};
+  Duration fault_duration{};  // of a rolling restart: the time it took in the worst run
+  Severity severity{};
+  Figures worst{};   // each figure's worst value over the trials
+  Figures median{};  // and its median (the upper one of an even number)
+  std::vector<Trial> trials{};
+  // ---- of the worst trial ----
+  std::uint64_t seed = 0;
+  std::vector<TopicImpact> topics{};  // the most affected first; at most ten
+  std::int64_t topics_affected = 0;
+  std::vector<Cause> causes{};       // the main cause first
+  std::string problem{};             // the violated invariant, or why a run was inconclusive
+  std::vector<std::string> notes{};  // limits of this row, such as "the page cache did not fill"
+  /// Reproduce the run when applied after the caller's own overrides, with `seed`.
+  std::vector<scenario::Override> overrides{};
+  std::string command{};  // "kraftsim run FILE --coordination kraft --seed 1 --set ..."
+  // ---- verdict ----
+  bool gates = false;                   // the row counts towards the verdict
+  std::vector<std::string> breaches{};  // why it fails the verdict; empty if it does not
+};
+
+/// The effect of a suggested change on one row, over the same seeds.
+struct Effect {
+  std::string row{};  // Row::id
+  std::string title{};
+  Severity severity_before{};
+  Severity severity_after{};
+  Figures before{};  // the worst values
+  Figures after{};
+};
+
+/// A change that a rerun has shown to help.
+struct Suggestion {
+  std::string title{};  // "raise the replication factor to 3"
+  std::vector<scenario::Override> overrides{};
+  std::string arguments{};         // the same for a shell: "--set /cluster/topics/0/replication=3"
+  std::string trade_off{};         // empty if there is none worth stating
+  std::vector<Effect> improved{};  // never empty
+  std::vector<Effect> worsened{};
+  bool passes = false;  // the verdict fails without the change, and a complete rerun with it passes
+};
+
+enum class Verdict : std::uint8_t {
+  kPass,
+  kInconclusive,  // interrupted, or a run that counts was inconclusive; nothing that finished fails
+  kFail,
+  kUnhealthy,  // the cluster is unavailable, or never starts, without any failure; there are no rows
+};
+[[nodiscard]] std::string line(Verdict verdict);  // "pass", "inconclusive", "fail", "unhealthy"
+
+struct ClusterSummary {
+  std::int64_t voters = 0;  // KRaft voters or ZooKeeper servers
+  std::int64_t brokers = 0;
+  bool combined = false;
+  std::vector<std::string> racks{};
+  std::int64_t topics = 0;
+  std::int64_t partitions = 0;
+};
+
+/// The assessment of the cluster in one metadata mode.
+struct ModeAssessment {
+  cluster::Coordination mode{};
+  ClusterSummary cluster{};
+  Verdict verdict = Verdict::kPass;
+  std::vector<std::string> reasons{};      // for any verdict but kPass: one sentence each
+  std::string baseline_command{};          // the run without failures
+  std::vector<std::string> assumptions{};  // sizes, rates and clients that the scenario does not state
+  std::vector<std::string> notes{};        // what was replaced, and what was not assessed
+  std::vector<Row> rows{};                 // the most severe first; if interrupted, only the complete ones
+  std::int64_t cases = 0;                  // failures before equivalent ones were merged
+  std::vector<Suggestion> suggestions{};   // the most helpful first
+  std::int64_t suggestions_tried = 0;
+  std::uint64_t runs = 0;  // including the baseline and the reruns
+};
+
+struct Assessment {
+  std::string name{};  // of the scenario
+  std::string path{};
+  std::vector<std::uint64_t> seeds{};
+  int depth = 1;
+  Thresholds thresholds{};
+  std::vector<scenario::Diagnostic> warnings{};  // about the cluster's configuration
+  std::vector<ModeAssessment> modes{};           // in the scenario's order; if interrupted, only those begun
+  Verdict verdict = Verdict::kPass;              // the worst of the modes
+  bool interrupted = false;
+};
+
+/// The scenario is valid but cannot be assessed: a migration, an external engine, a Raft study, or bad options.
+class NotAssessable : public std::invalid_argument {
+ public:
+  using std::invalid_argument::invalid_argument;
+};
+
+/// Assesses the scenario `text` in each of its modes, or in `read.only`. `path` names it in messages and in the
+/// commands that reproduce runs. Throws scenario::ScenarioError and NotAssessable.
+[[nodiscard]] Assessment assess(const std::string& text, const std::string& path, const scenario::ReadOptions& read,
+                                const Options& options);
+
+}  // namespace kraftsim::assess
