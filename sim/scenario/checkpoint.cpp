@@ -91,13 +91,15 @@ cluster::TopicSpec topic(const std::string& name, const std::map<kraft::Partitio
 
 }  // namespace
 
-void add_checkpoint(const Value& root, const std::filesystem::path& folder, Scenario& scenario, Problems& problems) {
+void add_checkpoint(const Value& root, const std::filesystem::path& folder, const std::string* content,
+                    Scenario& scenario, Problems& problems) {
   const Value* cluster = root.find("cluster");
   const Value* named = cluster == nullptr ? nullptr : cluster->find("checkpoint");
   if (named == nullptr || named->kind != Value::Kind::kString || scenario.clusters.empty()) return;
   const auto wrong = [&](std::string what) { problems.add(named->place, "/cluster/checkpoint", std::move(what)); };
   const std::filesystem::path path = folder / named->text;
-  TextFile file = read_text_file(path, kLargestCheckpoint, "checkpoint");
+  TextFile file = content != nullptr ? TextFile{.text = *content, .error = {}}
+                                     : read_text_file(path, kLargestCheckpoint, "checkpoint");
   if (!file.error.empty()) return wrong(fmt::format("{}: {}", path.string(), file.error));
   Found found;
   if (const std::string what = read(file.text, found); !what.empty()) {

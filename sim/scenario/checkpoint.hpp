@@ -12,6 +12,8 @@ namespace kraftsim::scenario {
 
 /// Adds its topics to all clusters of `scenario`, if `root` names one. `folder` is that of the scenario. Brokers are
 /// numbered in the order of their ids.
-void add_checkpoint(const Value& root, const std::filesystem::path& folder, Scenario& scenario, Problems& problems);
+/// `content`, unless it is null, is used instead of reading the file.
+void add_checkpoint(const Value& root, const std::filesystem::path& folder, const std::string* content,
+                    Scenario& scenario, Problems& problems);
 
 }  // namespace kraftsim::scenario

@@ -94,7 +94,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
                                 ? profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems)
                                 : profile(Value{}, std::nullopt, problems);
   Scenario scenario = build(*root, surroundings ? &*surroundings : nullptr, options.only, problems);
-  if (options.side_files) add_checkpoint(*root, file.parent_path(), scenario, problems);
+  if (options.side_files) add_checkpoint(*root, file.parent_path(), options.checkpoint.get(), scenario, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
   if (options.simulation_warnings) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <exception>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,6 +48,7 @@ struct ReadOptions {
   std::optional<Coordination> only;  // of the coordinations that the scenario names, or instead of them
   bool simulation_warnings = true;   // false: only the warnings that also apply to the real cluster
   bool side_files = true;  // false: the default profile and no checkpoint, which suffices to report on saved results
+  std::shared_ptr<const std::string> checkpoint{};  // if set, the content of the file that cluster.checkpoint names
 };
 
 /// What lets faults strike at random moments of the nodes' timers, the same ones for every design under the same seed:
