@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "sim/cluster/disk_usage.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
@@ -79,6 +80,13 @@ class ControlPlane {
   virtual bool damage_disk(NodeId, DamageFault&, kraft::Rng&) { return false; }
   /// A log directory of a broker fails for good; 0: the last that works. False: there is none such.
   virtual bool fail_log_dir(NodeId, std::int32_t /*number*/) { return false; }
+  /// True while the broker's page cache is full because its disk is stalled or too slow. It then serves no Produce or
+  /// Fetch request and replicates nothing, but still sends heartbeats.
+  [[nodiscard]] bool appends_blocked(NodeId broker) const { return world().appends_blocked(broker); }
+  /// The leaders of all partitions that `follower` replicates ask the controller to remove it from their ISRs.
+  virtual void shrink_isrs(NodeId /*follower*/) {}
+  /// The space used on each metadata disk that has a capacity.
+  [[nodiscard]] virtual std::vector<DiskUsage> disk_usage() const { return {}; }
   /// What the node's disk holds, as the files that the real system keeps there.
   [[nodiscard]] virtual std::vector<File> log_dir(NodeId) const { return {}; }
   /// The coordinators whose disks have lost something that they had called durable.

@@ -109,6 +109,8 @@ std::string line(const Fact& fact) {
                                list(f.leaders));
           },
           [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
+          [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
+          [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
           [](const PartitionLed& f) {
             return fmt::format("n{} leads partition {} e{}", f.broker.value(), f.partition, f.epoch);
           },

@@ -236,6 +236,22 @@ struct PartitionLed {
   std::int64_t epoch = 0;
   NodeId broker;
 };
+/// The broker's page cache is full, so its appends block; or they have resumed. Rates are in bytes per second.
+struct AppendsBlocked {
+  bool blocked = false;
+  Time degraded_since{};  // when the disk began to write less than the broker receives
+  std::int64_t page_cache = 0;
+  std::int64_t inbound_rate = 0;
+  std::int64_t disk_rate = 0;  // 0: the disk is stalled
+  std::int64_t led = 0;        // partitions that the broker leads at that moment
+};
+/// A write to the node's metadata disk failed, because the disk has no space left.
+struct DiskFilled {
+  std::int64_t capacity = 0;
+  std::int64_t log_bytes = 0;
+  std::int64_t snapshot_bytes = 0;
+  std::int64_t snapshots = 0;
+};
 
 using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, BrokerServed, BrokerFenceChanged,
                             BatchCommitted, OperationDone, LeaderlessPartitions, PartitionsLed, VotersChanged,
@@ -243,7 +259,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             CommitAdvanced, PartitionStands, PartitionFlows, ClientError, RecordsFailed, RecordsLost,
                             PartitionLed, MigrationEntered, MigrationWorked, MigrationAwaits, MigrationStuck,
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
-                            IsrChanged, LeadersElected, MetadataLost, LeadersMoved>;
+                            IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
+                            AppendsBlocked, DiskFilled>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

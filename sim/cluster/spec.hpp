@@ -114,6 +114,7 @@ struct NodeSpec {
   Duration clock_skew{};  // how far its clock is ahead
   std::int32_t clock_drift_ppm = 0;
   Engine engine = Engine::kNative;  // of a KRaft controller
+  std::int64_t disk_size = 0;       // capacity of the metadata disk in bytes; 0: unlimited
   // ---- of its files, where somebody made a mistake (KRaft) ----
   std::optional<std::vector<VoterAddress>> voters{};  // its own controller.quorum.voters
   std::string cluster_id{kClusterId};                 // that its disk was formatted for

@@ -18,6 +18,7 @@ enum class Due : std::uint32_t {
   kQuorumChange = 6,
   kAdminister = 7,
   kPause = 8,
+  kPageCache = 9,
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

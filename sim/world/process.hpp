@@ -102,6 +102,7 @@ struct Process {
   bool crash_untold = false;  // a start waits until the host has been told
   std::int32_t cpu_percent = 100;  // of the time that work takes by itself
   std::optional<Duration> setup_timeout{};  // of its connections; none: that of the connection profile
+  std::optional<ThreadNumber> blocked_thread{};  // see World::block_appends
   Time paused_until{};
   Time resumed{};  // after the last pause: what came before, the process has seen only then
   std::array<Thread, kThreads> threads;
@@ -139,6 +140,7 @@ struct Process {
     start_wanted = false;
     paused_until = Time{};
     for (Thread& thread : threads) thread.end();
+    if (blocked_thread) threads[*blocked_thread].write = Thread::Write::kInFlight;
   }
 
   /// What its threads had still to do, they do after the pause. What they were to send meanwhile leaves on time

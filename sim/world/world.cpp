@@ -337,6 +337,23 @@ void World::slow_cpu(NodeId node, std::int32_t percent) {
 
 void World::slow_disk(NodeId node, const DiskProfile& extra) { at(node).disk.slow_by(extra); }
 void World::stall_disk(NodeId node, Duration length) { at(node).disk.stall(now_ + length); }
+
+void World::block_appends(ThreadOf who) {
+  Process& process = at(who.node);
+  Thread& thread = process.threads[who.thread];
+  ENSURE(!process.blocked_thread && thread.write == Thread::Write::kNone);
+  process.blocked_thread = who.thread;
+  thread.write = Thread::Write::kInFlight;
+}
+
+void World::resume_appends(NodeId node) {
+  Process& process = at(node);
+  ENSURE(process.blocked_thread.has_value());
+  Thread& thread = process.threads[*std::exchange(process.blocked_thread, std::nullopt)];
+  thread.write = Thread::Write::kNone;
+  arm_cpu(process, thread);
+}
+
 void World::fail_disk(NodeId node, DiskError error) { at(node).disk.fail(error); }
 bool World::refuses_write(NodeId node) const { return at(node).disk.fails_write(false); }
 bool World::lacks_disk(NodeId node) const { return at(node).lacks_disk; }

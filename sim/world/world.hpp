@@ -137,6 +137,12 @@ class World {
   void slow_disk(NodeId node, const DiskProfile& extra);
   /// No write of the node is completed in the next `length`, one in flight included.
   void stall_disk(NodeId node, Duration length);
+  [[nodiscard]] const Disk& disk(NodeId node) const { return at(node).disk; }
+  /// The node's page cache is full: this thread, which must have no write of its own, handles nothing until
+  /// `resume_appends`. That includes later processes on the node.
+  void block_appends(ThreadOf thread);
+  void resume_appends(NodeId node);
+  [[nodiscard]] bool appends_blocked(NodeId node) const { return at(node).blocked_thread.has_value(); }
   /// From now on the disk refuses that; kNone ends it. Whoever is refused a write dies of it once the disk has
   /// answered; whoever is refused to read its disk does not start.
   void fail_disk(NodeId node, DiskError error);
