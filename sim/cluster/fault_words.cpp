@@ -62,6 +62,23 @@ std::string about(kraft::Duration length) {
   return fmt::format("{} min {} s", seconds / 60, seconds % 60);
 }
 
+std::string about_bytes(std::int64_t bytes) {
+  if (bytes < 1000) return fmt::format("{} B", bytes);
+  std::int64_t hundredth = 10;  // of the unit
+  for (const char* unit : {"kB", "MB", "GB", "TB", "PB"}) {
+    for (const std::int64_t scale : {100, 10, 1}) {
+      const std::int64_t step = hundredth * (100 / scale);
+      const std::int64_t digits = bytes / step + (bytes % step >= step / 2 ? 1 : 0);
+      if (digits >= 1000) continue;
+      std::string decimals = std::to_string(scale + digits % scale).substr(1);
+      while (decimals.ends_with('0')) decimals.pop_back();
+      return fmt::format("{}{}{} {}", digits / scale, decimals.empty() ? "" : ".", decimals, unit);
+    }
+    hundredth *= 1000;
+  }
+  return fmt::format("{} EB", bytes / hundredth / 100);
+}
+
 Telling::Telling(const std::vector<NodeId>& nodes, Coordination coordination, const std::string& role)
     : coordination_(coordination),
       one_(nodes.size() == 1),

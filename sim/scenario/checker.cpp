@@ -155,6 +155,7 @@ class Checker {
       case Kind::kLatency: read_.latency(value, pointer); return;
       case Kind::kFraction: read_.fraction(value, pointer); return;
       case Kind::kRate: read_.rate(value, pointer); return;
+      case Kind::kSize: read_.size(value, pointer, known.min, known.max); return;
       case Kind::kTarget: read_.target(value, pointer); return;
       case Kind::kChoice: read_.choice(value, pointer, known); return;
       case Kind::kConfig: return config(value, pointer, known.role ? std::set{*known.role} : roles);

@@ -28,6 +28,7 @@ enum class Kind : std::uint8_t {
   kLatency,        // a duration, {"p50": …, "p99": …} or {"uniform": [low, high]}
   kFraction,       // a decimal from 0 to 1
   kRate,           // bytes per second with a unit
+  kSize,           // bytes with a unit, from min to max
   kTarget,         // whom a fault is for
   kChoice,         // one of `choices`
   kConfig,         // configuration keys of `role`, or of the node that it is for

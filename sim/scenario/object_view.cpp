@@ -97,6 +97,11 @@ std::optional<std::int64_t> ObjectView::rate(std::string_view name) const {
   return value == nullptr ? std::nullopt : kSilent.rate(*value, {});
 }
 
+std::optional<std::int64_t> ObjectView::size(std::string_view name) const {
+  const Value* value = find(name);
+  return value == nullptr ? std::nullopt : kSilent.size(*value, {}, field(name).min, field(name).max);
+}
+
 std::optional<ValueReader::Range> ObjectView::range(std::string_view name) const {
   const Value* value = find(name);
   return value == nullptr ? std::nullopt : kSilent.range(*value, {});

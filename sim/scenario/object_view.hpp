@@ -44,6 +44,7 @@ class ObjectView {
   [[nodiscard]] std::optional<engine::Quantiles> latency(std::string_view name) const;
   [[nodiscard]] std::optional<std::uint32_t> fraction(std::string_view name) const;
   [[nodiscard]] std::optional<std::int64_t> rate(std::string_view name) const;
+  [[nodiscard]] std::optional<std::int64_t> size(std::string_view name) const;
   [[nodiscard]] std::optional<ValueReader::Range> range(std::string_view name) const;
 
   struct Item {

@@ -124,6 +124,9 @@ Json kinds() {
   result["rate"] = {{"type", "string"},
                     {"pattern", R"(^(?=.*[1-9])[0-9]+(\.[0-9]+)?(B|kB|MB|GB|kbit|Mbit|Gbit)/s$)"},
                     {"description", "Bytes or bits per second with a unit, such as \"100Mbit/s\"."}};
+  result["size"] = {{"type", "string"},
+                    {"pattern", R"(^[0-9]+(\.[0-9]+)?(B|kB|MB|GB|TB|KiB|MiB|GiB|TiB)$)"},
+                    {"description", "Bytes with a unit, such as \"10GB\" or \"512MiB\"."}};
   result["target"] = {
       {"type", "string"},
       {"pattern", R"(^((controller|zookeeper|coordinator|broker):[1-9][0-9]{0,8}|(coordinator|zookeeper):leader|)"
@@ -181,6 +184,7 @@ Json one(const Field& field) {
     case Kind::kLatency: return ref("latency");
     case Kind::kFraction: return ref("fraction");
     case Kind::kRate: return ref("rate");
+    case Kind::kSize: return ref("size");
     case Kind::kTarget: return ref("target");
     case Kind::kChoice: return choice_schema(field);
     case Kind::kConfig: return ref(field.role ? config_name(*field.role) : kAnyConfig);
@@ -261,6 +265,7 @@ std::string type_text(const Field& field) {
       case Kind::kLatency: return "latency";
       case Kind::kFraction: return "fraction";
       case Kind::kRate: return "rate";
+      case Kind::kSize: return "size";
       case Kind::kTarget: return "target";
       case Kind::kChoice:
         if (!field.of.empty() || field.choices.size() <= 5) {

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/fault_words.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/support/duration_text.hpp"
@@ -195,6 +196,20 @@ std::optional<std::int64_t> ValueReader::rate(const Value& value, Pointer pointe
   if (!parsed.value) return bad(value, pointer, std::move(parsed.error), std::move(parsed.suggestion));
   if (*parsed.value == 0) return bad(value, pointer, "expected a rate greater than 0; omit the key for no limit");
   return parsed.value;
+}
+
+std::optional<std::int64_t> ValueReader::size(const Value& value, Pointer pointer, std::int64_t min,
+                                              std::int64_t max) const {
+  if (value.kind != Value::Kind::kString) {
+    return bad(value, pointer, fmt::format("expected a size such as \"10GB\", got {}", describe(value)));
+  }
+  auto parsed = parse_size(shown(value.text));
+  if (!parsed.value) return bad(value, pointer, std::move(parsed.error), std::move(parsed.suggestion));
+  if (*parsed.value >= min && *parsed.value <= max) return parsed.value;
+  const bool small = *parsed.value < min;
+  return bad(value, pointer,
+             fmt::format("expected a size of at {} {}, got '{}'", small ? "least" : "most",
+                         cluster::about_bytes(small ? min : max), shown(value.text)));
 }
 
 std::optional<cluster::Target> ValueReader::target(const Value& value, Pointer pointer) const {

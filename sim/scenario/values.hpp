@@ -36,6 +36,7 @@ class ValueReader {
   std::optional<engine::Quantiles> latency(const Value& value, Pointer pointer) const;
   std::optional<std::uint32_t> fraction(const Value& value, Pointer pointer) const;
   std::optional<std::int64_t> rate(const Value& value, Pointer pointer) const;
+  std::optional<std::int64_t> size(const Value& value, Pointer pointer, std::int64_t min, std::int64_t max) const;
   std::optional<cluster::Target> target(const Value& value, Pointer pointer) const;
   std::optional<std::string> choice(const Value& value, Pointer pointer, const Field& field) const;
   /// The value of a configuration key, in the key's own unit.

@@ -35,6 +35,11 @@ constexpr std::array kRateUnits{
     Unit{"B/s", 1},        Unit{"kB/s", 1'000},        Unit{"MB/s", 1'000'000},      Unit{"GB/s", 1'000'000'000},
     Unit{"kbit/s", 125},   Unit{"Mbit/s", 125'000},    Unit{"Gbit/s", 125'000'000},
 };
+constexpr std::array kSizeUnits{
+    Unit{"B", 1},
+    Unit{"kB", 1'000},      Unit{"MB", 1'000'000},  Unit{"GB", 1'000'000'000}, Unit{"TB", 1'000'000'000'000},
+    Unit{"KiB", 1LL << 10}, Unit{"MiB", 1LL << 20}, Unit{"GiB", 1LL << 30},    Unit{"TiB", 1LL << 40},
+};
 
 enum class Outcome : std::uint8_t { kExact, kTooFine, kTooLarge };
 struct Scaled {
@@ -157,6 +162,10 @@ Parsed<kraft::Duration> parse_duration(std::string_view text) {
 
 Parsed<std::int64_t> parse_rate(std::string_view text) {
   return parse_quantity(text, kRateUnits, {"rate", "100Mbit/s", "a byte per second", "8 EB/s"});
+}
+
+Parsed<std::int64_t> parse_size(std::string_view text) {
+  return parse_quantity(text, kSizeUnits, {"size", "10GB", "a byte", "8 EB"});
 }
 
 Parsed<std::uint32_t> parse_fraction(std::string_view text) {

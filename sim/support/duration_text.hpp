@@ -23,6 +23,8 @@ struct Parsed {
 [[nodiscard]] Parsed<kraft::Duration> parse_duration(std::string_view text);
 /// Bytes per second from B kB MB GB kbit Mbit Gbit, each "/s".
 [[nodiscard]] Parsed<std::int64_t> parse_rate(std::string_view text);
+/// Bytes from B kB MB GB TB KiB MiB GiB TiB.
+[[nodiscard]] Parsed<std::int64_t> parse_size(std::string_view text);
 /// A plain decimal between 0 and 1 in millionths.
 [[nodiscard]] Parsed<std::uint32_t> parse_fraction(std::string_view text);
 /// "p50" to "p99.9999" and "p0", "p100" in millionths; none for other text.
