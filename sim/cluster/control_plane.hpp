@@ -23,6 +23,7 @@ namespace kraftsim::cluster {
 
 struct CrashFault;
 struct DamageFault;
+struct NodeChange;
 
 /// What a client asks of the cluster.
 struct Operation {
@@ -150,6 +151,8 @@ class ControlPlane {
 
   /// From its next start on the node runs with these settings, on top of those that it had.
   virtual void configure(NodeId node, const ConfigValues& settings) = 0;
+  /// From its next start on the node has the change's release, voters and files. Use NodeChange::apply.
+  virtual void reinstall(NodeId, const NodeChange&) {}
 
   /// Whether administrators can be answered now; under ZooKeeper what they ask for is left out.
   [[nodiscard]] virtual bool administers() const { return true; }

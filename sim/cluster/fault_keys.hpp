@@ -97,6 +97,12 @@ class Keys {
   virtual void number(const Key&, std::optional<std::int64_t>&) {}
   virtual void offsets(const Key&, std::vector<std::int64_t>&) {}
   virtual void settings(const Key&, ConfigValues&) {}
+  /// A Kafka release, such as "3.9" or "3.9.2".
+  virtual void release(const Key&, std::string&) {}
+  /// A level of metadata.version, such as "3.9" or "3.9-IV0".
+  virtual void metadata_version(const Key&, std::string&) {}
+  /// A value of controller.quorum.voters.
+  virtual void voters(const Key&, std::optional<std::string>&) {}
   /// One of some words, by its place among them.
   virtual void word(const Key&, const std::vector<std::string_view>&, std::optional<std::size_t>&) {}
   /// Exactly one of these keys must be there.

@@ -25,18 +25,33 @@ std::string CrashFault::text() const {
 namespace {
 
 /// " with controller.quorum.fetch.timeout.ms=4000"; empty for none.
-std::string with(const ConfigValues& config) {
-  std::string text;
-  for (const auto& [key, value] : config) text += fmt::format("{}{}={}", text.empty() ? " with " : ", ", key, value);
-  return text;
-}
+std::string with(const NodeChange& change) { return change.empty() ? "" : " with " + change.text(); }
 
 }  // namespace
 
-std::string RestartFault::text() const { return "restart " + line(node) + with(config) + ","; }
+std::string RestartFault::text() const { return "restart " + line(node) + with(change) + ","; }
+
+std::string RestartFault::told(const Telling& of) const {
+  if (change.empty()) return of.they("receives SIGTERM", "receive SIGTERM");
+  return of.they("receives SIGTERM, is", "receive SIGTERM, are") + " reconfigured" + with(change);
+}
+
+void RestartFault::strike(Hand& hand) const {
+  if (change.changes_installation()) {
+    // Such a change is also how an operator repairs a node that refuses to start.
+    for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
+      const auto is_down = [&](NodeId each) { return hand.world().process(each) == world::ProcessState::kDown; };
+      if (!std::ranges::all_of(nodes, is_down)) continue;
+      for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each));
+      hand.struck(nodes);
+    }
+  }
+  StopFault{.node = node}.strike(hand);
+  for (const NodeId each : hand.stroke().nodes) change.apply(hand.plane(), each);
+}
 
 std::string RestartFault::over(const Telling& of) const {
-  return of.they("restarts", "restart") + with(config);
+  return of.they("restarts", "restart") + with(change);
 }
 
 std::string ClockFault::text() const {

@@ -12,6 +12,7 @@
 #include "sim/cluster/fault_hand.hpp"
 #include "sim/cluster/fault_keys.hpp"
 #include "sim/cluster/fault_words.hpp"
+#include "sim/cluster/node_change.hpp"
 
 namespace kraftsim::cluster {
 
@@ -173,17 +174,16 @@ struct StopFault {
 /// A stop and a start, between which somebody has edited the configuration.
 struct RestartFault {
   Whom node{};
-  ConfigValues config{};
+  NodeChange change{};
   Span restart_after{};
 
   static constexpr FaultCard kCard{
       .name = "restart",
-      .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration.",
+      .what = "Shuts a process down cleanly and restarts it, optionally with a different configuration or release.",
       .example = R"({"node": "controller:1", "config": {"controller.quorum.fetch.timeout.ms": 4000}})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
-    keys.settings({.name = "config", .what = "Configuration keys to change. Other keys keep their values."},
-                  config);
+    change.keys(keys);
     keys.span({.name = kRestartAfter.name,
                .what = "Time from SIGTERM to the restart. A process that has not exited by then is killed. Defaults "
                        "to 10s."},
@@ -192,20 +192,9 @@ struct RestartFault {
   }
   [[nodiscard]] static FaultEffects effects() { return {.ends_processes = true, .asks_first = true}; }
   [[nodiscard]] std::string text() const;
-  [[nodiscard]] std::string told(const Telling& of) const {
-    std::string text;
-    for (const auto& [key, value] : config) {
-      text += (text.empty() ? "" : ", ") + key + "=" + std::to_string(value);
-    }
-    return text.empty() ? of.they("receives SIGTERM", "receive SIGTERM")
-                        : of.they("receives SIGTERM, is", "receive SIGTERM, are") + " reconfigured with " + text;
-  }
+  [[nodiscard]] std::string told(const Telling& of) const;
   [[nodiscard]] std::string over(const Telling& of) const;
-  void strike(Hand& hand) const {
-    StopFault{.node = node}.strike(hand);
-    if (config.empty()) return;
-    for (const NodeId each : hand.stroke().nodes) hand.plane().configure(each, config);
-  }
+  void strike(Hand& hand) const;
   void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
   friend bool operator==(const RestartFault&, const RestartFault&) = default;
 };

@@ -118,6 +118,9 @@ struct NodeSpec {
   // ---- of its files, where somebody made a mistake (KRaft) ----
   std::optional<std::vector<VoterAddress>> voters{};  // its own controller.quorum.voters
   std::string cluster_id{kClusterId};                 // that its disk was formatted for
+  // ---- its Kafka release ----
+  std::string release{};                     // empty: the newest
+  std::vector<std::string> release_keys{};  // the keys of `config` whose values come from the release
 };
 
 struct TopicSpec {
@@ -164,10 +167,23 @@ struct AdministrationLoad {
 /// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and
 /// remove-controller, kafka-features.sh upgrade.
 struct QuorumChange {
-  enum class Kind : std::uint8_t { kAddVoter, kRemoveVoter, kFinalizeVersion } kind = Kind::kAddVoter;
+  enum class Kind : std::uint8_t {
+    kAddVoter,
+    kRemoveVoter,
+    kFinalizeVersion,  // kraft.version
+    kFinalizeMetadataVersion,
+    kUnregisterBroker,  // kafka-cluster.sh unregister
+  } kind = Kind::kAddVoter;
   Duration at{};
   NodeId controller{};             // to add or remove
   std::int16_t kraft_version = 0;  // to finalize
+  std::string metadata_version{};  // to finalize: "3.9" or "3.9-IV0"
+  NodeId broker{};                 // to unregister
+
+  /// Whether the Raft leader decides it. The active controller decides the others.
+  [[nodiscard]] bool is_for_raft() const {
+    return kind != Kind::kFinalizeMetadataVersion && kind != Kind::kUnregisterBroker;
+  }
 };
 /// Whom a producer waits for: nobody, the leader, or all in-sync replicas.
 enum class Acks : std::uint8_t { kNone, kLeader, kAll };

@@ -24,7 +24,7 @@ constexpr std::size_t kMostTried = 12;                 // are tried one by one
 /// Settings that a restart has brought stay.
 Time over(const cluster::Fault& fault) {
   const auto* const restart = get_if<cluster::RestartFault>(&fault.action);
-  if (restart != nullptr && !restart->config.empty()) return kraft::kNever;
+  if (restart != nullptr && !restart->change.empty()) return kraft::kNever;
   const Duration length = cluster::length(fault.action);
   return length > Duration{} ? fault.at + length : kraft::kNever;
 }

@@ -72,7 +72,7 @@ std::optional<std::string> refuse_damage(const cluster::DamageFault& fault, cons
 
 std::optional<std::string> refuse_restart(const cluster::RestartFault& fault, const cluster::ClusterSpec& spec) {
   for (const NodeSpec* node : kafka_nodes_among(fault.node, spec)) {
-    for (const auto& [key, value] : fault.config) {
+    for (const auto& [key, value] : fault.change.config) {
       if (auto refusal = engine_refuses_key(node->engine, spec.release, key, value)) return refusal;
     }
   }

@@ -131,8 +131,8 @@ NarrativeBuilder::Cause NarrativeBuilder::without_flag(NodeId node, Time at) con
     const FaultSeen& fault = seen_.faults[i];
     const auto* const restart = fault.action ? get_if<cluster::RestartFault>(&*fault.action) : nullptr;
     if (restart == nullptr || !is_about(fault)) continue;
-    const auto flag = restart->config.find(cluster::kMigrationEnable);
-    if (flag != restart->config.end()) found = flag->second == 0 ? faults_told_[i] : Cause();
+    const auto flag = restart->change.config.find(cluster::kMigrationEnable);
+    if (flag != restart->change.config.end()) found = flag->second == 0 ? faults_told_[i] : Cause();
   }
   const auto has_restarted_it = [&](const OperatorAct& act) { return is_about(act) && act.at > entries_[*found].at; };
   if (found && std::ranges::any_of(seen_.acts, has_restarted_it)) found.reset();

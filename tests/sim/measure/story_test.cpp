@@ -41,7 +41,8 @@ struct Telling {
   }
   /// It restarts within 2 s, and takes no part in the move any more.
   void forget_flag(int node) {
-    const cluster::RestartFault restarts{.config = {{std::string(cluster::kMigrationEnable), 0}}, .restart_after = 2s};
+    const cluster::RestartFault restarts{.change = {.config = {{std::string(cluster::kMigrationEnable), 0}}},
+                                         .restart_after = 2s};
     const std::size_t restart = strike(restarts, {NodeId(node)});
     recorder.process(NodeId(node), ProcessState::kDown, now);
     at(now.time_since_epoch() + 2s);
@@ -299,8 +300,8 @@ TEST_CASE("who held an office is said of every fault that struck its holder") {
         "controller 1, the active controller, is killed and is not restarted");
   CHECK(told(cluster::Coordination::kKraft, cluster::ClockFault{.forward = 5s}, {NodeId(1)}) ==
         "the clock of controller 1, the active controller, is set forward by 5 s");
-  CHECK(told(cluster::Coordination::kKraft, cluster::RestartFault{.config = {{"x.ms", 5}}, .restart_after = 2s},
-             {NodeId(1)}) ==
+  CHECK(told(cluster::Coordination::kKraft,
+             cluster::RestartFault{.change = {.config = {{"x.ms", 5}}}, .restart_after = 2s}, {NodeId(1)}) ==
         "controller 1, the active controller, receives SIGTERM, is reconfigured with x.ms=5 and restarts after 2 s");
 }
 
