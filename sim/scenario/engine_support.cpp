@@ -70,9 +70,17 @@ std::optional<std::string> refuse_damage(const cluster::DamageFault& fault, cons
       line(fault.node), cluster::name(nodes.front()->id, spec.coordination), line(nodes.front()->engine));
 }
 
-std::optional<std::string> refuse_restart(const cluster::RestartFault& fault, const cluster::ClusterSpec& spec) {
-  for (const NodeSpec* node : kafka_nodes_among(fault.node, spec)) {
-    for (const auto& [key, value] : fault.change.config) {
+std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluster::NodeChange& change,
+                                         const cluster::ClusterSpec& spec) {
+  if (!change.kafka.empty() && uses_external_engine(spec)) {
+    return "\"kafka\" requires the native engine on every controller: an external engine runs one release";
+  }
+  for (const NodeSpec* node : kafka_nodes_among(whom, spec)) {
+    if (change.changes_installation()) {
+      return fmt::format("\"voters\" and \"delete_quorum_state\" require native nodes, but '{}' can hit {} on engine "
+                         "\"{}\"", line(whom), cluster::name(node->id, spec.coordination), line(node->engine));
+    }
+    for (const auto& [key, value] : change.config) {
       if (auto refusal = engine_refuses_key(node->engine, spec.release, key, value)) return refusal;
     }
   }
@@ -125,7 +133,9 @@ std::optional<std::string> engine_refuses_fault(const cluster::FaultAction& acti
   return visit(
       [&]<class Type>(const Type& fault) -> std::optional<std::string> {
         if constexpr (std::derived_from<Type, cluster::DamageFault>) return engine_limits::refuse_damage(fault, spec);
-        if constexpr (std::same_as<Type, cluster::RestartFault>) return engine_limits::refuse_restart(fault, spec);
+        if constexpr (std::same_as<Type, cluster::RestartFault>) {
+          return engine_limits::refuse_change(fault.node, fault.change, spec);
+        }
         return std::nullopt;
       },
       action);
