@@ -47,6 +47,15 @@ struct File {
 /// `Due` kinds at and above this belong to the coordination; below, to the runner (workload, faults).
 inline constexpr std::uint32_t kFirstCoordinationDue = 100;
 
+/// How far the process of a node has started, as a probe of its port would see it.
+enum class StartupPhase : std::uint8_t {
+  kDown,         // no process runs, or its JVM is still starting
+  kStarting,     // a broker waits for the controller or ZooKeeper; its listeners are closed
+  kLoadingLogs,  // a broker loads or recovers its logs; its listeners are closed
+  kListening,    // also while the process is paused, and during a controlled shutdown
+  kStopping,     // its listeners are closed again
+};
+
 class ControlPlane {
  public:
   virtual ~ControlPlane() = default;
@@ -148,6 +157,10 @@ class ControlPlane {
   };
   /// Every node, in order of id; not the clients.
   [[nodiscard]] virtual std::vector<NodeState> states() const = 0;
+  /// Takes constant time. Controllers and ZooKeeper servers listen as soon as they run.
+  [[nodiscard]] virtual StartupPhase startup_phase(NodeId node) const {
+    return world().process(node) == world::ProcessState::kDown ? StartupPhase::kDown : StartupPhase::kListening;
+  }
 
   /// From its next start on the node runs with these settings, on top of those that it had.
   virtual void configure(NodeId node, const ConfigValues& settings) = 0;

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -244,6 +245,8 @@ struct MigrationPlan {
 inline constexpr int kMigrationSteps = 4;
 [[nodiscard]] std::string line(MigrationPlan::Step step);  // "controllers", "migrating_brokers" ...
 
+struct RecoverySpec;  // recovery_spec.hpp
+
 struct ClusterSpec {
   Coordination coordination = Coordination::kKraft;
   std::vector<NodeSpec> coordinators;  // of a cluster that moves: first its controllers, then its ZooKeeper servers
@@ -261,6 +264,7 @@ struct ClusterSpec {
   Workload workload;
   std::optional<RaftPaperPolicy> raft_paper;
   std::string release{};  // the scenario's "kafka"; empty if it names none
+  std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
 };
 
 /// Whether any controller runs Apache Kafka's code. Such a run cannot be copied.

@@ -1,0 +1,60 @@
+// RecoverySpec: the data sizes, byte rates and hardware limits from which start-up, log recovery and replica catch-up
+// times follow. A cluster has one only if its scenario states a topic size, a produce rate or `recovery`.
+//
+// Every value is resolved: the scenario's, or else the profile's, or else the default below.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/spec.hpp"
+
+namespace kraftsim::cluster {
+
+inline constexpr std::int64_t kMegabyte = 1'000'000;
+inline constexpr std::int64_t kDefaultPartitionSize = 100 * kMegabyte;
+inline constexpr std::int64_t kDefaultProduceRatePerBroker = kMegabyte;
+
+/// The size of one replica of each partition in a group of topics.
+struct PartitionSize {
+  std::int64_t bytes = kDefaultPartitionSize;
+  bool stated = false;  // by the scenario; only a stated size bounds a follower's backlog
+};
+
+/// Sizes are in bytes, and rates in bytes per second. All rates except `produce_rate` are positive.
+struct RecoverySpec {
+  // ---- data ----
+  std::vector<PartitionSize> partition_sizes{};  // by index in ClusterSpec::topics
+  std::int64_t partitions = 0;                   // of all initial topics
+  std::int64_t produce_rate = 0;                 // in total, spread evenly over those partitions
+  bool produce_rate_stated = false;
+
+  // ---- machines ----
+  Duration process_start = std::chrono::seconds(5);   // from the start of the JVM until Kafka's first request
+  std::int64_t page_cache = 4000 * kMegabyte;         // of each broker
+  std::int64_t disk_bandwidth = 400 * kMegabyte;      // of each log directory; see `disk_bandwidth_of`
+  std::int64_t network_bandwidth = 1250 * kMegabyte;  // of each broker's interface, in each direction
+  std::int32_t disk_concurrency = 16;                 // recovery threads that one log directory can keep busy
+
+  // ---- Kafka's speed ----
+  Duration log_load = std::chrono::milliseconds(5);       // per log and thread, after a clean shutdown
+  Duration log_recovery = std::chrono::milliseconds(20);  // the same after an unclean one, without reading segments
+  std::int64_t recovery_rate = 200 * kMegabyte;           // at which one recovery thread validates segments
+  std::int64_t fetcher_rate = 100 * kMegabyte;            // at which one replica fetcher thread copies
+
+  /// The produce rate of each partition, rounded up.
+  [[nodiscard]] std::int64_t partition_rate() const {
+    return partitions == 0 ? 0 : (produce_rate + partitions - 1) / partitions;
+  }
+  /// Of one log directory. The broker's own `disk.bandwidth` takes precedence.
+  [[nodiscard]] std::int64_t disk_bandwidth_of(const NodeSpec& broker) const {
+    return broker.disk.bandwidth_bytes_per_s > 0 ? broker.disk.bandwidth_bytes_per_s : disk_bandwidth;
+  }
+};
+
+/// The sizes and rates that a run assumes, as sentences for reports. Empty if the recovery model is off.
+[[nodiscard]] std::vector<std::string> describe_assumptions(const ClusterSpec& spec);
+
+}  // namespace kraftsim::cluster
