@@ -56,6 +56,9 @@ struct Options {
   std::vector<std::uint64_t> seeds{1, 2, 3};
   int depth = 1;                     // 2: also pairs of failures that overlap in time
   std::vector<FailureKind> kinds{};  // empty: all. A subset is recorded in ModeAssessment::notes
+  /// A Trial::case_id. Only that case is simulated, whatever `depth`, `kinds` and `suggest` say, so a mode has one row
+  /// per role that its nodes had. With the same seed it is the same run as in a complete assessment.
+  std::string only{};
   bool suggest = true;
   Thresholds thresholds{};
   int jobs = 1;
@@ -157,6 +160,7 @@ struct TopicImpact {
 /// One simulated run of a row.
 struct Trial {
   std::uint64_t seed = 0;
+  std::string case_id{};                  // "crash:broker:1", "rack_loss:rack:a", "rolling_restart"; "+" joins a pair
   std::vector<std::string> targets{};     // what failed: "broker:3", "rack:a"; of all the row's failures
   std::vector<std::string> stands_for{};  // the cases that are equivalent under this seed, as in Row::stands_for
   Severity severity{};
@@ -178,6 +182,7 @@ struct Row {
   Figures median{};  // and its median (the upper one of an even number)
   std::vector<Trial> trials{};
   // ---- of the worst trial ----
+  std::string case_id{};
   std::uint64_t seed = 0;
   std::vector<TopicImpact> topics{};  // the most affected first; at most ten
   std::int64_t topics_affected = 0;
@@ -258,7 +263,8 @@ struct Assessment {
   bool interrupted = false;
 };
 
-/// The scenario is valid but cannot be assessed: a migration, an external engine, a Raft study, or bad options.
+/// The scenario is valid but cannot be assessed: a migration, an external engine, a Raft study, bad options, or an
+/// unknown Options::only.
 class NotAssessable : public std::invalid_argument {
  public:
   using std::invalid_argument::invalid_argument;
