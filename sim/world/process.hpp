@@ -29,6 +29,13 @@ struct ProcessChange {
   Time at{};
   NodeId node;
   ProcessState state;
+  /// All but kState leave the state at kDown, and are reported only if the node is supervised or starts take time.
+  enum class Kind : std::uint8_t {
+    kState,
+    kLaunched,      // a start has begun
+    kStartAborted,  // by a signal or a power loss
+    kStartFailed,   // the disk cannot be read
+  } kind = Kind::kState;
 };
 
 /// Something that waits for its turn.
@@ -98,6 +105,11 @@ struct Process {
   ProcessState state = ProcessState::kDown;
   bool machine_up = true;
   bool start_wanted = false;
+  bool supervised = false;
+  bool held = true;                 // see World::hold
+  bool restarted_in_place = false;  // the latest start was World::restart
+  Time starts_at{};                 // with start_wanted: when the start-up delay ends
+  Time start_paused_until{};
   bool lacks_disk = false;  // down because its disk refused it
   bool crash_untold = false;  // a start waits until the host has been told
   std::int32_t cpu_percent = 100;  // of the time that work takes by itself

@@ -364,31 +364,48 @@ ProcessState World::process(NodeId node) const { return at(node).state; }
 
 void World::note_state(const Process& process) { changes_.push_back({now_, process.node, process.state}); }
 
-void World::start(NodeId node) {
+void World::start(NodeId node) { launch(node, /*in_place=*/false); }
+
+void World::launch(NodeId node, bool in_place) {
   const auto can_start = [this](NodeId each) {
     return at(each).state == ProcessState::kDown && !at(each).start_wanted;
   };
   if (!std::ranges::all_of(sharing(node), can_start)) return;
   for (const NodeId each : sharing(node, /*machine=*/true)) at(each).machine_up = true;
-  for (const NodeId each : sharing(node)) at(each).start_wanted = true;
+  for (const NodeId each : sharing(node)) {
+    Process& process = at(each);
+    process.start_wanted = true;
+    process.held = false;
+    process.restarted_in_place = in_place;
+    process.starts_at = now_ + at_its_pace(process, start_delay_);
+    process.start_paused_until = Time{};
+    note_launch(process, ProcessChange::Kind::kLaunched);
+  }
   begin_start(node);
 }
 
 /// A process starts once the host has been told of the end of the one before, for each of its nodes.
 void World::begin_start(NodeId node) {
   if (std::ranges::any_of(sharing(node), [this](NodeId each) { return at(each).crash_untold; })) return;
-  for (const NodeId each : sharing(node)) push(now_, StartDue{each});
+  for (const NodeId each : sharing(node)) push(std::max(now_, at(each).starts_at), StartDue{each});
 }
 
 bool World::handle(StartDue& due) {
   Process& process = at(due.node);
   if (!process.start_wanted) return false;
+  if (process.starts_at > now_) {
+    remark("not yet");
+    return false;
+  }
   // Whichever node comes first looks at the disks of all: they start together or not at all.
   const std::vector<NodeId>& all = sharing(due.node);
   if (std::ranges::all_of(all, [this](NodeId each) { return at(each).state == ProcessState::kDown; })) {
     for (const NodeId each : all) at(each).lacks_disk = at(each).disk.fails_read();
     if (std::ranges::any_of(all, [this](NodeId each) { return at(each).lacks_disk; })) {
-      for (const NodeId each : all) at(each).start_wanted = false;
+      for (const NodeId each : all) {
+        at(each).start_wanted = false;
+        note_launch(at(each), ProcessChange::Kind::kStartFailed);
+      }
       remark("cannot read its disk");
       return false;
     }
@@ -406,11 +423,17 @@ void World::crash(NodeId node, bool machine) {
 
 void World::crash_one(Process& process, bool machine) {
   if (machine) process.machine_up = false;
+  const bool runs = process.state != ProcessState::kDown;
+  const bool starting = is_starting(process.node);
+  // Between two incarnations the host still applies the crash to the disk.
+  const bool tells = runs || starting || awaits_restart(process.node);
   process.start_wanted = false;
-  if (process.state == ProcessState::kDown) return;
+  if (!tells) return;
   process.crash_untold = true;
   push(now_, CrashDue{process.node});
   process.end(now_);
+  if (starting) note_launch(process, ProcessChange::Kind::kStartAborted);
+  if (!runs) return;
   note_state(process);
   network_.clear_wires(process.node, now_);
   close_connections(process.node, machine, now_);
@@ -443,6 +466,7 @@ void World::pause(NodeId node, Duration length) {
 }
 
 void World::pause_one(Process& process, Duration length) {
+  if (is_starting(process.node)) pause_start(process, length);
   if (process.state == ProcessState::kDown) return;
   process.pause_until(now_, now_ + length);
   note_state(process);
@@ -509,6 +533,7 @@ void World::mend(NodeId node) {
   for (const NodeId each : sharing(node)) {
     Process& process = at(each);
     process.disk.mend();
+    if (is_starting(each)) mend_start(process);
     if (process.state != ProcessState::kPaused || process.paused_until == now_) continue;
     process.resume(now_);
     push(now_, PauseEnd{each});

@@ -119,6 +119,24 @@ class World {
   /// Starts a process that is down: `Started` is told now or as soon as it can be, for each of its nodes. For none of
   /// them if one cannot read its disk, or is still there.
   void start(NodeId node);
+  /// As `start`, but by the supervisor, which keeps the pod or host.
+  void restart(NodeId node);
+  /// From now on a process stays kDown for this long after `start`, scaled by the speed of its CPU.
+  void set_start_delay(Duration delay) { start_delay_ = delay; }
+  [[nodiscard]] Duration start_delay() const { return start_delay_; }
+  /// The process is within its start-up delay. `crash` ends it as it ends one that runs, and `pause` delays it.
+  [[nodiscard]] bool is_starting(NodeId node) const;
+  /// The process runs, is paused or is starting.
+  [[nodiscard]] bool exists(NodeId node) const;
+  /// Ends a process that is starting, without `Crashed`.
+  void abort_start(NodeId node);
+  void set_supervised(NodeId node, bool supervised) { at(node).supervised = supervised; }
+  [[nodiscard]] bool is_supervised(NodeId node) const { return at(node).supervised; }
+  /// The supervisor leaves the process alone until its next start. So it does before the first.
+  void hold(NodeId node);
+  [[nodiscard]] bool is_held(NodeId node) const { return at(node).held; }
+  /// The node is down and its supervisor will restart it.
+  [[nodiscard]] bool awaits_restart(NodeId node) const;
   /// Kills the process: its kernel resets its connections. With `machine`, the whole machine is gone and resets
   /// nothing.
   void crash(NodeId node, bool machine = false);
@@ -243,7 +261,12 @@ class World {
   [[nodiscard]] Duration slowed(const Process& process, const Thread& thread, Time begins, Duration cpu) const;
   void crash_one(Process& process, bool machine);
   void pause_one(Process& process, Duration length);
+  void launch(NodeId node, bool in_place);
   void begin_start(NodeId node);
+  void note_launch(const Process& process, ProcessChange::Kind kind);
+  void pause_start(Process& process, Duration length);
+  /// Undoes what faults have added to the rest of the start-up delay.
+  void mend_start(Process& process);
   void note_state(const Process& process);
 
   // ---- connections (connections.cpp) ----
@@ -287,6 +310,7 @@ class World {
   kraft::Digest digest_;
 
   Time now_{};
+  Duration start_delay_{};
   std::uint64_t events_ = 0;
   EventId current_ = 0;
   EventId cause_ = 0;  // of the present event, as the trace tells it
