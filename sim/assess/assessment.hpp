@@ -102,7 +102,7 @@ struct Figures {
   bool quorum_lasting = false;            // no active controller until the fault ended
   std::int64_t partitions_lasting = 0;    // unavailable (offline or below min ISR) until the fault ended
   std::int64_t offline_lasting = 0;       // of those, the ones without a working leader
-  std::int64_t partitions_affected = 0;   // unavailable at any time
+  std::int64_t partitions_affected = 0;   // the most that were unavailable at one time
   Duration controller_outage{};           // the longest time without an active controller
   Duration partition_outage{};            // the longest time that one partition was unavailable
   Duration client_outage{};               // the longest time that a sampling client could not write or read
@@ -152,9 +152,12 @@ struct Cause {
 
 struct TopicImpact {
   std::string topic{};
-  std::int64_t affected = 0;  // partitions, as in Figures
-  std::int64_t lasting = 0;
-  std::int64_t with_loss = 0;
+  bool lasting = false;    // some of its partitions were unavailable until the fault ended
+  bool with_loss = false;  // some lost acknowledged data
+};
+std::int64_t affected = 0;  // partitions, as in Figures
+std::int64_t lasting = 0;
+std::int64_t with_loss = 0;
 };
 
 /// One simulated run of a row.
@@ -185,7 +188,7 @@ struct Row {
   std::string case_id{};
   std::uint64_t seed = 0;
   std::vector<TopicImpact> topics{};  // the most affected first; at most ten
-  std::int64_t topics_affected = 0;
+  bool has_more_topics = false;
   std::vector<Cause> causes{};       // the main cause first
   std::string problem{};             // the violated invariant, or why a run was inconclusive
   std::vector<std::string> notes{};  // limits of this row, such as "the page cache did not fill"
