@@ -192,6 +192,9 @@ ObjectType cluster_object() {
                    "crash affects both. Has no effect in ZooKeeper mode."},
           {.name = "machines", .kind = Kind::kObject, .shape = Shape::kList, .of = "machine",
            .what = "Machines shared by several nodes. Every other node has its own machine with unlimited cores."},
+          {.name = "ephemeral", .kind = Kind::kTarget, .shape = Shape::kOneOrList,
+           .what = "Nodes that lose their storage when their pod is replaced: nodes by number, \"brokers\", "
+                   "\"coordinators\" or \"*\". Only `kraftsim assess` uses it; in a fault, use \"wipe\"."},
           {.name = "nodes", .kind = Kind::kNodes,
            .what = "Per-node overrides, keyed by \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (a controller or "
                    "ZooKeeper server, depending on the mode) or \"broker:3\"."},

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -54,6 +55,24 @@ Value* destination(const std::vector<std::string>& tokens, Value& root, Place pl
   return at;
 }
 
+/// Removes the key or list item at `tokens`. False if there is none.
+bool remove_value(std::span<const std::string> tokens, Value& from) {
+  const std::string& token = tokens.front();
+  const bool is_last = tokens.size() == 1;
+  if (Value* const known = from.find(token)) {
+    if (!is_last) return remove_value(tokens.subspan(1), *known);
+    std::erase_if(from.members, [&](const Member& each) { return each.name == token; });
+    return true;
+  }
+  for (std::size_t index = 0; index < from.items.size(); ++index) {
+    if (std::to_string(index) != token) continue;
+    if (!is_last) return remove_value(tokens.subspan(1), from.items[index]);
+    from.items.erase(from.items.begin() + static_cast<std::ptrdiff_t>(index));
+    return true;
+  }
+  return false;
+}
+
 Value parse_value(const Override& override, std::uint32_t source) {
   JsonTree tree = parse_json(override.value, source);
   if (tree.root && tree.problems.empty()) return std::move(*tree.root);
@@ -100,7 +119,10 @@ void apply(const std::vector<Override>& overrides, Value& root, Problems& proble
                                           override.pointer));
       continue;
     }
-    if (Value* value = destination(*tokens, root, place, problems)) *value = parse_value(override, source);
+    Value given = parse_value(override, source);
+    if (given.kind == Value::Kind::kNull && remove_value(*tokens, root)) continue;
+    Value* const value = destination(*tokens, root, place, problems);
+    if (value != nullptr) *value = std::move(given);
   }
   for (const Override& override : overrides) {
     if (override.kafka_home) apply_kafka_home(override, root, problems);

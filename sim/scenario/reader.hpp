@@ -36,7 +36,7 @@ class ScenarioError : public std::exception {
 };
 
 /// A value put in the place of another before the scenario is checked: `--set /cluster/brokers/count=15`. Objects on
-/// the way are made where they are missing; an index one past a list's end appends.
+/// the way are made where they are missing; an index one past a list's end appends; null removes what is there.
 struct Override {
   std::string pointer;
   std::string value;  // JSON; text that is not JSON stands for itself as a string: 150ms
