@@ -103,7 +103,8 @@ kraftsim_modules(protocol MODULES core/protocol LIBS kraftsim_messages kraftsim_
 kraftsim_modules(kraft MODULES core/base core/records core/raft core/metadata core/node sim/engine sim/world sim/cluster
                  sim/data sim/external sim/kraft LIBS kraftsim_crypto ${engine_libraries})
 kraftsim_modules(models MODULES sim/zookeeper sim/migration sim/check sim/stats sim/measure)
-kraftsim_modules(analysis COLD MODULES sim/support sim/scenario sim/run sim/swarm sim/explain sim/experiment sim/report
+kraftsim_modules(analysis COLD MODULES sim/support sim/scenario sim/run sim/swarm sim/explain sim/experiment sim/assess
+                 sim/report
                  LIBS Threads::Threads kraftsim_built_in kraftsim_version kraftsim_simulator_id)
 set_source_files_properties(sim/report/build.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
