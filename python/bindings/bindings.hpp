@@ -38,6 +38,7 @@ struct Column {
 /// Throws KeyError.
 [[nodiscard]] const measure::Metric& metric_named(const std::string& name);
 
+void bind_assess(pybind11::module_& module);
 void bind_comparison(pybind11::module_& module);
 void bind_commands(pybind11::module_& module);
 void bind_statistics(pybind11::module_& module);

@@ -7,7 +7,7 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "sim/ops/calibrate/calibrate.hpp"
-#include "sim/ops/import/import.hpp"
+#include "sim/ops/import/import_files.hpp"
 #include "sim/ops/migration/plan_simulation.hpp"
 #include "sim/ops/migration/render.hpp"
 #include "sim/output/output_file.hpp"
@@ -122,14 +122,13 @@ py::tuple explain_seeds(const ScenarioPtr& source, const std::vector<SeedStretch
 
 py::tuple import_files(const std::vector<std::string>& paths, bool anonymise, const OptionalText& out) {
   scenario::forget_inputs();
-  const auto checkpoint = std::filesystem::path(out.value_or("")).replace_extension(".checkpoint");
+  const auto checkpoint = tools::checkpoint_next_to(out.value_or(""));
   const tools::ImportOptions options{.anonymous = anonymise, .checkpoint = out ? checkpoint.filename().string() : ""};
   const tools::Imported imported =
       away_from_python([&](Going) { return tools::import_cluster({paths.begin(), paths.end()}, options); }, [] {});
   if (out) {
     scenario::OutputFiles files;
-    if (!imported.checkpoint.empty()) files.add(checkpoint, imported.checkpoint);
-    files.add(*out, imported.scenario);
+    tools::add_imported_files(files, imported, *out, {});
     files.back_up();
     files.write();
   }

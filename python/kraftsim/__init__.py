@@ -18,6 +18,8 @@ Functions release the GIL while they simulate, and Ctrl-C interrupts them with K
 from . import engine
 from ._core import VERSION as __version__
 from ._core import Column
+from .assessing import assess
+from .assessments import AssessedFailure, Assessment, FailureImpact, Suggestion
 from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Report, RunDiff, Tuning, calibrate, diff,
                        explain_sweep, import_cluster, plan_migration, replay, tune)
 from .comparison import Comparison, Difference, compare
@@ -39,4 +41,4 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep",
            "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report", "RunDiff", "Tuning", "calibrate", "diff",
            "explain_sweep", "import_cluster", "plan_migration", "replay", "tune", "CheckFailed",
-           "EngineError", "engine"]
+           "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess", "EngineError", "engine"]

@@ -70,6 +70,7 @@ struct CommandGroup {
 [[nodiscard]] Command init_command();
 [[nodiscard]] Command sweep_command();
 [[nodiscard]] Command merge_command();
+[[nodiscard]] Command assess_command();
 [[nodiscard]] Command compare_command();
 [[nodiscard]] Command tune_command();
 [[nodiscard]] Command explain_command();

@@ -30,6 +30,11 @@ Progress::~Progress() {
   if (drawn_ && live_) std::fputs("\r\x1b[K", stderr);
 }
 
+void Progress::set_total(std::uint64_t total) {
+  const std::lock_guard lock(mutex_);
+  total_ = total;
+}
+
 void Progress::update(std::uint64_t done, const std::string& note) {
   if (silent_) return;
   const std::lock_guard lock(mutex_);

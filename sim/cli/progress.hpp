@@ -20,6 +20,8 @@ class Progress {
 
   /// Any thread may call it, as often as it likes. `note` is shown at the end of the line.
   void update(std::uint64_t done, const std::string& note = {});
+  /// For work whose total becomes known as it proceeds.
+  void set_total(std::uint64_t total);
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -8,6 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
+#include "sim/report/markup.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -67,22 +68,6 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
 
 Json size_json(const scenario::ScenarioSize& size) {
   return {{"faults", size.faults}, {"nodes", size.nodes}, {"load", size.load}};
-}
-
-std::string escaped(const std::string& text) {
-  std::string result;
-  for (const char c : text) {
-    switch (c) {
-      case '&': result += "&amp;"; break;
-      case '<': result += "&lt;"; break;
-      case '>': result += "&gt;"; break;
-      case '"': result += "&quot;"; break;
-      case '\n':
-      case '\t': result += c; break;
-      default: result += static_cast<unsigned char>(c) < ' ' ? '?' : c;  // XML cannot contain other control characters
-    }
-  }
-  return result;
 }
 
 /// As the runner of a workflow wants the text of its commands.
@@ -166,7 +151,7 @@ void add_engine_keys(const SwarmFacts& facts, const SwarmResult& result, Json& j
 std::string junit_properties(const SwarmFacts& facts, const SwarmResult& result) {
   if (is_native(result)) return {};
   const auto property = [](const std::string& name, const std::string& value) {
-    return fmt::format("<property name=\"{}\" value=\"{}\"/>\n", escaped(name), escaped(value));
+    return fmt::format("<property name=\"{}\" value=\"{}\"/>\n", markup_text(name), markup_text(value));
   };
   std::string text = property("engine", line(result.engine)) + property("engine_release", facts.engine_release);
   for (const auto& [name, bug] : result.known_bugs) text += property("known_bug." + name, std::to_string(bug.runs));
@@ -287,20 +272,20 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   for (const SwarmFailure& failure : result.failures) {
     text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"
                         "</testcase>\n",
-                        failure.seed, escaped(violation_text(failure)),
-                        escaped(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
+                        failure.seed, markup_text(violation_text(failure)),
+                        markup_text(failure.detail + "\n" + ways_to_see_it(facts, result, failure)));
   }
   if (!never.empty()) {
     text += fmt::format(
         "<testcase classname=\"swarm\" name=\"markers\">\n<failure message=\"coverage markers not hit\">{}</failure>\n"
         "</testcase>\n",
-        escaped(never));
+        markup_text(never));
   }
   if (result.engine_error) {
     text += fmt::format(
         "<testcase classname=\"swarm\" name=\"engine\">\n<error message=\"the Kafka engine failed\">{}</error>\n"
         "</testcase>\n",
-        escaped(result.engine_error->what()));
+        markup_text(result.engine_error->what()));
   }
   return text + "</testsuite>\n</testsuites>\n";
 }

@@ -6,6 +6,7 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/ops/import/deployment_json.hpp"
+#include "sim/ops/import/import_files.hpp"
 #include "sim/ops/quorum/cluster_files.hpp"
 #include "sim/ops/storage/cluster_state.hpp"
 #include "sim/support/shell_word.hpp"
@@ -41,7 +42,7 @@ int import_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
   const bool to_file = arguments.count("out") > 0;
   const std::filesystem::path path = to_file ? arguments["out"].as<std::string>() : "";
-  const std::filesystem::path checkpoint = std::filesystem::path(path).replace_extension(".checkpoint");
+  const std::filesystem::path checkpoint = tools::checkpoint_next_to(path);
   for (const char* const other : {".yaml", ".yml", ".properties", ".checkpoint"}) {
     if (path.extension() == other) {
       throw UsageError(fmt::format("--out: expected a JSON file name, got '{}'; use {}", path.string(),
@@ -59,10 +60,7 @@ int import_main(const Arguments& arguments) {
     return kBadScenario;
   }
   OutputFiles files;
-  if (to_file && !imported.checkpoint.empty()) {
-    files.add(checkpoint, std::move(imported.checkpoint), fmt::format("--out {} also writes", path.string()));
-  }
-  if (to_file) files.add(path, imported.scenario, "--out");
+  if (to_file) tools::add_imported_files(files, imported, path, "--out");
   fmt::print(stderr, "{}", imported.report);
   for (const tools::Problem& problem : imported.problems) fmt::print(stderr, "\n{}", tools::text(problem));
   if (!to_file) {

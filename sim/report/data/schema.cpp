@@ -8,39 +8,14 @@
 
 #include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/report/assessment/schema.hpp"
 #include "sim/report/data/json.hpp"
+#include "sim/report/data/schema_parts.hpp"
 
 namespace kraftsim::report {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
-Json ref(std::string_view name) { return {{"$ref", fmt::format("#/$defs/{}", name)}}; }
-Json list_of(Json items) { return {{"type", "array"}, {"items", std::move(items)}}; }
-Json text() { return {{"type", "string"}}; }
-Json flag() { return {{"type", "boolean"}}; }
-Json count() { return {{"type", "integer"}, {"minimum", 0}}; }
-Json integer() { return {{"type", "integer"}}; }
-/// The type, or null.
-Json maybe(Json type) {
-  type["type"] = Json::array({type["type"], "null"});
-  return type;
-}
-/// What most values are: an integer, or null for what did not happen.
-Json value() { return ref("value"); }
-Json mean() { return {{"type", Json::array({"number", "null"})}}; }
-
-/// An object with exactly these keys, all of which are there unless named in `optional`.
-Json object(Json properties, const std::vector<std::string>& optional = {}) {
-  Json required = Json::array();
-  for (const auto& [key, value] : properties.items()) {
-    if (std::find(optional.begin(), optional.end(), key) == optional.end()) required.push_back(key);
-  }
-  return {{"type", "object"},
-          {"properties", std::move(properties)},
-          {"required", std::move(required)},
-          {"additionalProperties", false}};
-}
+using namespace schema_parts;
 
 /// An object whose keys are among `names`, with a value of one type each; with `all`, every name is there.
 Json by_name(Json names, Json type, bool all = false) {
@@ -375,11 +350,12 @@ std::string result_schema() {
                                   {"scenario", ref("scenario")},
                                   {"seed", ref("seed")},
                                   {"runs", list_of(ref("run"))}});
-  const Json schema{
+  Json schema{
       {"$schema", "https://json-schema.org/draft/2020-12/schema"},
       {"title", "kraftsim result"},
       {"description",
-       "The output of run, sweep and compare with --format json. Durations are integer nanoseconds of simulated time. "
+       "The output of run, sweep, compare and assess with --format json. "
+       "Durations are integer nanoseconds of simulated time. "
        "Phases are measured from the fault, and are null if they were not reached."},
       {"oneOf", Json::array({run_object, sweep()})},
       {"$defs",
@@ -395,6 +371,8 @@ std::string result_schema() {
         {"run", with_engine(run(), known_bug_of_run())},
         {"metric", metric()},
         {"side", with_engine(side(), known_bug_of_side())}}}};
+  Json assessment = assessment_schema(schema["$defs"]);
+  schema["oneOf"].push_back(std::move(assessment));
   return schema.dump(2) + '\n';
 }
 

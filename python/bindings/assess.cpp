@@ -1,0 +1,99 @@
+// `assess` for Python: runs the assessment without the GIL and returns its reports in every format.
+#include <pybind11/stl.h>
+
+#include <mutex>
+
+#include "python/bindings/away.hpp"
+#include "python/bindings/bindings.hpp"
+#include "python/bindings/engine.hpp"
+#include "sim/ops/import/read_input.hpp"
+#include "sim/report/assessment/request.hpp"
+#include "sim/support/machine/input_registry.hpp"
+
+namespace kraftsim::python {
+namespace assess_binding {
+namespace {
+
+namespace py = pybind11;
+using Pairs = std::vector<std::pair<std::string, std::string>>;
+
+std::optional<scenario::Coordination> mode_named(const std::optional<std::string>& name) {
+  using enum scenario::Coordination;
+  if (!name) return std::nullopt;
+  for (const auto mode : {kKraft, kZookeeper}) {
+    if (line(mode) == *name) return mode;
+  }
+  throw py::value_error(R"(coordination: expected "kraft" or "zookeeper", got ')" + *name + "'");
+}
+
+/// `keywords` are the arguments of kraftsim.assess, already converted.
+assess::Options options_from(const py::dict& keywords) {
+  const auto limit = [&](const char* name) {
+    const auto ns = keywords[name].cast<std::optional<std::int64_t>>();
+    return ns ? std::optional(kraft::Duration(*ns)) : std::nullopt;
+  };
+  assess::Options options;
+  options.seeds = keywords["seeds"].cast<std::vector<std::uint64_t>>();
+  options.depth = keywords["depth"].cast<int>();
+  options.kinds = report::failure_kinds_named(keywords["only"].cast<std::vector<std::string>>());
+  options.suggest = keywords["suggestions"].cast<bool>();
+  options.thresholds = {.partition_outage = limit("max_partition_outage"),
+                        .controller_outage = limit("max_controller_outage"),
+                        .pairs = keywords["fail_on_pairs"].cast<bool>(),
+                        .stalls = keywords["fail_on_stalls"].cast<bool>()};
+  options.jobs = keywords["jobs"].cast<int>();
+  return options;
+}
+
+/// With `text`, `paths` has one item, which names it.
+py::tuple assess_cluster(const std::vector<std::string>& paths, const std::optional<std::string>& text,
+                         const Pairs& settings, const py::dict& keywords, const py::object& on_progress) {
+  assess::Options options = options_from(keywords);
+  const scenario::ReadOptions read{.overrides = overrides_of(settings),
+                                   .only = mode_named(keywords["coordination"].cast<std::optional<std::string>>())};
+  const tools::InputOptions how{.anonymous = keywords["anonymise"].cast<bool>(),
+                                .save_as = keywords["save_scenario"].cast<std::string>(),
+                                .save_option = "save_scenario"};
+  if (!how.save_as.empty()) scenario::forget_inputs();  // as import_cluster does, so that a call can be repeated
+
+  std::mutex mutex;
+  report::RunCounter counter;
+  options.on_progress = [&](const assess::Progress& now) {
+    const std::lock_guard lock(mutex);
+    counter.update(now);
+  };
+  std::uint64_t reported = 0;
+  const auto report_progress = [&] {
+    std::unique_lock lock(mutex);
+    const report::RunCounter now = counter;
+    lock.unlock();
+    if (on_progress.is_none() || now.done() == reported) return;
+    reported = now.done();
+    on_progress(now.done(), now.planned());
+  };
+  std::exception_ptr stopped;
+  const report::AssessmentReport found = away_from_python(
+      [&](const std::atomic<bool>& going) {
+        options.keep_going = [&] { return going.load(); };
+        return report::assess_input(text
+                                        ? scenario::ScenarioInput{.operands = paths, .text = *text, .path = paths.at(0)}
+                                        : tools::read_scenario_input(paths, how),
+                                    read, options);
+      },
+      report_progress, stopped);
+  if (!stopped) report_progress();
+  return py::make_tuple(report::assessment_text(found, {}), report::assessment_text(found, {.all = true}),
+                        report::assessment_json(found), report::assessment_junit(found), report::assessment_page(found),
+                        exception_of(stopped));
+}
+
+}  // namespace
+}  // namespace assess_binding
+
+void bind_assess(pybind11::module_& module) {
+  module.attr("MOST_ASSESSMENT_SEEDS") = report::kMostAssessmentSeeds;
+  module.def("assess", &assess_binding::assess_cluster,
+             "The assessment as short text, full text, JSON, JUnit XML and HTML, and the exception that stopped it.");
+}
+
+}  // namespace kraftsim::python

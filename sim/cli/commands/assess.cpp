@@ -1,0 +1,227 @@
+// `assess`: simulates the distinct failures of a cluster, ranks them, and turns the verdict into an exit code.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/cli/exit_code.hpp"
+#include "sim/cli/interrupt.hpp"
+#include "sim/cli/many.hpp"
+#include "sim/cli/sweep_options.hpp"
+#include "sim/ops/bad_request.hpp"
+#include "sim/ops/import/read_input.hpp"
+#include "sim/ops/log_file.hpp"
+#include "sim/report/assessment/render.hpp"
+#include "sim/report/assessment/request.hpp"
+
+namespace kraftsim::cli {
+namespace assess_verb {
+namespace {
+
+namespace po = boost::program_options;
+
+std::vector<assess::FailureKind> parse_kinds(const std::vector<std::string>& lists) {
+  std::vector<std::string> names;
+  for (const std::string& list : lists) {
+    for (std::string& name : divided(list)) names.push_back(std::move(name));
+  }
+  try {
+    return report::failure_kinds_named(names);
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("--only: {}", error.what()));
+  }
+}
+
+void check_depth(int depth) {
+  if (depth != 1 && depth != 2) throw UsageError(fmt::format("--depth: expected 1 or 2, got '{}'", depth));
+}
+
+void add_options(Options& options) {
+  const std::string only_help = fmt::format("assess only these failure types: {}; comma-separated or repeated",
+                                            fmt::join(report::failure_kind_names(), ", "));
+  const auto check_kinds = [](const std::vector<std::string>& lists) { static_cast<void>(parse_kinds(lists)); };
+  auto add = options.add_options();
+  add("depth", po::value<int>()->default_value(1)->value_name("N")->notifier(check_depth),
+      "1 for single failures, 2 for pairs of failures as well");
+  add("only", po::value<std::vector<std::string>>()->value_name("TYPE")->composing()->notifier(check_kinds),
+      only_help.c_str());
+  add("show", po::value<std::string>()->value_name("CASE"),
+      "assess only this case, such as crash:broker:1, and print the timeline of its worst run");
+  add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 3}}, "1-3")->value_name("A-B"),
+      "seed range, inclusive; every failure runs with each seed");
+  add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
+      "number of parallel runs; does not affect the result");
+  add("no-suggestions", po::bool_switch(), "skip the reruns that look for a helpful change");
+  add_duration_option(options, "max-partition-outage", "", "also fail if a partition is unavailable for longer");
+  add_duration_option(options, "max-controller-outage", "", "also fail if there is no active controller for longer");
+  add("fail-on-stalls", po::bool_switch(), "count GC pauses and disk stalls towards the verdict");
+  add("fail-on-pairs", po::bool_switch(), "count pairs of failures towards the verdict; requires --depth 2");
+  add_coordination_option(options, "assess only this metadata mode");
+  add("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
+      "override a value of the given or imported scenario by JSON pointer; may be repeated");
+  add("save-scenario", po::value<std::string>()->value_name("FILE"),
+      "write the imported scenario to this file, as 'kraftsim import --out' does");
+  add("anonymise", po::bool_switch(), "hide the names in imported files; requires --save-scenario");
+  add("all", po::bool_switch(), "list every failure instead of summarising the least severe ones");
+  add("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+  add_html_option(options);
+  add_result_options(options);
+}
+
+assess::Options options_from(const Arguments& arguments) {
+  const auto limit = [&](const char* option) {
+    return arguments.count(option) > 0 ? std::optional(duration(arguments, option)) : std::nullopt;
+  };
+  assess::Options options;
+  const scenario::SeedRange range = seeds(arguments);
+  if (range.last - range.first >= report::kMostAssessmentSeeds) {
+    throw UsageError(fmt::format("--seeds: expected at most {} seeds, got {}-{}", report::kMostAssessmentSeeds,
+                                 range.first, range.last));
+  }
+  options.seeds.clear();
+  for (std::uint64_t i = 0; i < range.count(); ++i) options.seeds.push_back(range.first + i);
+  options.depth = arguments["depth"].as<int>();
+  if (arguments.count("only") > 0) options.kinds = parse_kinds(arguments["only"].as<std::vector<std::string>>());
+  if (arguments.count("show") > 0) {
+    options.only = arguments["show"].as<std::string>();
+    if (options.only.empty()) throw UsageError("--show: expected a case such as crash:broker:1, got ''");
+    if (!options.kinds.empty()) throw UsageError("expected either --show or --only, got both");
+  }
+  options.suggest = !flag(arguments, "no-suggestions");
+  options.thresholds = {.partition_outage = limit("max-partition-outage"),
+                        .controller_outage = limit("max-controller-outage"),
+                        .pairs = flag(arguments, "fail-on-pairs"),
+                        .stalls = flag(arguments, "fail-on-stalls")};
+  if (options.thresholds.pairs && options.depth < 2 && options.only.empty())
+    throw UsageError("--fail-on-pairs requires --depth 2");
+  options.jobs = jobs(arguments);
+  return options;
+}
+
+scenario::ScenarioInput input_from(const Arguments& arguments) {
+  const bool saves = arguments.count("save-scenario") > 0;
+  try {
+    return tools::read_scenario_input(operands(arguments),
+                                      {.anonymous = flag(arguments, "anonymise"),
+                                       .save_as = saves ? arguments["save-scenario"].as<std::string>() : "",
+                                       .save_option = "--save-scenario"});
+  } catch (const tools::BadRequest& error) {
+    throw UsageError(error.what());
+  }
+}
+
+const char* phase_text(assess::Progress::Phase phase) {
+  switch (phase) {
+    case assess::Progress::Phase::kBaseline: return "baseline";
+    case assess::Progress::Phase::kFailures: return "failures";
+    case assess::Progress::Phase::kSuggestions: return "suggestions";
+  }
+  return "";
+}
+
+report::AssessmentReport simulate(scenario::ScenarioInput input, const scenario::ReadOptions& read,
+                                  assess::Options options, bool quiet) {
+  Progress progress("runs", 0, quiet);
+  report::RunCounter counter;
+  options.keep_going = [] { return !interrupted(); };
+  options.on_progress = [&](const assess::Progress& now) {
+    counter.update(now);
+    progress.set_total(counter.planned());
+    progress.update(counter.done(), fmt::format("{} ({})", phase_text(now.phase), line(now.mode)));
+  };
+  watch_for_interrupt();
+  return report::assess_input(std::move(input), read, options);
+}
+
+/// For --show: repeats the worst run of each row, and prints it as `run` does.
+void print_runs(const report::AssessmentReport& found, const scenario::ReadOptions& read, const Arguments& arguments) {
+  for (const assess::ModeAssessment& mode : found.result.modes) {
+    for (const assess::Row& row : mode.rows) {
+      scenario::ReadOptions with_failure = read;
+      with_failure.only = mode.mode;
+      with_failure.overrides.insert(with_failure.overrides.end(), row.overrides.begin(), row.overrides.end());
+      const scenario::Scenario subject = scenario::read_text(found.input.text, found.input.path, with_failure);
+      scenario::RunOptions options;
+      options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
+      const scenario::RunResult run = scenario::run(subject, mode.mode, row.seed, options);
+      if (interrupted()) return;
+      print("\n" + report::run_text(found.build, subject, {run}, text_options(arguments)));
+    }
+  }
+}
+
+int exit_code_of(assess::Verdict verdict) {
+  switch (verdict) {
+    case assess::Verdict::kPass: return kHeld;
+    case assess::Verdict::kInconclusive: return kInconclusive;
+    case assess::Verdict::kFail:
+    case assess::Verdict::kUnhealthy: return kViolated;
+  }
+  return kInternalError;
+}
+
+int assess_and_report(const Arguments& arguments) {
+  const assess::Options options = options_from(arguments);
+  scenario::ReadOptions read{.overrides = overrides(arguments), .only = only(arguments)};
+  scenario::ScenarioInput input = input_from(arguments);
+  read.checkpoint = input.checkpoint;
+  // Reading the scenario registers its profile and checkpoint as inputs, which the outputs must not replace.
+  static_cast<void>(scenario::read_text(input.text, input.path, read));
+  const std::optional<OutputFile> junit = output(arguments, "junit");
+  const std::optional<OutputFile> page = html(arguments);
+
+  const report::AssessmentReport found = simulate(std::move(input), read, options, flag(arguments, "quiet"));
+  print(format(arguments) == Format::kJson ? report::assessment_json(found)
+                                           : report::assessment_text(found, {.colour = text_options(arguments).colour,
+                                                                             .all = flag(arguments, "all")}));
+  if (!options.only.empty() && format(arguments) == Format::kText) print_runs(found, read, arguments);
+  if (junit) junit->write(report::assessment_junit(found));
+  if (page) page->write(report::assessment_page(found));
+  if (!found.result.interrupted && !interrupted()) return exit_code_of(found.result.verdict);
+  std::fputs("kraftsim: interrupted; the assessment is incomplete\n", stderr);
+  return kInterrupted;
+}
+
+int run_verb(const Arguments& arguments) {
+  try {
+    return assess_and_report(arguments);
+  } catch (const tools::FileError& error) {
+    fmt::print(stderr, "kraftsim: {}\n", error.what());
+  } catch (const assess::NotAssessable& error) {
+    fmt::print(stderr, "kraftsim: {}\n", error.what());
+  }
+  return kBadScenario;
+}
+
+}  // namespace
+}  // namespace assess_verb
+
+Command assess_command() {
+  return {
+      .name = "assess",
+      .summary = "simulate a cluster's distinct failures and rank them by impact",
+      .operands = "FILE...",
+      .least = 1,
+      .most = kManyFiles,
+      .help =
+          "FILE is a scenario, the name of a built-in scenario, or any input of 'kraftsim import'. The\n"
+          "scenario's own faults are replaced.\n\n"
+          "Simulates a crash, power loss, GC pause, network isolation and disk stall of each role, the loss of\n"
+          "each rack, and a rolling restart. Cases that the replica placement makes equivalent run once. The\n"
+          "failures are ranked by data loss, then by outages that last as long as the failure, then by\n"
+          "duration. Each has its cause and a command that reproduces it. A change is suggested only if a\n"
+          "rerun shows that it helps.\n\n"
+          "Exit code 1 means that the loss of one node or one rack, or the rolling restart, loses acknowledged\n"
+          "acks=all data or leaves the quorum or a partition unavailable until the node returns; that a\n"
+          "threshold is exceeded; or that the cluster is unavailable without any failure. Exit code 4 means\n"
+          "inconclusive. Ctrl-C reports the completed failures and exits with 130.\n\n"
+          "  kraftsim assess kafka.yaml topics.yaml\n"
+          "  kraftsim assess my_cluster.json --depth 2 --html assessment.html\n"
+          "  kraftsim assess my_cluster.json --max-partition-outage 15s --junit assessment.xml\n"
+          "  kraftsim assess demo --coordination kraft --only rolling_restart\n"
+          "  kraftsim assess demo --coordination kraft --show crash:broker:1 --seeds 2\n"
+          "  kraftsim assess /var/lib/kafka/metadata server.properties --save-scenario my_cluster.json",
+      .options = assess_verb::add_options,
+      .run = assess_verb::run_verb,
+  };
+}
+
+}  // namespace kraftsim::cli

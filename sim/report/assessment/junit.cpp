@@ -1,0 +1,116 @@
+// An assessment as JUnit XML. Unless the assessment passes, the file has at least one failure or error.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "sim/report/assessment/wording.hpp"
+#include "sim/report/markup.hpp"
+
+namespace kraftsim::report {
+namespace assessment_as_junit {
+namespace {
+
+using namespace assessment_wording;
+
+enum class Outcome : std::uint8_t { kPassed, kFailure, kError };
+
+struct TestCase {
+  std::string name{};
+  Outcome outcome = Outcome::kPassed;
+  std::string message{};
+  std::string body{};
+};
+
+std::string plain_details(const std::vector<Detail>& details) {
+  std::string text;
+  for (const Detail& detail : details) text += fmt::format("{}: {}\n", detail.label, detail.text);
+  return text;
+}
+
+TestCase row_case(const AssessmentReport& report, const assess::ModeAssessment& mode, const assess::Row& row) {
+  TestCase test{.name = fmt::format("{} [{}]", row.title, row.id),
+                .body = plain_details(row_details(report, mode, row))};
+  switch (status_of(row)) {
+    case RowStatus::kPassed: break;
+    case RowStatus::kNotCounted: test.body += "This failure does not count towards the verdict.\n"; break;
+    case RowStatus::kFailed:
+      test.outcome = Outcome::kFailure;
+      test.message = fmt::format("{}", fmt::join(row.breaches, "; "));
+      break;
+    case RowStatus::kInconclusive:
+      test.outcome = Outcome::kError;
+      test.message = "inconclusive: " + row.problem;
+      break;
+  }
+  return test;
+}
+
+std::vector<TestCase> mode_cases(const AssessmentReport& report, const assess::ModeAssessment& mode) {
+  std::vector<TestCase> tests;
+  tests.reserve(mode.rows.size() + 1);
+  for (const assess::Row& row : mode.rows) tests.push_back(row_case(report, mode, row));
+  const bool all_passed = std::ranges::count(tests, Outcome::kPassed, &TestCase::outcome) == std::ssize(tests);
+  if (mode.verdict != assess::Verdict::kPass && all_passed) {
+    tests.push_back({.name = "verdict",
+                     .outcome = mode.verdict == assess::Verdict::kInconclusive ? Outcome::kError : Outcome::kFailure,
+                     .message = fmt::format("{}: {}", line(mode.verdict), fmt::join(mode.reasons, " ")),
+                     .body = "run without failures: " + runnable(report, mode.baseline_command)});
+  }
+  return tests;
+}
+
+/// The suggestions and the notes, which belong to no single failure.
+std::string mode_output(const AssessmentReport& report, const assess::ModeAssessment& mode) {
+  std::string text = scope_text(report.result, mode) + "\n";
+  for (const std::string& caveat : caveats(report)) text += caveat + "\n";
+  for (const assess::Suggestion& suggestion : mode.suggestions) {
+    text += fmt::format("\nSuggestion: {}\n{}", suggestion.title, plain_details(suggestion_details(suggestion)));
+  }
+  for (const NoteSection& section : note_sections(report)) {
+    text += fmt::format("\n{}\n- {}\n", section.title, fmt::join(section.items, "\n- "));
+  }
+  return text;
+}
+
+std::string suite_xml(const std::string& name, const std::vector<TestCase>& tests, const std::string& output) {
+  std::string xml =
+      fmt::format("<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\">\n", markup_text(name),
+                  tests.size(), std::ranges::count(tests, Outcome::kFailure, &TestCase::outcome),
+                  std::ranges::count(tests, Outcome::kError, &TestCase::outcome));
+  for (const TestCase& test : tests) {
+    xml += fmt::format("<testcase classname=\"{}\" name=\"{}\">\n", markup_text(name), markup_text(test.name));
+    if (test.outcome == Outcome::kPassed) {
+      xml += fmt::format("<system-out>{}</system-out>\n", markup_text(test.body));
+    } else {
+      xml += fmt::format("<{0} message=\"{1}\">{2}</{0}>\n", test.outcome == Outcome::kFailure ? "failure" : "error",
+                         markup_text(test.message), markup_text(test.body));
+    }
+    xml += "</testcase>\n";
+  }
+  return xml + fmt::format("<system-out>{}</system-out>\n</testsuite>\n", markup_text(output));
+}
+
+std::string suites_xml(const AssessmentReport& report) {
+  std::string xml;
+  for (const assess::ModeAssessment& mode : report.result.modes) {
+    xml += suite_xml(fmt::format("assess.{}.{}", report.result.name, line(mode.mode)), mode_cases(report, mode),
+                     mode_output(report, mode));
+  }
+  if (report.result.interrupted) {
+    xml += suite_xml("assess." + report.result.name,
+                     {{.name = "completion", .outcome = Outcome::kError, .message = "the assessment was interrupted"}},
+                     {});
+  }
+  return xml;
+}
+
+}  // namespace
+}  // namespace assessment_as_junit
+
+std::string assessment_junit(const AssessmentReport& report) {
+  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n" + assessment_as_junit::suites_xml(report) +
+         "</testsuites>\n";
+}
+
+}  // namespace kraftsim::report

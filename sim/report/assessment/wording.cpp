@@ -1,0 +1,275 @@
+// Turns the figures of an assessment into sentences and table cells.
+#include "sim/report/assessment/wording.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
+#include "sim/support/text.hpp"
+
+namespace kraftsim::report::assessment_wording {
+namespace {
+
+using assess::Figures;
+using assess::Row;
+using assess::Severity;
+using assess::Verdict;
+using support::plural;
+
+std::string joined(const std::vector<std::string>& items, std::string_view separator) {
+  return fmt::format("{}", fmt::join(items, separator));
+}
+
+std::string shortened(const std::vector<std::string>& items, std::size_t most) {
+  const std::size_t total = items.size();
+  const std::size_t shown = std::min(most, items.size());
+  const std::string list = fmt::format("{}", fmt::join(std::span(items).first(shown), ", "));
+  return total > shown ? fmt::format("{} and {} more", list, count_text(total - shown)) : list;
+}
+
+std::string partitions_text(std::int64_t count) { return plural(count, "partition", "partitions"); }
+
+std::string outage_cell(bool lasting, kraft::Duration outage) {
+  if (lasting) return "lasting";
+  return outage == kraft::Duration{} ? "-" : duration_text(outage.count());
+}
+
+std::vector<std::string> losses(const Figures& figures) {
+  std::vector<std::string> parts;
+  if (figures.partitions_with_loss > 0) {
+    parts.push_back("acknowledged data lost in " + partitions_text(figures.partitions_with_loss));
+  }
+  if (figures.lost_records > 0) {
+    parts.push_back(plural(figures.lost_records, "record", "records") + " of the sampling clients lost");
+  }
+  if (figures.metadata_lost > 0) {
+    parts.push_back(plural(figures.metadata_lost, "committed metadata record", "committed metadata records") + " lost");
+  }
+  return parts;
+}
+
+std::string impact_text(const Figures& figures) {
+  std::vector<std::string> parts = losses(figures);
+  if (figures.quorum_lasting) {
+    parts.emplace_back("no active controller until the failure ended");
+  } else if (figures.controller_outage > kraft::Duration{}) {
+    parts.push_back("no active controller for " + duration_text(figures.controller_outage.count()));
+  }
+  if (figures.partitions_lasting > 0) {
+    parts.push_back(fmt::format("{} unavailable until the failure ended ({} offline)",
+                                partitions_text(figures.partitions_lasting),
+                                support::grouped(figures.offline_lasting)));
+  } else if (figures.partitions_affected > 0) {
+    parts.push_back(fmt::format("{} unavailable for up to {}", partitions_text(figures.partitions_affected),
+                                duration_text(figures.partition_outage.count())));
+  }
+  if (figures.client_outage > kraft::Duration{}) {
+    parts.push_back("clients stalled for up to " + duration_text(figures.client_outage.count()));
+  }
+  if (parts.empty()) parts.emplace_back("no outage");
+  if (!figures.recovery) {
+    parts.emplace_back("the ISRs were not complete when the run ended");
+  } else if (*figures.recovery > kraft::Duration{}) {
+    parts.push_back(fmt::format("all ISRs complete {} after the failure", duration_text(figures.recovery->count())));
+  }
+  return joined(parts, "; ");
+}
+
+std::string topics_text(const Row& row) {
+  std::vector<std::string> topics;
+  topics.reserve(row.topics.size());
+  for (const assess::TopicImpact& topic : row.topics) topics.push_back(topic.topic);
+  return joined(topics, ", ") + (row.has_more_topics ? " and others" : "");
+}
+
+void add_effects(std::string_view label, const std::vector<assess::Effect>& effects, std::vector<Detail>& details) {
+  constexpr std::size_t kMostEffects = 3;
+  for (const assess::Effect& effect : std::span(effects).first(std::min(kMostEffects, effects.size()))) {
+    details.push_back({label, effect.title});
+    details.push_back({"  before", outcome_text(effect.severity_before, effect.before)});
+    details.push_back({"  after", outcome_text(effect.severity_after, effect.after)});
+  }
+  if (effects.size() > kMostEffects) {
+    details.push_back({label, count_text(effects.size() - kMostEffects, "more failure", "more failures")});
+  }
+}
+
+std::int64_t rows_with(const assess::Assessment& result, RowStatus status) {
+  std::int64_t count = 0;
+  for (const assess::ModeAssessment& mode : result.modes) count += std::ranges::count(mode.rows, status, status_of);
+  return count;
+}
+
+void add_new(const std::vector<std::string>& items, std::vector<std::string>& into) {
+  for (const std::string& item : items) {
+    if (std::ranges::find(into, item) == into.end()) into.push_back(item);
+  }
+}
+
+}  // namespace
+
+RowStatus status_of(const Row& row) {
+  if (!row.breaches.empty()) return RowStatus::kFailed;
+  if (!row.gates) return RowStatus::kNotCounted;
+  return row.severity == Severity::kInconclusive ? RowStatus::kInconclusive : RowStatus::kPassed;
+}
+
+std::string_view status_mark(RowStatus status) {
+  switch (status) {
+    case RowStatus::kPassed: return "ok";
+    case RowStatus::kFailed: return "FAIL";
+    case RowStatus::kInconclusive: return "?";
+    case RowStatus::kNotCounted: return "-";
+  }
+  return {};
+}
+
+std::string_view verdict_word(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::kPass: return "PASS";
+    case Verdict::kInconclusive: return "INCONCLUSIVE";
+    case Verdict::kFail: return "FAIL";
+    case Verdict::kUnhealthy: return "UNHEALTHY";
+  }
+  return {};
+}
+
+std::string headline(const AssessmentReport& report) {
+  const assess::Assessment& result = report.result;
+  const std::int64_t failed = rows_with(result, RowStatus::kFailed);
+  const std::int64_t passed = rows_with(result, RowStatus::kPassed);
+  const std::int64_t counted = failed + passed + rows_with(result, RowStatus::kInconclusive);
+  switch (result.verdict) {
+    case Verdict::kPass:
+      return fmt::format("the cluster tolerates {} of {} towards the verdict", passed,
+                         plural(counted, "failure that counts", "failures that count"));
+    case Verdict::kInconclusive: return "no completed failure fails the assessment, but the result is incomplete";
+    case Verdict::kFail:
+      return fmt::format("the cluster does not tolerate {} of {} towards the verdict", failed,
+                         plural(counted, "failure that counts", "failures that count"));
+    case Verdict::kUnhealthy: return "the cluster is not fully available even without a failure";
+  }
+  return {};
+}
+
+std::vector<std::string> caveats(const AssessmentReport& report) {
+  std::vector<std::string> lines;
+  if (report.result.interrupted) lines.emplace_back("Interrupted: only the completed failures are shown.");
+  if (!report.only.empty()) {
+    lines.push_back(fmt::format("Only the case {} was assessed.", report.only));
+  } else if (!report.kinds.empty()) {
+    std::vector<std::string> titles;
+    titles.reserve(report.kinds.size());
+    for (const assess::FailureKind kind : report.kinds) titles.push_back(title(kind));
+    lines.push_back(fmt::format("Only these failure types were assessed: {}.", joined(titles, ", ")));
+  }
+  if (const auto& import = report.input.import; import && !import->problems.empty()) {
+    lines.push_back(fmt::format("The import found {}, listed below. The verdict covers only the simulated runs.",
+                                count_text(import->problems.size(), "problem", "problems")));
+  }
+  return lines;
+}
+
+std::string mode_title(const assess::ModeAssessment& mode) {
+  return mode.mode == cluster::Coordination::kKraft ? "KRaft mode" : "ZooKeeper mode";
+}
+
+std::string scope_text(const assess::Assessment& result, const assess::ModeAssessment& mode) {
+  const assess::ClusterSummary& size = mode.cluster;
+  const std::string voters = mode.mode == cluster::Coordination::kKraft
+                                 ? plural(size.voters, "voter", "voters")
+                                 : plural(size.voters, "ZooKeeper server", "ZooKeeper servers");
+  return fmt::format("{}, {}{}, {}, {}, {}. {} in {}; {}, {}.", voters, plural(size.brokers, "broker", "brokers"),
+                     size.combined ? " (combined)" : "",
+                     size.racks.empty() ? "no racks" : count_text(size.racks.size(), "rack", "racks"),
+                     plural(size.topics, "topic", "topics"), partitions_text(size.partitions),
+                     plural(mode.cases, "case", "cases"),
+                     count_text(mode.rows.size(), "distinct failure", "distinct failures"),
+                     count_text(result.seeds.size(), "seed", "seeds"), count_text(mode.runs, "run", "runs"));
+}
+
+std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
+  const Figures& worst = row.worst;
+  return {title(row.severity), worst.partitions_affected > 0 ? support::grouped(worst.partitions_affected) : "-",
+          outage_cell(worst.partitions_lasting > 0, worst.partition_outage),
+          outage_cell(worst.quorum_lasting, worst.controller_outage)};
+}
+
+std::vector<Detail> row_details(const AssessmentReport& report, const assess::ModeAssessment& mode, const Row& row) {
+  constexpr std::size_t kMostCases = 8;
+  std::vector<Detail> details;
+  if (!row.breaches.empty()) details.push_back({"fails", joined(row.breaches, "; ")});
+  if (!row.problem.empty()) details.push_back({"problem", row.problem});
+  for (const assess::Cause& cause : row.causes) details.push_back({"cause", cause.text});
+  details.push_back({"impact", impact_text(row.worst)});
+  if (!row.topics.empty() && row.severity > Severity::kTransient) details.push_back({"topics", topics_text(row)});
+  if (row.stands_for.size() > 1) {
+    details.push_back({"covers", shortened(row.stands_for, kMostCases)});
+  }
+  for (const std::string& note : row.notes) details.push_back({"note", note});
+  details.push_back(
+      {"reproduce", report.only.empty() ? reproduce_command(report, mode, row) : runnable(report, row.command), true});
+  return details;
+}
+
+std::vector<Detail> suggestion_details(const assess::Suggestion& suggestion) {
+  std::vector<Detail> details{{"try", suggestion.arguments, true}};
+  if (suggestion.passes) details.push_back({"verdict", "the assessment passes with this change"});
+  add_effects("improves", suggestion.improved, details);
+  add_effects("worsens", suggestion.worsened, details);
+  if (!suggestion.trade_off.empty()) details.push_back({"trade-off", suggestion.trade_off});
+  return details;
+}
+
+std::string outcome_text(Severity severity, const Figures& figures) {
+  std::vector<std::string> parts = losses(figures);
+  if (figures.partitions_lasting > 0) {
+    parts.push_back(partitions_text(figures.partitions_lasting) + " until the failure ends");
+  } else if (figures.partitions_affected > 0) {
+    parts.push_back(fmt::format("{} for up to {}", partitions_text(figures.partitions_affected),
+                                duration_text(figures.partition_outage.count())));
+  }
+  if (figures.quorum_lasting) {
+    parts.emplace_back("no controller until the failure ends");
+  } else if (figures.controller_outage > kraft::Duration{}) {
+    parts.push_back("no controller for " + duration_text(figures.controller_outage.count()));
+  }
+  return parts.empty() ? title(severity) : fmt::format("{}: {}", title(severity), joined(parts, "; "));
+}
+
+std::string reproduce_command(const AssessmentReport& report, const assess::ModeAssessment& mode, const Row& row) {
+  return fmt::format("{}{} --show {} --seeds {}", report.command,
+                     report.has_several_modes ? " --coordination " + line(mode.mode) : "",
+                     scenario::shell_word(row.case_id), row.seed);
+}
+
+std::string runnable(const AssessmentReport& report, const std::string& command) {
+  const auto& import = report.input.import;
+  return import && !import->command.empty() && !command.empty() ? import->command + " && " + command : command;
+}
+
+std::vector<NoteSection> note_sections(const AssessmentReport& report) {
+  NoteSection problems{"Problems found by the import"};
+  NoteSection warnings{"Warnings"};
+  NoteSection assumptions{"Assumptions"};
+  NoteSection notes{"Notes"};
+  NoteSection imported{"Assumed or ignored by the import"};
+  if (const auto& import = report.input.import) {
+    for (const scenario::ImportProblem& problem : import->problems) problems.items.push_back(problem.text);
+    imported.items = import->notes;
+  }
+  for (const scenario::Diagnostic& warning : report.result.warnings) add_new({line(warning)}, warnings.items);
+  for (const assess::ModeAssessment& mode : report.result.modes) {
+    add_new(mode.assumptions, assumptions.items);
+    add_new(mode.notes, notes.items);
+  }
+  std::vector<NoteSection> sections{problems, warnings, assumptions, notes, imported};
+  std::erase_if(sections, [](const NoteSection& section) { return section.items.empty(); });
+  return sections;
+}
+
+}  // namespace kraftsim::report::assessment_wording

@@ -1,0 +1,67 @@
+// The sentences and table cells that the text, JUnit and HTML reports of an assessment share.
+// They are not escaped; each report does that for its own format.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/report/assessment/render.hpp"
+
+namespace kraftsim::report::assessment_wording {
+
+/// How a row bears on the verdict.
+enum class RowStatus : std::uint8_t { kPassed, kFailed, kInconclusive, kNotCounted };
+[[nodiscard]] RowStatus status_of(const assess::Row& row);
+/// "ok", "FAIL", "?" and "-".
+[[nodiscard]] std::string_view status_mark(RowStatus status);
+
+/// "PASS", "FAIL", "INCONCLUSIVE" or "UNHEALTHY".
+[[nodiscard]] std::string_view verdict_word(assess::Verdict verdict);
+/// The verdict of all modes in one sentence.
+[[nodiscard]] std::string headline(const AssessmentReport& report);
+/// What the verdict does not cover, or may be wrong about; shown next to it.
+[[nodiscard]] std::vector<std::string> caveats(const AssessmentReport& report);
+/// "KRaft mode" or "ZooKeeper mode".
+[[nodiscard]] std::string mode_title(const assess::ModeAssessment& mode);
+/// The size of the cluster, and the number of failures and runs.
+[[nodiscard]] std::string scope_text(const assess::Assessment& result, const assess::ModeAssessment& mode);
+
+/// The columns of the ranked table that follow the failure's title.
+inline constexpr std::array<std::string_view, 4> kFigureColumns{"outcome", "partitions", "unavailable", "controller"};
+inline constexpr std::string_view kTableLegend =
+    "Values are the worst over all seeds. partitions: the most that were offline or rejected acks=all writes at one "
+    "time. "
+    "unavailable: the longest such time of one partition. controller: the longest time without an active controller. "
+    "lasting: until the failure ended. A failure marked - does not count towards the verdict.";
+[[nodiscard]] std::array<std::string, kFigureColumns.size()> figure_cells(const assess::Row& row);
+
+/// One labelled line of the description of a row or a suggestion.
+struct Detail {
+  std::string_view label{};
+  std::string text{};
+  bool is_command = false;
+};
+[[nodiscard]] std::vector<Detail> row_details(const AssessmentReport& report, const assess::ModeAssessment& mode,
+                                              const assess::Row& row);
+[[nodiscard]] std::vector<Detail> suggestion_details(const assess::Suggestion& suggestion);
+/// The outcome and its main figures: "lasting outage: 12 partitions".
+[[nodiscard]] std::string outcome_text(assess::Severity severity, const assess::Figures& figures);
+
+/// The `assess --show` command that repeats the worst run of a row.
+[[nodiscard]] std::string reproduce_command(const AssessmentReport& report, const assess::ModeAssessment& mode,
+                                            const assess::Row& row);
+/// A `run` command of the assessment, preceded by the import that writes its scenario file if there is no such file yet.
+[[nodiscard]] std::string runnable(const AssessmentReport& report, const std::string& command);
+
+/// A titled list at the end of a report.
+struct NoteSection {
+  std::string title{};
+  std::vector<std::string> items{};
+};
+/// The problems, warnings, assumptions and notes of all modes and of the import. Empty sections are omitted.
+[[nodiscard]] std::vector<NoteSection> note_sections(const AssessmentReport& report);
+
+}  // namespace kraftsim::report::assessment_wording

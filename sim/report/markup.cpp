@@ -1,0 +1,36 @@
+// Escapes text for terminals, XML and HTML. The JSON library repairs invalid UTF-8.
+#include "sim/report/markup.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace kraftsim::report {
+
+std::string printable_text(std::string_view text) {
+  using nlohmann::json;
+  auto result = json::parse(json(text).dump(-1, ' ', false, json::error_handler_t::replace)).get<std::string>();
+  for (char& c : result) {
+    if (static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t') c = '?';
+  }
+  for (const std::string_view forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {  // U+FFFE and U+FFFF are invalid in XML
+    for (auto at = result.find(forbidden); at != std::string::npos; at = result.find(forbidden, at)) {
+      result.replace(at, forbidden.size(), "?");
+    }
+  }
+  return result;
+}
+
+std::string markup_text(std::string_view text) {
+  std::string result;
+  for (const char c : printable_text(text)) {
+    switch (c) {
+      case '&': result += "&amp;"; break;
+      case '<': result += "&lt;"; break;
+      case '>': result += "&gt;"; break;
+      case '"': result += "&quot;"; break;
+      default: result += c;
+    }
+  }
+  return result;
+}
+
+}  // namespace kraftsim::report
