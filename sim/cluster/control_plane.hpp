@@ -93,8 +93,8 @@ class ControlPlane {
   /// True while the broker's page cache is full because its disk is stalled or too slow. It then serves no Produce or
   /// Fetch request and replicates nothing, but still sends heartbeats.
   [[nodiscard]] bool appends_blocked(NodeId broker) const { return world().appends_blocked(broker); }
-  /// The leaders of all partitions that `follower` replicates ask the controller to remove it from their ISRs.
-  virtual void shrink_isrs(NodeId /*follower*/) {}
+  /// The growth of the metadata log that `disk_usage` extrapolates is measured from now on.
+  virtual void measure_disk_growth() {}
   /// The space used on each metadata disk that has a capacity.
   [[nodiscard]] virtual std::vector<DiskUsage> disk_usage() const { return {}; }
   /// What the node's disk holds, as the files that the real system keeps there.
@@ -149,6 +149,7 @@ class ControlPlane {
     std::optional<MetadataCounts> counts{};   // of a controller; ZooKeeper: of the active one
     std::optional<MoveCounts> move{};         // KRaft: of a controller whose cluster comes from ZooKeeper
     bool has_raft = false;                    // KRaft: it votes or listens
+    std::optional<std::int64_t> disk_bytes{};  // used on its metadata disk, if that has a capacity
     // ---- of a broker ----
     std::optional<NodeId> controller{};      // whom it takes for the active one
     std::optional<std::int64_t> metadata{};  // the offset up to which it has applied them

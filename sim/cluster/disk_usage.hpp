@@ -14,14 +14,16 @@ namespace kraftsim::cluster {
 struct DiskUsage {
   kraft::NodeId node{};
   std::int64_t capacity = 0;
-  std::int64_t log_bytes = 0;
-  std::int64_t snapshot_bytes = 0;
   std::int64_t peak_bytes = 0;
   bool filled = false;  // a write has failed for lack of space
-  // ---- extrapolated from the growth in the run; neither is set if the disk filled or the run was too short ----
+
+  // ---- a forecast; there is none if the disk filled, the run was too short or the log did not grow ----
   std::optional<kraft::Duration> full_after{};  // from the end of the run
-  std::optional<std::int64_t> bounded_at{};     // retention keeps the usage below this
-  std::int64_t log_bytes_per_s = 0;
+  std::optional<std::int64_t> bounded_at{};     // or else: retention keeps the usage at or below this
+  std::int64_t log_bytes_per_hour = 0;          // the growth that was observed
+  std::int64_t snapshot_bytes = 0;              // of one snapshot of the metadata at the end of the run
+  std::int64_t segment_bytes = 0;               // metadata.log.segment.bytes
+  bool held_by_segment = false;                 // when the disk fills, most of it is the active segment
 };
 
 }  // namespace kraftsim::cluster

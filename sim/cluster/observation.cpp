@@ -109,6 +109,7 @@ std::string line(const Fact& fact) {
                                list(f.leaders));
           },
           [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
+          [](const DiskOverloaded& f) { return std::string(f.overloaded ? "disk overloaded" : "disk keeps up"); },
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
           [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
           [](const PartitionLed& f) {

@@ -236,14 +236,19 @@ struct PartitionLed {
   std::int64_t epoch = 0;
   NodeId broker;
 };
-/// The broker's page cache is full, so its appends block; or they have resumed. Rates are in bytes per second.
-struct AppendsBlocked {
-  bool blocked = false;
-  Time degraded_since{};  // when the disk began to write less than the broker receives
+/// A fault has made the broker's disk slower than the data that the broker receives, or no longer does. Rates are in
+/// bytes per second.
+struct DiskOverloaded {
+  bool overloaded = false;
   std::int64_t page_cache = 0;
   std::int64_t inbound_rate = 0;
   std::int64_t disk_rate = 0;  // 0: the disk is stalled
-  std::int64_t led = 0;        // partitions that the broker leads at that moment
+  Duration full_after{};       // until the page cache is full at these rates
+};
+/// The page cache of a broker with an overloaded disk is full, so its appends block; or they have resumed.
+struct AppendsBlocked {
+  bool blocked = false;
+  std::int64_t led = 0;  // partitions that the broker leads at that moment
 };
 /// A write to the node's metadata disk failed, because the disk has no space left.
 struct DiskFilled {
@@ -251,6 +256,8 @@ struct DiskFilled {
   std::int64_t log_bytes = 0;
   std::int64_t snapshot_bytes = 0;
   std::int64_t snapshots = 0;
+  std::int64_t active_segment_bytes = 0;
+  std::int64_t segment_bytes = 0;  // metadata.log.segment.bytes
 };
 
 using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, BrokerServed, BrokerFenceChanged,
@@ -260,7 +267,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             PartitionLed, MigrationEntered, MigrationWorked, MigrationAwaits, MigrationStuck,
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
-                            AppendsBlocked, DiskFilled>;
+                            DiskOverloaded, AppendsBlocked, DiskFilled>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

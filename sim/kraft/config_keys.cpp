@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/data/config.hpp"
+#include "sim/kraft/metadata_files.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -49,6 +50,11 @@ std::vector<ConfigKey> quorum_keys(KeyRole role) {
       {"metadata.max.retention.ms", role, 7 * kDay, -1, kMost,
        "A snapshot whose last record is older than this is deleted, with the log up to the next snapshot. -1: no "
        "limit."},
+      {"metadata.log.segment.bytes", role, kGiB, std::int64_t{8} << 20, 2'147'483'647,
+       "Maximum size of a metadata log segment. Retention never deletes the active segment. Only affects the space "
+       "used on a disk with a size."},
+      {"metadata.log.segment.ms", role, 7 * kDay, 1, kMost,
+       "Age at which a metadata log segment is rolled. Only affects the space used on a disk with a size."},
       {"metadata.log.clean.interval.ms", role, 60'000, 1, kDay,
        "Interval between retention checks (not configurable in Kafka)."},
       {"socket.connection.setup.timeout.ms", role, 10'000, 1, kDay,
@@ -303,6 +309,18 @@ kraft::node::BrokerConfig broker_config(const cluster::ClusterSpec& spec, const 
   config.log_dir_failure_timeout = read.ms("log.dir.failure.timeout.ms");
   config.initial_registration_timeout = read.ms("initial.broker.registration.timeout.ms");
   return config;
+}
+
+RetentionConfig retention_config(const cluster::NodeSpec& node) {
+  const Reader read(node.config, cluster::is_broker(node.id) ? KeyRole::kBroker : KeyRole::kController);
+  const kraft::node::SnapshotConfig snapshots = snapshot_config(read);
+  return {.segment_bytes = read.number("metadata.log.segment.bytes"),
+          .segment_time = read.ms("metadata.log.segment.ms"),
+          .retention_bytes = read.number("metadata.max.retention.bytes"),
+          .retention_time = read.ms("metadata.max.retention.ms"),
+          .clean_interval = read.ms("metadata.log.clean.interval.ms"),
+          .bytes_between_snapshots = snapshots.max_bytes_between,
+          .snapshot_interval = snapshots.max_interval};
 }
 
 Duration connection_setup_timeout(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node) {

@@ -9,6 +9,8 @@
 
 namespace kraftsim::kraft_host {
 
+struct RetentionConfig;
+
 [[nodiscard]] const std::vector<cluster::ConfigKey>& config_keys();
 /// The kinds of work that processes are charged for.
 [[nodiscard]] const std::vector<cluster::ServiceName>& service_names();
@@ -16,6 +18,7 @@ namespace kraftsim::kraft_host {
 [[nodiscard]] kraft::node::ControllerConfig controller_config(const cluster::ClusterSpec& spec,
                                                               const cluster::NodeSpec& node);
 [[nodiscard]] kraft::node::BrokerConfig broker_config(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node);
+[[nodiscard]] RetentionConfig retention_config(const cluster::NodeSpec& node);
 /// The node's socket.connection.setup.timeout.ms, or that of the scenario's network if the node sets none.
 [[nodiscard]] kraft::Duration connection_setup_timeout(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node);
 

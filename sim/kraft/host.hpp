@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/boxed.hpp"
 #include "core/base/variant.hpp"
 #include "core/node/broker.hpp"
 #include "core/node/metadata_loader.hpp"
@@ -62,10 +63,14 @@ struct BrokerThreads {
   kraft::node::Broker broker;
 };
 
+class MetadataDisk;
+
 struct Host {
   NodeId id;
   const cluster::NodeSpec* spec = nullptr;  // within the cluster's shared, immutable ClusterSpec
   StoredReplica disk;
+  kraft::Boxed<MetadataDisk> space;  // empty without `disk.size`, and before the first start
+  bool space_is_replaced = false;    // the disk was emptied since the last start
   cluster::CrashFault next_crash;  // what the crash under way does to the disk
   ServiceTimer service;
   kraft::Rng start_rng{0};         // seeds of what starts here

@@ -221,6 +221,7 @@ void KraftCluster::handle(const world::Happening& happening) {
                             host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
             if (host.next_crash.wipe) {
               host.disk.wipe();
+              host.space_is_replaced = true;
               host.failed_log_dirs.clear();
             }
             host.next_crash = {};
@@ -288,6 +289,7 @@ void KraftCluster::start_process(Host& host) {
       config.initial_registration_timeout = kForEver;  // it runs without, too
       config.heartbeat_timeout = config.forwarding_timeout = kZookeepersPatience;
       host.disk = {};  // KafkaServer deletes the metadata log as it starts
+      host.space_is_replaced = true;
     }
     config.log_dirs = host.log_dirs();
     config.lacks_log_dirs = !host.failed_log_dirs.empty();
@@ -318,6 +320,7 @@ void KraftCluster::start_process(Host& host) {
     note_loss_on_disks(host);
     emit(host.id, cluster::RoleChanged{line(host.replica()->role()), host.replica()->epoch().value()});
   }
+  if (host.spec->disk_size > 0) open_metadata_disk(host);
   world_->occupy(host.id, host.service.sample(Service::kTimer));
   step_raft(host, raft::Tick{});
   if (host.broker() != nullptr) step_main(host, node::Tick{});
@@ -497,6 +500,7 @@ void KraftCluster::format(NodeId controller) {
   partition_events_ = {};
   touched_ = index_of(controller);
   hosts_[touched_].disk = StoredReplica(initial_disk(*spec_, touched_));
+  hosts_[touched_].space_is_replaced = true;
 }
 
 void KraftCluster::migrate(NodeId controller, world::ThreadNumber from, node::Migrate&& records) {
@@ -601,6 +605,7 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
     state.node = host.id;
     state.process = world_->process(host.id);
     state.is_active_controller = active_ == host.id;
+    if (host.space) state.disk_bytes = disk_bytes(host);
     const HostedReplica* replica = host.replica();
     if (replica == nullptr) continue;
     state.has_raft = true;

@@ -69,6 +69,8 @@ class KraftCluster final : public cluster::ControlPlane {
   bool damage_disk(NodeId node, cluster::DamageFault& fault, kraft::Rng& rng) override;
   bool fail_log_dir(NodeId node, std::int32_t number) override;
   [[nodiscard]] std::vector<cluster::File> log_dir(NodeId node) const override;
+  void measure_disk_growth() override;
+  [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override;
   [[nodiscard]] std::vector<NodeId> forgetful() const override;
   [[nodiscard]] std::vector<NodeId> misled() const override;
   [[nodiscard]] Progress progress() const override;
@@ -124,7 +126,7 @@ class KraftCluster final : public cluster::ControlPlane {
 
   /// False if the node's disk lacks something or holds something damaged: its next process may end at once.
   [[nodiscard]] bool disk_is_sound(const Host& host) const {
-    return !host.disk.is_damaged() && !lacks_metadata_log(host);
+    return !host.disk.is_damaged() && !lacks_metadata_log(host) && !is_disk_full(host);
   }
 
   /// Raft messages that left a node in the last `handle`, in order.
@@ -167,6 +169,12 @@ class KraftCluster final : public cluster::ControlPlane {
   void lose_external_connection(Host& host, external::Connection connection);
   void update_engine_log_level();
   [[nodiscard]] bool settle_incidents(Host& host);
+
+  // ---- the capacity of metadata disks (disk_capacity.cpp) ----
+  void open_metadata_disk(Host& host);
+  void use_disk_space(Host& host, const kraft::raft::Persist& persist);
+  [[nodiscard]] bool is_disk_full(const Host& host) const;
+  [[nodiscard]] static std::int64_t disk_bytes(const Host& host);
 
   // ---- log directories of brokers ----
   [[nodiscard]] bool lacks_metadata_log(const Host& host) const;
@@ -252,6 +260,7 @@ class KraftCluster final : public cluster::ControlPlane {
   PartitionEvents partition_events_;
   FenceChanges fence_changes_;
   cluster::ReasonThrottle throttle_;
+  std::optional<Time> disk_growth_since_;
 
   Clients clients_;
   cluster::Common<data::DataPlane> data_;

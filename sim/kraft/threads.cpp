@@ -151,6 +151,7 @@ void KraftCluster::close_timed_out(Host& host, NodeId peer, world::Channel chann
 void KraftCluster::settle_raft(Host& host) {
   if (engine_ && !settle_incidents(host)) return;
   raft::Effects& effects = raft_effects_.raft;
+  if (host.space && effects.persist) use_disk_space(host, *effects.persist);
   // The engine's log accepts every append, but Kafka's would have thrown before the client committed these records.
   if (engine_ && commits_own_append(*host.replica(), effects) && world_->refuses_write(host.id)) {
     world_->die_of_disk(host.id);
@@ -198,9 +199,10 @@ void KraftCluster::perform(Host& host, raft::Persist&& persist) {
     }
     if (const auto* snapshot = get_if<raft::WriteSnapshot>(&write)) bytes += snapshot->snapshot->size_bytes;
   }
-  if (persist.sync) {
+  // With a full page cache, a write that is not synced waits for the disk too.
+  if (persist.sync || world_->appends_blocked(host.id)) {
     host.process.writing = std::move(persist);
-    world_->write(thread, bytes, true);
+    world_->write(thread, bytes, host.process.writing->sync);
     return;
   }
   if (world_->refuses_write(host.id)) return world_->die_of_disk(host.id);

@@ -86,6 +86,8 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override;
+  void measure_disk_growth() override { kraft_.measure_disk_growth(); }
+  [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] std::vector<NodeState> states() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;

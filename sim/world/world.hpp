@@ -155,6 +155,7 @@ class World {
   void slow_disk(NodeId node, const DiskProfile& extra);
   /// No write of the node is completed in the next `length`, one in flight included.
   void stall_disk(NodeId node, Duration length);
+  [[nodiscard]] bool has_power(NodeId node) const { return at(node).machine_up; }
   [[nodiscard]] const Disk& disk(NodeId node) const { return at(node).disk; }
   /// The node's page cache is full: this thread, which must have no write of its own, handles nothing until
   /// `resume_appends`. That includes later processes on the node.
