@@ -68,11 +68,13 @@ class Hand {
     }
   }
   /// Does it once to every process meant, or with `machine` to every machine, on which something runs: `act` is given
-  /// the nodes that do.
+  /// the nodes that do, or are starting. `or_awaited`: also those that wait for their supervisor to restart them.
   template <class Act>
-  void each_running(const Whom& whom, bool machine, Act act) {
+  void each_running(const Whom& whom, bool machine, Act act, bool or_awaited = false) {
     for (std::vector<NodeId>& nodes : sharing(whom, machine)) {
-      std::erase_if(nodes, [&](NodeId node) { return world().process(node) == world::ProcessState::kDown; });
+      std::erase_if(nodes, [&](NodeId node) {
+        return !world().exists(node) && !(or_awaited && world().awaits_restart(node));
+      });
       if (nodes.empty()) continue;
       act(nodes);
       struck(nodes);

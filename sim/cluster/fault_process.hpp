@@ -13,6 +13,7 @@
 #include "sim/cluster/fault_keys.hpp"
 #include "sim/cluster/fault_words.hpp"
 #include "sim/cluster/node_change.hpp"
+#include "sim/cluster/process_control.hpp"
 
 namespace kraftsim::cluster {
 
@@ -132,11 +133,16 @@ struct CrashFault {
     if (unsynced == Unsynced::kTorn && !torn_at) torn_at = static_cast<std::uint32_t>(hand.rng().below(kLongWrite));
   }
   void strike(Hand& hand) const {
-    hand.each_running(node, machine, [&](const std::vector<NodeId>& nodes) {
+    const bool overrides_supervisor = machine || restart_after != Span();
+    const auto kill = [&](const std::vector<NodeId>& nodes) {
       for (const NodeId each : nodes) hand.plane().before_crash(each, *this);
       hand.world().crash(nodes.front(), machine);
-      for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each));
-    });
+      for (const NodeId each : nodes) {
+        hand.stroke().absences.emplace_back(each, hand.world().boot(each));
+        if (overrides_supervisor) hand.world().hold(each);
+      }
+    };
+    hand.each_running(node, machine, kill, /*or_awaited=*/overrides_supervisor || wipe);
   }
   void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
   friend bool operator==(const CrashFault&, const CrashFault&) = default;
@@ -162,10 +168,13 @@ struct StopFault {
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("receives SIGTERM", "receive SIGTERM"); }
   [[nodiscard]] std::string over(const Telling& of) const { return of.they("restarts", "restart"); }
   void strike(Hand& hand) const {
-    hand.each_running(node, /*machine=*/false, [&](const std::vector<NodeId>& nodes) {
-      for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each) + 1);
-      hand.plane().stop_cleanly(nodes.front());
-    });
+    const auto stop = [&](const std::vector<NodeId>& nodes) {
+      for (const NodeId each : nodes) {
+        hand.stroke().absences.emplace_back(each, hand.world().boot(each) + (hand.world().exists(each) ? 1 : 0));
+      }
+      shut_down(hand.plane(), nodes.front());
+    };
+    hand.each_running(node, /*machine=*/false, stop, /*or_awaited=*/true);
   }
   void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
   friend bool operator==(const StopFault&, const StopFault&) = default;
@@ -210,7 +219,7 @@ struct StartFault {
   [[nodiscard]] std::string text() const { return "start " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.they("is started", "are started"); }
   void strike(Hand& hand) const {
-    const auto is_down = [&](NodeId each) { return hand.world().process(each) == world::ProcessState::kDown; };
+    const auto is_down = [&](NodeId each) { return !hand.world().exists(each); };
     for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
       if (!std::ranges::all_of(nodes, is_down)) continue;
       hand.world().start(nodes.front());

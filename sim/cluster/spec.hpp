@@ -105,6 +105,8 @@ struct VoterAddress {
 /// Kafka's tools want a Uuid, and any will do.
 inline constexpr std::string_view kClusterId = "kraftsim-AAAAAAAAAAAAA";
 
+struct SupervisionSpec;  // supervision_spec.hpp
+
 struct NodeSpec {
   NodeId id;
   std::optional<std::string> rack{};
@@ -122,6 +124,9 @@ struct NodeSpec {
   // ---- its Kafka release ----
   std::string release{};                     // empty: the newest
   std::vector<std::string> release_keys{};  // the keys of `config` whose values come from the release
+  // ---- its service manager ----
+  std::shared_ptr<const SupervisionSpec> supervision{};  // null: nothing restarts the process
+  bool new_address = false;                              // its IP address changes when it is started again
 };
 
 struct TopicSpec {

@@ -19,6 +19,7 @@ enum class Due : std::uint32_t {
   kAdminister = 7,
   kPause = 8,
   kPageCache = 9,
+  kSupervisor = 10,
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

@@ -424,15 +424,15 @@ void World::crash(NodeId node, bool machine) {
 void World::crash_one(Process& process, bool machine) {
   if (machine) process.machine_up = false;
   const bool runs = process.state != ProcessState::kDown;
-  const bool starting = is_starting(process.node);
+  const bool launched = process.start_wanted;
   // Between two incarnations the host still applies the crash to the disk.
-  const bool tells = runs || starting || awaits_restart(process.node);
+  const bool tells = runs || is_starting(process.node) || awaits_restart(process.node);
   process.start_wanted = false;
+  if (launched) note_launch(process, ProcessChange::Kind::kStartAborted);
   if (!tells) return;
   process.crash_untold = true;
   push(now_, CrashDue{process.node});
   process.end(now_);
-  if (starting) note_launch(process, ProcessChange::Kind::kStartAborted);
   if (!runs) return;
   note_state(process);
   network_.clear_wires(process.node, now_);
