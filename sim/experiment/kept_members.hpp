@@ -48,6 +48,7 @@ KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write,
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
               ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
               processes, faults, fencings, missed, jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
+              supervisor_restarts, probe_kills,
               summary, story);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);

@@ -211,6 +211,10 @@ class Chain {
         case measure::Kind::kDamageFound:
         case measure::Kind::kGaveUp:
         case measure::Kind::kProcessEnded:
+        case measure::Kind::kCrashLoop:
+        case measure::Kind::kProbeFailed:
+        case measure::Kind::kSupervisorRestart:
+        case measure::Kind::kStartLimitReached:
         case measure::Kind::kSessionsExpired:
         case measure::Kind::kEnsembleLeader:
         case measure::Kind::kMove:

@@ -14,6 +14,7 @@
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/narrative.hpp"
 #include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/supervision_impact.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -402,6 +403,7 @@ std::string line(ImpactArea area) {
     case ImpactArea::kConsumers: return "consumers";
     case ImpactArea::kDataLoss: return "data_loss";
     case ImpactArea::kMigration: return "migration";
+    case ImpactArea::kRestarts: return "restarts";
   }
   return {};
 }
@@ -416,6 +418,7 @@ std::string title(ImpactArea area) {
     case ImpactArea::kConsumers: return "Consumers";
     case ImpactArea::kDataLoss: return "Data loss";
     case ImpactArea::kMigration: return "Migration";
+    case ImpactArea::kRestarts: return "Restarts";
   }
   return {};
 }
@@ -445,6 +448,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   rows.push_back(clients_row(measures, /*readers=*/true));
   rows.push_back(data_loss_row(measures));
   if (auto row = migration_row(measures, spec.migration)) rows.push_back(*std::move(row));
+  add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
   return rows;
 }
 
@@ -454,7 +458,7 @@ std::vector<std::string> availability_effects(const Measures& measures) {
   Clauses secondary;
   for (const Clauses& area : {client_effects(measures, /*readers=*/false), client_effects(measures, /*readers=*/true),
                               partition_effects(measures), controller_effects(measures), operation_effects(measures),
-                              broker_effects(measures)}) {
+                              broker_effects(measures), supervision_effects(measures)}) {
     for (std::size_t i = 0; i < area.size(); ++i) (i == 0 ? primary : secondary).push_back(area[i]);
   }
   append_clauses(primary, secondary);

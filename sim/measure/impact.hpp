@@ -21,10 +21,12 @@ enum class ImpactArea : std::uint8_t {
   kConsumers,
   kDataLoss,
   kMigration,
+  kRestarts,
 };
 inline constexpr std::array kImpactAreas{
     ImpactArea::kController, ImpactArea::kMetadataOperations, ImpactArea::kBrokers,  ImpactArea::kPartitions,
-    ImpactArea::kProducers,  ImpactArea::kConsumers,          ImpactArea::kDataLoss, ImpactArea::kMigration};
+    ImpactArea::kProducers,  ImpactArea::kConsumers,          ImpactArea::kDataLoss, ImpactArea::kMigration,
+    ImpactArea::kRestarts};
 [[nodiscard]] std::string line(ImpactArea area);   // "data_loss": the JSON name
 [[nodiscard]] std::string title(ImpactArea area);  // "Data loss"
 

@@ -234,6 +234,8 @@ struct Measures {
   std::int64_t zookeeper_behind = 0;  // records, at most, while both were written to
   std::int64_t topics_lost = 0;       // by a return to ZooKeeper
   std::int64_t metadata_lost = 0;     // committed metadata records, or ZooKeeper transactions
+  std::optional<std::int64_t> supervisor_restarts{};  // none: no node is supervised
+  std::optional<std::int64_t> probe_kills{};          // likewise
   std::string summary;                    // one sentence: what clients went through
   std::vector<Entry> story;               // in order of time
 

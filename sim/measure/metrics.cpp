@@ -238,6 +238,10 @@ constexpr std::array kMetrics{
     Metric{"metadata_lost", Unit::kCount, "run",
            "committed metadata records (ZooKeeper: transactions) that were lost", "",
            [](const Measures& m, std::size_t) { return Value(m.metadata_lost); }},
+    Metric{"supervisor_restarts", Unit::kCount, "run", "restarts of processes by their supervisor", "",
+           [](const Measures& m, std::size_t) { return m.supervisor_restarts; }},
+    Metric{"probe_kills", Unit::kCount, "run", "processes terminated by a failed startup or liveness probe", "",
+           [](const Measures& m, std::size_t) { return m.probe_kills; }},
     // While a cluster moves.
     Metric{"zookeeper_behind", Unit::kCount, "run",
            "peak number of records committed in KRaft but not yet written to ZooKeeper in dual-write mode; "

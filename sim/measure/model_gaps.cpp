@@ -86,6 +86,12 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
                     .text = "a monotonic clock. A clock step also moves broker sessions and heartbeats here, but only "
                             "Raft's timers in Kafka, so fencing that follows the step may not happen in Kafka."});
   }
+  const auto is_restart = [](const SupervisorEvent& event) { return event.type == SupervisorEvent::Type::kRestart; };
+  if (seen.start_delay == Duration{} && std::ranges::any_of(seen.supervisor_events, is_restart)) {
+    gaps.push_back({.mechanism = "process_start",
+                    .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
+                            "which can fail a probe or keep a crash loop below the start limit."});
+  }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
                         const std::string& consequence, bool hides_client_outages) {

@@ -71,6 +71,9 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
+  const auto is_supervised = [](const cluster::NodeSpec& node) { return node.supervision != nullptr; };
+  chronicle_.is_supervised =
+      std::ranges::any_of(spec.coordinators, is_supervised) || std::ranges::any_of(spec.brokers, is_supervised);
   for (const cluster::NodeSpec& node : spec.coordinators) {
     const bool server = spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id);
     (server ? chronicle_.servers : chronicle_.controllers).push_back(node.id);
@@ -98,7 +101,11 @@ void Recorder::begin(Time at) {
                 .without_flag = std::move(chronicle_.without_flag),
                 .clients = std::move(chronicle_.clients),
                 .partners = std::move(chronicle_.partners),
-                .has_topics = chronicle_.has_topics};
+                .has_topics = chronicle_.has_topics,
+                .is_supervised = chronicle_.is_supervised,
+                .start_delay = chronicle_.start_delay,
+                .supervisor_events = std::move(chronicle_.supervisor_events),
+                .process_runs = std::move(chronicle_.process_runs)};
 }
 
 // ---- faults, processes, links ----
@@ -118,7 +125,9 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .struck_leader = hits(failovers_.leader()) || hits(command_.active()),
                                .planned = planned});
   const cluster::FaultEffects effects = cluster::effects(fault.action);
-  if (effects.ends_processes) told_to_end_.insert(fault.nodes.begin(), fault.nodes.end());
+  for (const NodeId node : fault.nodes) {
+    if (effects.ends_processes && presence_.state(node) != ProcessState::kDown) told_to_end_.insert(node);
+  }
   if (effects.asks_first) {
     for (const NodeId node : fault.nodes) {
       if (presence_.state(node) == ProcessState::kDown) continue;
@@ -178,6 +187,9 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
   const ProcessState before = presence_.state(node);
   if (state == before) return;
   presence_.set(node, state);
+  if (chronicle_.is_supervised && (state == ProcessState::kDown || before == ProcessState::kDown)) {
+    note_process_run(node, /*began=*/before == ProcessState::kDown, at);
+  }
   if (state == ProcessState::kUp) {
     processes_.leave(node, at);
   } else {
@@ -201,12 +213,7 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
     failovers_.up(node);
     if (const auto down = chronicle_.down.extract(node)) chronicle_.restarts.push_back(down.mapped());
     for (CleanStop& stop : chronicle_.stops) stop.back = stop.back || stop.node == node;
-    const auto found = chronicle_.partners.find(node);
-    const NodeId partner = found == chronicle_.partners.end() ? node : found->second;
-    for (FaultSeen& fault : chronicle_.faults) {
-      const auto struck = [&](NodeId each) { return each == node || each == partner; };
-      if (fault.ended == at && std::ranges::any_of(fault.nodes, struck)) fault.started.push_back(node);
-    }
+    if (chronicle_.start_delay == Duration{}) note_restart(node, at);
   }
   if (state == ProcessState::kDown && command_.active() == node) command_.set_active(std::nullopt, presence_, at);
   command_.look(presence_, at);
@@ -730,6 +737,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   measures.roles = roles_.since(began_);
   measures.processes = processes_.since(began_);
   measures.voters_behind = std::ssize(behind);
+  count_supervisor_events(measures);
   measures.unfinished = unfinished(measures, end);
   measures.not_modelled = model_gaps(chronicle_, end);
 

@@ -47,6 +47,10 @@ class Recorder {
   void healed(std::vector<NodeId> nodes, Time at) { chronicle_.healed.emplace(at, std::move(nodes)); }
   /// A process has ended, started, been paused or woken.
   void process(NodeId node, ProcessState state, Time at);
+  /// A start has begun; the node runs after `start_delay`.
+  void launched(NodeId node, Duration start_delay, Time at);
+  /// To be called before the event takes effect on the process.
+  void supervised(SupervisorEvent event);
   /// Links that may have been cut or healed; `is_cut` tells.
   void links(const std::vector<cluster::DirectedLink>& links, const std::function<bool(NodeId, NodeId)>& is_cut,
              Time at);
@@ -121,6 +125,10 @@ class Recorder {
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
   void blame_faults(Time at);
   void stall(const std::vector<NodeId>& nodes, bool stalled, Time at);
+  /// Attributes a start to the faults that end at this moment.
+  void note_restart(NodeId node, Time at);
+  void note_process_run(NodeId node, bool began, Time at);
+  void count_supervisor_events(Measures& measures) const;
   void look_at_everybody(Time at);
   [[nodiscard]] bool serves(NodeId broker) const;
   void look_at_broker(NodeId broker, Time at);

@@ -13,6 +13,7 @@
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
 #include "sim/measure/narrative/summary_sentence.hpp"
+#include "sim/measure/narrative/supervision_entries.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -26,6 +27,8 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_acts();
   tell_healing();
   tell_ended_processes();
+  const std::vector<CrashLoop> loops = crash_loops(*this);
+  add_supervision_entries(*this, loops);
   add_metadata_losses(*this);
   tell_sessions();
   tell_ensemble();
@@ -48,7 +51,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_blocked_registration();
   tell_vanished_topics();
   tell_never_struck();
-  return in_order();
+  return fold_crash_loops(in_order(), loops);
 }
 
 void NarrativeBuilder::tell_faults() {
@@ -65,6 +68,7 @@ void NarrativeBuilder::tell_faults() {
                 .duration = lasted});
     if (!fault.ended || *lasted < std::chrono::seconds(1)) continue;
     if (std::string text = words_of_end(fault, seen_.coordination); !text.empty()) {
+      if (!fault.started.empty()) text += start_delay_text(seen_);
       add({.at = *fault.ended,
            .kind = Kind::kFaultOver,
            .nodes = fault.nodes,

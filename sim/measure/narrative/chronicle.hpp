@@ -16,6 +16,7 @@
 #include "sim/measure/fault_seen.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/measure/reason_log.hpp"
+#include "sim/measure/supervisor_event.hpp"
 #include "sim/measure/unserved.hpp"
 
 namespace kraftsim::measure {
@@ -151,6 +152,10 @@ struct Chronicle {
   std::vector<cluster::DataClients> clients{};
   std::map<NodeId, NodeId> partners{};  // the two of a process, each to the other
   bool has_topics = false;
+  bool is_supervised = false;  // any node is
+  Duration start_delay{};      // of a JVM, as far as a start has shown it
+  std::vector<SupervisorEvent> supervisor_events{};  // including those before time 0
+  std::vector<ProcessRun> process_runs{};            // only if a node is supervised
   FaultsSeen faults{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // then these; whatever else stood stands for good
   std::vector<std::pair<NodeId, Time>> ended{};                  // processes, by themselves

@@ -39,6 +39,10 @@ std::string line(Kind kind) {
     case Kind::kPreferredElection: return "preferred_election";
     case Kind::kUncleanElection: return "unclean_election";
     case Kind::kRegistrationFailed: return "registration_failed";
+    case Kind::kCrashLoop: return "crash_loop";
+    case Kind::kProbeFailed: return "probe_failed";
+    case Kind::kSupervisorRestart: return "supervisor_restart";
+    case Kind::kStartLimitReached: return "start_limit_reached";
   }
   return {};
 }
@@ -85,6 +89,10 @@ std::string title(Kind kind) {
     case Kind::kPreferredElection: return "preferred leader election";
     case Kind::kUncleanElection: return "unclean leader election";
     case Kind::kRegistrationFailed: return "failed registration";
+    case Kind::kCrashLoop: return "crash loop";
+    case Kind::kProbeFailed: return "termination by a probe";
+    case Kind::kSupervisorRestart: return "restart by the supervisor";
+    case Kind::kStartLimitReached: return "start limit reached";
   }
   return {};
 }

@@ -56,8 +56,12 @@ enum class Kind : std::uint8_t {
   kPreferredElection,
   kUncleanElection,
   kRegistrationFailed,  // a running broker or controller could not register
+  kCrashLoop,           // a supervised process exited repeatedly; `count` is the number of exits
+  kProbeFailed,         // the supervisor terminated a process
+  kSupervisorRestart,
+  kStartLimitReached,   // the supervisor gave up
 };
-inline constexpr int kKinds = 34;
+inline constexpr int kKinds = 38;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);

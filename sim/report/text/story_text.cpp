@@ -48,8 +48,11 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kTopicsDeleted:
     case Kind::kNeverStruck:
     case Kind::kRegistrationFailed:
+    case Kind::kProbeFailed:
+    case Kind::kStartLimitReached:
     case Kind::kUncleanElection:
     case Kind::kDamageFound: return 2;
+    case Kind::kCrashLoop:
     case Kind::kRecordsLost:
     case Kind::kMetadataLost: return 4;
     case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
@@ -57,6 +60,7 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kPreferredElection:
     case Kind::kController:
     case Kind::kEnsembleLeader:
+    case Kind::kSupervisorRestart:
     case Kind::kProcessEnded: return 1;
     case Kind::kFaultOver:
     case Kind::kIsrExpanded:

@@ -1,0 +1,267 @@
+// The wording of the supervisor's entries. Each names the setting that decides the outcome.
+#include "sim/measure/narrative/supervision_entries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "sim/cluster/supervision_spec.hpp"
+#include "sim/measure/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+namespace supervision {
+
+using Type = SupervisorEvent::Type;
+
+constexpr Duration kSimultaneous = std::chrono::seconds(10);  // loops that begin this close share an entry
+
+std::string_view manager(const SupervisorEvent& event) { return title(event.settings->manager); }
+
+const cluster::ProbeSpec& probe_of(const SupervisorEvent& failure) {
+  return *(failure.startup_probe ? failure.settings->startup_probe : failure.settings->liveness_probe);
+}
+
+std::string probe_key(const SupervisorEvent& failure) {
+  return failure.startup_probe ? "startup_probe" : "liveness_probe";
+}
+
+std::string_view obstacle_text(ProbeObstacle obstacle, cluster::Coordination mode) {
+  switch (obstacle) {
+    case ProbeObstacle::kJvmStart: return "while the JVM is starting";
+    case ProbeObstacle::kRegistration:
+      return mode == cluster::Coordination::kKraft ? "while the broker waits to be registered and unfenced"
+                                                   : "while the broker waits to be registered";
+    case ProbeObstacle::kLogLoading: return "while the broker loads its logs";
+    case ProbeObstacle::kPause: return "while the process is paused";
+    case ProbeObstacle::kBlockedAppends: return "while the broker's appends are blocked by its disk";
+    case ProbeObstacle::kShutdown: return "while the process shuts down";
+  }
+  return {};
+}
+
+/// What the start would have needed, if the probe ended one.
+std::string needed_text(const Chronicle& seen, const SupervisorEvent& failure) {
+  if (failure.obstacle == ProbeObstacle::kJvmStart) {
+    return fmt::format(", but JVM start-up takes {} (recovery.process_start)", about(seen.start_delay));
+  }
+  return {};
+}
+
+/// "the liveness probe (port) fails while ...; it allows 40 s (...), but ..."
+std::string probe_text(const Chronicle& seen, const SupervisorEvent& failure) {
+  const cluster::ProbeSpec& probe = probe_of(failure);
+  const std::string failed =
+      fmt::format("the {} probe ({} check) fails {}", failure.startup_probe ? "startup" : "liveness", line(probe.check),
+                  obstacle_text(failure.obstacle, seen.coordination));
+  const std::string checks =
+      fmt::format("failure_threshold {}, period {}", probe.failure_threshold, about(probe.period));
+  if (failure.at - failure.launched != probe.budget()) {
+    const bool waits = probe.check == cluster::ProbeSpec::Check::kRequest;
+    return fmt::format("{} ({}: {}{}){}", failed, probe_key(failure), checks,
+                       waits ? ", timeout " + about(probe.timeout) : "", needed_text(seen, failure));
+  }
+  return fmt::format("{}; it allows {} ({}: initial_delay {}, {}){}", failed, about(probe.budget()), probe_key(failure),
+                     about(probe.initial_delay), checks, needed_text(seen, failure));
+}
+
+Reason probe_reason(const SupervisorEvent& failure) {
+  return {.kind = Reason::Kind::kExit,
+          .request = failure.startup_probe ? "the startup probe" : "the liveness probe",
+          .key = "supervision." + probe_key(failure),
+          .timeout = probe_of(failure).budget()};
+}
+
+std::string failure_text(const Chronicle& seen, const FailedRun& run) {
+  if (run.probe != nullptr) return probe_text(seen, *run.probe);
+  if (!run.reasons.empty()) return describe(run.reasons.front(), seen.coordination);
+  for (const Resignation& resigned : seen.gave_up) {
+    if (resigned.at == run.exit->at && resigned.node == run.exit->nodes.front()) return resigned.why;
+  }
+  return "the process exits by itself";
+}
+
+std::string give_up_text(const SupervisorEvent& event) {
+  return fmt::format("after {} within {} (start_limit)", plural(event.settings->start_limit, "start", "starts"),
+                     about(event.settings->start_limit_interval));
+}
+
+std::string period_text(const CrashLoop& loop) {
+  Duration shortest = Duration::max();
+  Duration longest{};
+  for (std::size_t i = 1; i < loop.runs.size(); ++i) {
+    const Duration gap = loop.runs[i].failed_at() - loop.runs[i - 1].failed_at();
+    shortest = std::min(shortest, gap);
+    longest = std::max(longest, gap);
+  }
+  if (longest - shortest <= longest / 10) return about(longest);
+  return about(shortest) + " to " + about(longest);
+}
+
+/// One run of each kind of failure in the loop, in order of first occurrence.
+std::vector<const FailedRun*> distinct_failures(const CrashLoop& loop) {
+  std::vector<const FailedRun*> failures;
+  for (const FailedRun& run : loop.runs) {
+    const auto is_alike = [&](const FailedRun* other) { return run.fails_like(*other); };
+    if (std::ranges::none_of(failures, is_alike)) failures.push_back(&run);
+  }
+  return failures;
+}
+
+std::string ending_text(const Narrative& narrative, const CrashLoop& loop, Duration length) {
+  std::string text;
+  if (loop.given_up != nullptr)
+    text = fmt::format("{} gives up {}. ", manager(*loop.given_up), give_up_text(*loop.given_up));
+  if (loop.recovered) return text + "The process serves again after " + about(length);
+  return text + "The process does not recover " + until_the_end(narrative.seen(), length);
+}
+
+void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<NodeId>& nodes) {
+  const Time at = std::max(loop.from(), narrative.began());
+  const Duration length = std::max(loop.recovered.value_or(narrative.facts().end), at) - at;
+  std::string causes;
+  std::vector<Reason> reasons;
+  for (const FailedRun* run : distinct_failures(loop)) {
+    causes += (causes.empty() ? "" : ". Also, ") + failure_text(narrative.seen(), *run);
+    reasons.insert(reasons.end(), run->reasons.begin(), run->reasons.end());
+    if (run->probe != nullptr) reasons.push_back(probe_reason(*run->probe));
+  }
+  const Narrative::Victims victims = narrative.with_controller(nodes, at);
+  narrative.add(
+      {.at = at,
+       .kind = Kind::kCrashLoop,
+       .nodes = nodes,
+       .text = fmt::format("crash loop of {} under {}, {} exits {} apart: {}. {}", narrative.names(nodes),
+                           manager(*loop.runs.front().exit), grouped(std::ssize(loop.runs)), period_text(loop), causes,
+                           ending_text(narrative, loop, length)),
+       .cause = narrative.cause(std::max(loop.runs.front().exit->launched, narrative.began()), victims, {Kind::kFault}),
+       .duration = length,
+       .reasons = std::move(reasons),
+       .open = !loop.recovered,
+       .count = std::ssize(loop.runs)});
+}
+
+bool are_alike(const CrashLoop& a, const CrashLoop& b) {
+  const auto is_close = [](Time x, Time y) { return std::chrono::abs(x - y) < kSimultaneous; };
+  return is_close(a.from(), b.from()) && is_close(a.recovered.value_or(Time{}), b.recovered.value_or(Time{})) &&
+         (a.given_up == nullptr) == (b.given_up == nullptr) &&
+         manager(*a.runs.front().exit) == manager(*b.runs.front().exit) &&
+         std::ranges::equal(a.runs, b.runs, &FailedRun::fails_like);
+}
+
+void add_loops(Narrative& narrative, const std::vector<CrashLoop>& loops) {
+  std::vector<bool> added(loops.size());
+  for (std::size_t i = 0; i < loops.size(); ++i) {
+    if (added[i]) continue;
+    std::vector<NodeId> nodes;
+    for (std::size_t j = i; j < loops.size(); ++j) {
+      if (added[j] || !are_alike(loops[i], loops[j])) continue;
+      added[j] = true;
+      nodes.insert(nodes.end(), loops[j].nodes().begin(), loops[j].nodes().end());
+    }
+    add_loop(narrative, loops[i], ascending(std::move(nodes)));
+  }
+}
+
+bool is_in_loop(const std::vector<CrashLoop>& loops, NodeId node, Time at) {
+  return std::ranges::any_of(
+      loops, [&](const CrashLoop& loop) { return loop.covers(at) && std::ranges::count(loop.nodes(), node) > 0; });
+}
+
+/// The event's entry, without its cause; none if it needs none.
+std::optional<Entry> entry_of(const Narrative& narrative, const SupervisorEvent& event) {
+  const std::string names = narrative.names(event.nodes);
+  Entry entry{
+      .at = event.at, .kind = Kind::kSupervisorRestart, .nodes = event.nodes, .text = {}, .cause = {}, .duration = {}};
+  switch (event.type) {
+    case Type::kExit:
+      if (event.at + event.delay <= narrative.facts().end) return std::nullopt;
+      entry.text = fmt::format("{} delays the restart of {} by {}, beyond the end of the run", manager(event), names,
+                               about(event.delay));
+      return entry;
+    case Type::kRestart:
+      entry.text = fmt::format("{} restarts {} {}{}", manager(event), names,
+                               event.delay == Duration{} ? "immediately" : "after a back-off of " + about(event.delay),
+                               start_delay_text(narrative.seen()));
+      return entry;
+    case Type::kGiveUp:
+      entry.kind = Kind::kStartLimitReached;
+      entry.text = fmt::format("{} stops restarting {} {}", manager(event), names, give_up_text(event));
+      return entry;
+    case Type::kProbeFailed:
+      entry.kind = Kind::kProbeFailed;
+      entry.text = fmt::format("{} terminates {}: {}", manager(event), names, probe_text(narrative.seen(), event));
+      entry.reasons = {probe_reason(event)};
+      return entry;
+    case Type::kKill: break;  // the shutdown's entry reports it
+  }
+  return std::nullopt;
+}
+
+enum class Folding : std::uint8_t { kNever, kRepeats, kAlways };
+
+Folding folding(Kind kind) {
+  constexpr std::array kOfTheLoop{Kind::kProcessEnded, Kind::kStopped};
+  constexpr std::array kOfEachRun{Kind::kDamageFound, Kind::kGaveUp,      Kind::kBrokersFenced,     Kind::kBrokersBack,
+                                  Kind::kIsrShrunk,   Kind::kIsrExpanded, Kind::kRegistrationFailed};
+  if (std::ranges::count(kOfTheLoop, kind) > 0) return Folding::kAlways;
+  return std::ranges::count(kOfEachRun, kind) > 0 ? Folding::kRepeats : Folding::kNever;
+}
+
+}  // namespace supervision
+}  // namespace
+
+std::string start_delay_text(const Chronicle& seen) {
+  if (seen.start_delay == Duration{}) return {};
+  return fmt::format("; JVM start-up takes {} (recovery.process_start)", about(seen.start_delay));
+}
+
+void add_supervision_entries(Narrative& narrative, const std::vector<CrashLoop>& loops) {
+  supervision::add_loops(narrative, loops);
+  for (const SupervisorEvent& event : narrative.seen().supervisor_events) {
+    if (event.at < narrative.began() || supervision::is_in_loop(loops, event.nodes.front(), event.at)) continue;
+    if (std::ranges::count(loops, &event, &CrashLoop::given_up) > 0) continue;
+    std::optional<Entry> entry = supervision::entry_of(narrative, event);
+    if (!entry) continue;
+    entry->cause = narrative.cause(
+        event.at - (event.type == SupervisorEvent::Type::kRestart ? event.delay : Duration{}), {.nodes = event.nodes},
+        {Kind::kFault, Kind::kProcessEnded, Kind::kProbeFailed, Kind::kCrashLoop});
+    narrative.add(*std::move(entry));
+  }
+}
+
+std::vector<Entry> fold_crash_loops(std::vector<Entry> story, const std::vector<CrashLoop>& loops) {
+  using supervision::Folding;
+  if (loops.empty()) return story;
+  std::vector<Entry> kept;
+  std::vector<std::optional<std::size_t>> place(story.size());  // in `kept`, of each entry or of its loop
+  std::vector<std::size_t> folded;
+  std::set<std::pair<Kind, std::vector<NodeId>>> shown;
+  for (std::size_t i = 0; i < story.size(); ++i) {
+    const Entry& entry = story[i];
+    const auto is_looping = [&](NodeId node) { return supervision::is_in_loop(loops, node, entry.at); };
+    const Folding folding = supervision::folding(entry.kind);
+    if (folding != Folding::kNever && !entry.nodes.empty() && std::ranges::all_of(entry.nodes, is_looping) &&
+        (folding == Folding::kAlways || !shown.emplace(entry.kind, entry.nodes).second)) {
+      folded.push_back(i);
+      continue;
+    }
+    place[i] = kept.size();
+    kept.push_back(entry);
+  }
+  for (const std::size_t i : folded) {
+    for (std::size_t j = 0; j < kept.size() && kept[j].at <= story[i].at; ++j) {
+      if (kept[j].kind == Kind::kCrashLoop && share_a_node(kept[j].nodes, story[i].nodes)) place[i] = j;
+    }
+  }
+  for (Entry& entry : kept) {
+    if (entry.cause) entry.cause = place[*entry.cause];
+  }
+  return kept;
+}
+
+}  // namespace kraftsim::measure
