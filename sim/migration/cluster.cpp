@@ -339,6 +339,7 @@ void MigrationCluster::apply(NodeId controller, DriverHost::Output&& out) {
   if (out.fault.empty()) return;
   observe(controller, cluster::GaveUp{out.fault});
   world_.crash(controller);
+  if (world_.is_supervised(controller)) return;
   world_.schedule(world_.now() + kSupervisor, kDueRestart, static_cast<std::uint64_t>(controller.value()));
 }
 

@@ -26,7 +26,8 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   const cluster::ClusterSpec& spec = scenario.spec(Coordination::kKraft);
   world::World& world = plane.world();
   result_.began = world.now();
-  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()));
+  const Duration starts = 2 * world.start_delay();  // a process that is starting may exit once more
+  result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()) + starts);
   std::vector<cluster::NodeId> all;
   std::vector<cluster::NodeId> brokers;
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {

@@ -9,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/migration/cluster.hpp"
@@ -87,7 +88,9 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       load_(*spec_, seed),
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
       ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
+  supervisor_.attach(*spec_, plane_->world());
   plane_->boot();
+  if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
   if (spec_->raft_paper) begin();
 }
 
@@ -108,6 +111,7 @@ void Run::begin() {
   strokes_.begin(world, start);
   pauses_.begin(world);
   load_.begin(world, start);
+  supervisor_.begin(world, start, seed_);
 }
 
 bool Run::step_until(Time until) {
@@ -177,6 +181,7 @@ void Run::finish_safety() {
   if (healing_.has_begun() && plane_->world().now() < ends_at_) return;
   over_ = is_over() || healing_.has_begun() || !demands_liveness();
   if (over_) return;
+  supervisor_.detach(plane_->world());
   if (const auto until = healing_.begin(*scenario_, seed_, *plane_, judge_)) {
     ends_at_ = *until;
     recorder_.healed(healing_.result()->core, plane_->world().now());
@@ -210,6 +215,7 @@ void Run::due(Due what, std::size_t value) {
     case Due::kFault: note_links(strokes_.strike(value, *plane_, recorder_).cuts); break;
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
     case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_).cuts); return;
+    case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
     case Due::kPause: pauses_.strike(value, plane_->world()); return;
     case Due::kQuorumChange: submit(load_.change_quorum(value)); return;
     case Due::kAdminister:
@@ -238,6 +244,12 @@ void Run::submit(const cluster::Operation& operation) {
 
 void Run::note_processes() {
   for (const world::ProcessChange& change : plane_->world().take_process_changes()) {
+    using Change = world::ProcessChange::Kind;
+    supervisor_.process_changed(change, plane_->world(), recorder_);
+    if (change.kind == Change::kLaunched && plane_->world().is_starting(change.node)) {
+      recorder_.launched(change.node, plane_->world().start_delay(), change.at);
+    }
+    if (change.kind != Change::kState) continue;
     recorder_.process(change.node, change.state, change.at);
     if (change.state == world::ProcessState::kDown) healing_.ended(change.node, plane_->world());
   }

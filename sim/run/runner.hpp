@@ -23,6 +23,7 @@
 #include "sim/run/recovery.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/strokes.hpp"
+#include "sim/run/supervisor.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
@@ -118,6 +119,7 @@ class Run {
   Strokes strokes_;
   Pauses pauses_;
   ClientLoad load_;
+  Supervisor supervisor_;
   Healing healing_;
   Recovery recovery_;
 

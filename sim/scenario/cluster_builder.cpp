@@ -9,6 +9,7 @@
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 
@@ -150,6 +151,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   exceptions(spec);
   spec.combined = kraft && cluster_.boolean("combined");
   share_files(spec);
+  read_supervision(cluster_, spec, problems);
   for (const ObjectView& machine : cluster_.objects("machines")) {
     const std::set<NodeId> nodes = nodes_of(machine, "nodes", spec);
     spec.machines.push_back(

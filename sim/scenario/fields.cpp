@@ -9,6 +9,7 @@
 #include "sim/measure/jmx.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/fault_fields.hpp"
+#include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
@@ -198,6 +199,7 @@ ObjectType cluster_object() {
           {.name = "nodes", .kind = Kind::kNodes,
            .what = "Per-node overrides, keyed by \"controller:2\", \"zookeeper:1\", \"coordinator:1\" (a controller or "
                    "ZooKeeper server, depending on the mode) or \"broker:3\"."},
+          supervision_field(),
       }};
 }
 
@@ -218,6 +220,7 @@ ObjectType controllers() {
            .what = "Kafka configuration keys, in Kafka's units."},
           disk(),
           service(),
+          supervision_field(),
       }};
 }
 
@@ -233,6 +236,7 @@ ObjectType zookeeper() {
            .what = "ZooKeeper configuration keys, in ZooKeeper's units."},
           disk(),
           service(),
+          supervision_field(),
       }};
 }
 
@@ -250,6 +254,7 @@ ObjectType brokers() {
                    "it."},
           disk(),
           service(),
+          supervision_field(),
       }};
 }
 
@@ -273,6 +278,7 @@ ObjectType node() {
                    "address is treated as correct. With an empty value the node does not start (kraft only)."},
           {.name = "cluster_id",
            .what = "The cluster id that the node's disk was formatted with, to simulate a mismatch (kraft only)."},
+          supervision_field(),
       }};
 }
 
@@ -632,7 +638,7 @@ const std::vector<ObjectType>& object_types() {
                                   brokers(),  node(),       machine(),        node_clock(),  topics(),
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
                                   liveness(), replay(),   migration(),   pauses_object()};
-    for (auto more : {workload_objects(), fault_objects(), expectation_objects()}) {
+    for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
     }
     return types;

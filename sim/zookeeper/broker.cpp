@@ -103,7 +103,7 @@ void Broker::ask_to_register(Time now, Effects& fx) {
 }
 
 void Broker::exit(Time now, Effects& fx) {
-  if (shutting_down_) {
+  if (shutting_down_ || supervised_) {
     fx.stop = true;
     return;
   }
@@ -113,7 +113,7 @@ void Broker::exit(Time now, Effects& fx) {
   crash();
   early_ = std::move(unanswered);
   election_held_ = held;
-  restart_at_ = now + kRestartPause;
+  restart_at_ = now + kRestartPause + start_delay_;
 }
 
 void Broker::release_election(Time now, Effects& fx) {

@@ -37,6 +37,12 @@ class Broker {
   /// Of a broker that is down: it starts with these settings.
   void configure(const BrokerConfig& config);
   void start(Time now, Effects& fx);
+  /// After a failed start-up a supervised process exits. Any other starts again in place, after a short pause and
+  /// `start_delay`.
+  void set_restart_policy(bool supervised, Duration start_delay) {
+    supervised_ = supervised;
+    start_delay_ = start_delay;
+  }
   void crash();
   void receive(Time now, NodeId from, const Packet& packet, Effects& fx);
   void connection_lost(Time now, NodeId peer, bool own, Effects& fx);
@@ -141,6 +147,8 @@ class Broker {
   ServiceCosts costs_;
   std::uint64_t seed_;
   bool election_held_ = false;
+  bool supervised_ = false;
+  Duration start_delay_{};
 
   // ---- the process ----
   Life life_ = Life::kDown;

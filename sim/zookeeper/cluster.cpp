@@ -202,6 +202,7 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     sessions_.start(now, fx);
     if (data_.is_own()) data_->started(*world_, node);
   } else {
+    brokers_.at(node).set_restart_policy(world_->is_supervised(node), world_->start_delay());
     brokers_.at(node).start(now, fx);
     const auto settings = settings_.find(node);
     const auto spec = std::ranges::find(spec_->brokers, node, &cluster::NodeSpec::id);

@@ -1,0 +1,203 @@
+// The supervisor follows each process through the World's process changes, and acts when the process's timer fires.
+#include "sim/run/supervisor.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "core/base/rng.hpp"
+#include "sim/cluster/process_control.hpp"
+#include "sim/run/due.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using kraft::Duration;
+using kraft::NodeId;
+using kraft::Time;
+using measure::ProbeObstacle;
+using measure::SupervisorEvent;
+
+/// The nodes of a combined process start in separate events of one instant. After this delay both have started.
+constexpr Duration kCombinedExitDelay = std::chrono::milliseconds(1);
+
+/// None: the check passes.
+std::optional<ProbeObstacle> probe_obstacle(const cluster::ControlPlane& plane, NodeId node,
+                                            cluster::ProbeSpec::Check check) {
+  using Check = cluster::ProbeSpec::Check;
+  if (check == Check::kProcess) return std::nullopt;  // only a process that exists is probed
+  switch (plane.startup_phase(node)) {
+    case cluster::StartupPhase::kDown:
+      return plane.world().is_starting(node) ? ProbeObstacle::kJvmStart : ProbeObstacle::kShutdown;
+    case cluster::StartupPhase::kStarting: return ProbeObstacle::kRegistration;
+    case cluster::StartupPhase::kLoadingLogs: return ProbeObstacle::kLogLoading;
+    case cluster::StartupPhase::kStopping: return ProbeObstacle::kShutdown;
+    case cluster::StartupPhase::kListening: break;
+  }
+  if (check == Check::kPort) return std::nullopt;
+  if (plane.world().process(node) == world::ProcessState::kPaused) return ProbeObstacle::kPause;
+  if (plane.appends_blocked(node)) return ProbeObstacle::kBlockedAppends;
+  return std::nullopt;
+}
+
+}  // namespace
+
+const cluster::ProbeSpec* Supervisor::Unit::probe() const {
+  const auto& current = spec->startup_probe && !passed_startup ? spec->startup_probe : spec->liveness_probe;
+  return current ? &*current : nullptr;
+}
+
+SupervisorEvent Supervisor::Unit::event(SupervisorEvent::Type type, Time at) const {
+  return {.type = type, .at = at, .nodes = nodes, .settings = spec, .launched = launched, .delay = delay};
+}
+
+void Supervisor::attach(const cluster::ClusterSpec& spec, world::World& world) {
+  for (const auto* role : {&spec.coordinators, &spec.brokers}) {
+    for (const cluster::NodeSpec& node : *role) {
+      if (!node.supervision) continue;
+      world.set_supervised(node.id, true);
+      const std::vector<NodeId>& nodes = world.sharing(node.id);
+      if (nodes.front() == node.id)
+        units_.push_back({.index = units_.size(), .nodes = nodes, .spec = node.supervision});
+    }
+  }
+}
+
+void Supervisor::begin(world::World& world, Time start, std::uint64_t seed) {
+  probes_from_ = start;
+  for (Unit& unit : units_) {
+    if (unit.probe() == nullptr || unit.live_nodes < unit.nodes.size()) continue;
+    kraft::Rng rng = kraft::Rng::stream(seed, unit.nodes.front().value(), "probes");
+    plan(unit, world, Task::kProbe, start + rng.between(Duration{}, unit.probe()->period));
+  }
+}
+
+void Supervisor::detach(world::World& world) {
+  for (Unit& unit : std::exchange(units_, {})) {
+    world.cancel(unit.timer);
+    for (const NodeId node : unit.nodes) world.set_supervised(node, false);
+  }
+}
+
+void Supervisor::plan(Unit& unit, world::World& world, Task task, Time at) {
+  world.cancel(unit.timer);
+  unit.task = task;
+  unit.timer = schedule(world, std::max(at, world.now()), Due::kSupervisor, unit.index);
+}
+
+// ---- starts and exits ----
+
+void Supervisor::process_changed(const world::ProcessChange& change, world::World& world, measure::Recorder& recorder) {
+  using Change = world::ProcessChange::Kind;
+  if (change.state != world::ProcessState::kDown || !world.is_supervised(change.node)) return;
+  const NodeId first = world.sharing(change.node).front();
+  Unit& unit = *std::ranges::find(units_, first, [](const Unit& each) { return each.nodes.front(); });
+  if (change.kind == Change::kLaunched) {
+    if (unit.live_nodes++ == 0) launched(unit, world);
+  } else if (--unit.live_nodes == 0) {
+    exited(unit, change.kind == Change::kStartFailed, world, recorder);
+  } else if (!unit.terminating) {
+    plan(unit, world, Task::kStopRemainder, world.now() + kCombinedExitDelay);
+  }
+}
+
+void Supervisor::launched(Unit& unit, world::World& world) const {
+  world.cancel(unit.timer);
+  unit.launched = world.now();
+  unit.terminating = false;
+  unit.passed_startup = false;
+  unit.failures = 0;
+  if (!std::exchange(unit.restarting, false)) unit.policy.reset_back_off();
+  // The initial boot stands for a start long ago.
+  if (world.boot(unit.nodes.front()) > 0 || probes_from_) unit.policy.count_start(*unit.spec, world.now());
+  if (!probes_from_ || unit.probe() == nullptr) return;
+  plan(unit, world, Task::kProbe, std::max(*probes_from_, world.now() + unit.probe()->initial_delay));
+}
+
+void Supervisor::exited(Unit& unit, bool unreadable_disk, world::World& world, measure::Recorder& recorder) {
+  world.cancel(unit.timer);
+  if (!world.awaits_restart(unit.nodes.front())) return;
+  unit.delay = unit.policy.back_off(*unit.spec, world.now() - unit.launched);
+  SupervisorEvent event = unit.event(SupervisorEvent::Type::kExit, world.now());
+  event.unreadable_disk = unreadable_disk;
+  recorder.supervised(std::move(event));
+  plan(unit, world, Task::kRestart, world.now() + unit.delay);
+}
+
+void Supervisor::restart(Unit& unit, world::World& world, measure::Recorder& recorder) {
+  const NodeId node = unit.nodes.front();
+  const bool allowed = unit.policy.allows_start(*unit.spec, world.now());
+  recorder.supervised(
+      unit.event(allowed ? SupervisorEvent::Type::kRestart : SupervisorEvent::Type::kGiveUp, world.now()));
+  world.note(node, allowed ? "the supervisor restarts the process" : "the supervisor has reached its start limit");
+  unit.restarting = allowed;
+  if (allowed) {
+    world.restart(node);
+  } else {
+    world.hold(node);
+  }
+}
+
+void Supervisor::timer_fired(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+  Unit& unit = units_[index];
+  world::World& world = plane.world();
+  unit.timer = {};
+  if (unit.task != Task::kKill && world.is_held(unit.nodes.front())) return;
+  switch (unit.task) {
+    case Task::kRestart: restart(unit, world, recorder); break;
+    case Task::kProbe:
+    case Task::kProbeTimeout: probe(unit, plane, recorder); break;
+    case Task::kStopRemainder:
+      // Kafka ends a combined process if either role fails. Its controller starts first, so a broker that is left
+      // has nothing to shut down.
+      if (world.exists(unit.nodes.back())) {
+        world.crash(unit.nodes.back());
+      } else {
+        terminate(unit, plane);
+      }
+      break;
+    case Task::kKill:
+      recorder.supervised(unit.event(SupervisorEvent::Type::kKill, world.now()));
+      world.note(unit.nodes.front(), "the supervisor sends SIGKILL");
+      world.crash(unit.nodes.front());
+      break;
+  }
+}
+
+void Supervisor::terminate(Unit& unit, cluster::ControlPlane& plane) {
+  unit.terminating = true;
+  plan(unit, plane.world(), Task::kKill, plane.world().now() + unit.spec->grace);
+  cluster::send_sigterm(plane, unit.nodes.front());
+}
+
+// ---- probes ----
+
+void Supervisor::probe(Unit& unit, cluster::ControlPlane& plane, measure::Recorder& recorder) {
+  world::World& world = plane.world();
+  const cluster::ProbeSpec& spec = *unit.probe();
+  const NodeId node = spec.of_controller ? unit.nodes.front() : unit.nodes.back();
+  const auto obstacle = probe_obstacle(plane, node, spec.check);
+  if (unit.task == Task::kProbe) {
+    unit.probed_at = world.now();
+    const bool is_unanswered = obstacle == ProbeObstacle::kPause || obstacle == ProbeObstacle::kBlockedAppends;
+    if (is_unanswered) return plan(unit, world, Task::kProbeTimeout, world.now() + spec.timeout);
+  }
+  if (!obstacle) return probe_passed(unit, world);
+  if (++unit.failures < spec.failure_threshold) return plan(unit, world, Task::kProbe, unit.probed_at + spec.period);
+  SupervisorEvent event = unit.event(SupervisorEvent::Type::kProbeFailed, world.now());
+  event.startup_probe = unit.spec->startup_probe && !unit.passed_startup;
+  event.obstacle = *obstacle;
+  recorder.supervised(std::move(event));
+  world.note(node, "a probe has reached its failure threshold: the supervisor sends SIGTERM");
+  terminate(unit, plane);
+}
+
+void Supervisor::probe_passed(Unit& unit, world::World& world) {
+  unit.failures = 0;
+  unit.passed_startup = true;
+  const cluster::ProbeSpec* const liveness = unit.probe();
+  if (liveness == nullptr) return;
+  plan(unit, world, Task::kProbe, std::max(unit.probed_at + liveness->period, unit.launched + liveness->initial_delay));
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,69 @@
+// Supervisor: the service manager of a run. It restarts processes that exit and terminates those that fail a probe.
+// A copyable value; without supervised nodes it is empty and schedules nothing.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/supervision_spec.hpp"
+#include "sim/measure/recorder.hpp"
+#include "sim/measure/supervisor_event.hpp"
+#include "sim/run/restart_policy.hpp"
+
+namespace kraftsim::scenario {
+
+class Supervisor {
+ public:
+  /// Takes charge of the supervised nodes. To be called before the cluster boots.
+  void attach(const cluster::ClusterSpec& spec, world::World& world);
+  /// Probes begin at `start`, the scenario's time 0, each at a random point of its period.
+  void begin(world::World& world, kraft::Time start, std::uint64_t seed);
+  /// Ends supervision; pending restarts are dropped.
+  void detach(world::World& world);
+
+  void process_changed(const world::ProcessChange& change, world::World& world, measure::Recorder& recorder);
+  /// Handles Due::kSupervisor.
+  void timer_fired(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder);
+
+ private:
+  enum class Task : std::uint8_t { kRestart, kProbe, kProbeTimeout, kStopRemainder, kKill };
+
+  /// One supervised process, with at most one pending task.
+  struct Unit {
+    std::size_t index = 0;
+    std::vector<kraft::NodeId> nodes{};
+    std::shared_ptr<const cluster::SupervisionSpec> spec{};
+    RestartPolicy policy{};
+    std::size_t live_nodes = 0;
+    kraft::Time launched{};
+    kraft::Duration delay{};  // of the pending or latest restart
+    bool restarting = false;  // the supervisor has caused the start that is about to be reported
+    bool terminating = false;
+    bool passed_startup = false;
+    std::int32_t failures = 0;  // consecutive, of the current probe
+    kraft::Time probed_at{};
+    Task task{};
+    engine::Handle timer{};
+
+    /// The probe that applies now; null if there is none.
+    [[nodiscard]] const cluster::ProbeSpec* probe() const;
+    [[nodiscard]] measure::SupervisorEvent event(measure::SupervisorEvent::Type type, kraft::Time at) const;
+  };
+
+  static void plan(Unit& unit, world::World& world, Task task, kraft::Time at);
+  void launched(Unit& unit, world::World& world) const;
+  static void exited(Unit& unit, bool unreadable_disk, world::World& world, measure::Recorder& recorder);
+  static void restart(Unit& unit, world::World& world, measure::Recorder& recorder);
+  static void probe(Unit& unit, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  static void probe_passed(Unit& unit, world::World& world);
+  static void terminate(Unit& unit, cluster::ControlPlane& plane);
+
+  std::vector<Unit> units_;
+  std::optional<kraft::Time> probes_from_;
+};
+
+}  // namespace kraftsim::scenario
