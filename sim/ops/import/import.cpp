@@ -127,14 +127,10 @@ ClusterOutline Importer::outline() const {
     for (const auto& [id, rack] : brokers_) result.broker_racks[id.value()] = rack;
   }
   for (std::size_t i = 0; i < std::min(voters_.value, controllers_.size()); ++i) {
-    const QuorumNode* const node = quorum_.node(controllers_[i]);
-    std::string rack;
-    if (node != nullptr && node->settings.origin("broker.rack").kind == Origin::Kind::kFile) {
-      rack = node->settings.value("broker.rack");
-    }
+    std::string rack = configured_rack(controllers_[i]);
     const auto of_broker = result.broker_racks.find(controllers_[i].value());
     if (is_combined_ && of_broker != result.broker_racks.end()) rack = of_broker->second;
-    result.voter_racks.push_back(has_placeholder(rack) ? "" : std::move(rack));
+    result.voter_racks.push_back(std::move(rack));
   }
   if (result.voter_racks.size() != voters_.value) result.voter_racks.clear();
   if (with_zookeeper_) {

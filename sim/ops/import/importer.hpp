@@ -86,6 +86,8 @@ class Importer {
   void complete_brokers();
   void assume_brokers(std::size_t count, const char* reason);
   void find_racks();
+  /// The broker.rack in a node's own files; empty if it is unknown.
+  [[nodiscard]] std::string configured_rack(NodeId id) const;
   [[nodiscard]] bool is_combined();
 
   // imported_settings.cpp
@@ -99,6 +101,7 @@ class Importer {
   void write_settings(const RoleSettings& settings, std::string_view role, const std::vector<NodeId>& nodes,
                       Document& into);
   void write_voters(std::string_view role, const std::vector<NodeId>& nodes);
+  void write_controller_racks(Document& into);
   void write_log_dirs(Document& into);
   Document controllers();
   void state_controller_min_isr(Document& document) const;

@@ -345,6 +345,13 @@ void Importer::find_racks() {
   racks_origin_.reset();
 }
 
+std::string Importer::configured_rack(NodeId id) const {
+  const QuorumNode* const node = quorum_.node(id);
+  if (node == nullptr || node->settings.origin("broker.rack").kind != Origin::Kind::kFile) return {};
+  const std::string rack = node->settings.value("broker.rack");
+  return has_placeholder(rack) ? "" : rack;
+}
+
 /// In a scenario, controller N and broker N share a process, so the first brokers must be the controllers.
 bool Importer::is_combined() {
   std::set<NodeId> dedicated;

@@ -109,6 +109,23 @@ void Importer::write_log_dirs(Document& into) {
   }
 }
 
+/// So that the loss of a rack includes its controllers. A combined node has the rack of its broker.
+void Importer::write_controller_racks(Document& into) {
+  if (is_combined_) return;
+  std::vector<std::string> racks;
+  for (const NodeId id : controllers_) {
+    const auto broker = brokers_.find(id);
+    racks.push_back(racks_origin_ && broker != brokers_.end() ? broker->second : configured_rack(id));
+  }
+  if (racks.size() >= voters_.value && std::ranges::count(racks, "") == 0) {
+    into["racks"] = in_turn(std::move(racks));
+    return;
+  }
+  for (std::size_t i = 0; i < racks.size(); ++i) {
+    if (!racks[i].empty()) exceptions_[fmt::format("controller:{}", i + 1)]["rack"] = racks[i];
+  }
+}
+
 Document Importer::controllers() {
   Document result{{"count", voters_.value}};
   const std::size_t observers = controllers_.size() - std::min(controllers_.size(), voters_.value);
@@ -123,6 +140,7 @@ Document Importer::controllers() {
       fmt::format("{} ({}{})", voters_.value, dynamic ? "dynamic" : "static", is_combined_ ? ", combined" : ""),
       voters_.origin);
   if (observers > 0) report_.read("observer controllers", std::to_string(observers), voters_.origin);
+  write_controller_racks(result);
   write_settings(*coordinator_settings_, "controller", controllers_, result);
   write_voters("controller", controllers_);
   tell_ids("controller", controllers_);
