@@ -158,6 +158,8 @@ class ControlPlane {
   };
   /// Every node, in order of id; not the clients.
   [[nodiscard]] virtual std::vector<NodeState> states() const = 0;
+  /// Every partition, according to the committed metadata. Takes time in proportion to their number.
+  [[nodiscard]] virtual std::vector<PartitionStatus> partitions() const { return {}; }
   /// Takes constant time. Controllers and ZooKeeper servers listen as soon as they run.
   [[nodiscard]] virtual StartupPhase startup_phase(NodeId node) const {
     return world().process(node) == world::ProcessState::kDown ? StartupPhase::kDown : StartupPhase::kListening;

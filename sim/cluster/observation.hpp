@@ -12,6 +12,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/engine/queue.hpp"
@@ -267,7 +268,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             PartitionLed, MigrationEntered, MigrationWorked, MigrationAwaits, MigrationStuck,
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
-                            DiskOverloaded, AppendsBlocked, DiskFilled>;
+                            DiskOverloaded, AppendsBlocked, DiskFilled,
+                            PartitionsChanged>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -128,6 +128,11 @@ std::optional<NodeId> partner_of(const ClusterSpec& spec, NodeId node) {
   return others[static_cast<std::size_t>(number)].id;
 }
 
+std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::int32_t number) {
+  if (const std::string& name = spec.topics[kind].name; !name.empty()) return name;
+  return "t" + std::to_string(kind) + "-" + std::to_string(number);
+}
+
 bool uses_external_engine(const ClusterSpec& spec) {
   return std::ranges::any_of(spec.coordinators, [](const NodeSpec& node) { return node.engine != Engine::kNative; });
 }

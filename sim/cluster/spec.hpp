@@ -268,9 +268,13 @@ struct ClusterSpec {
   std::vector<PauseSpec> pauses{};  // a recording that every process plays, each from a place of its own
   Workload workload;
   std::optional<RaftPaperPolicy> raft_paper;
+  bool availability = false;  // the availability of every partition is computed
   std::string release{};  // the scenario's "kafka"; empty if it names none
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
 };
+
+/// The name of the topic with this number within the group with this index in `topics`.
+[[nodiscard]] std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::int32_t number);
 
 /// Whether any controller runs Apache Kafka's code. Such a run cannot be copied.
 [[nodiscard]] bool uses_external_engine(const ClusterSpec& spec);

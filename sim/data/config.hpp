@@ -2,6 +2,8 @@
 // in every metadata mode.
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -26,6 +28,13 @@ struct ReplicaConfig {
   kraft::Duration request_timeout{};
   std::int64_t min_insync = 0;
   bool strict_min_isr = false;
+
+  /// The smallest ISR that accepts acks=all writes. `dynamic` is the topic's or the cluster's value; 0: there is none.
+  [[nodiscard]] std::int32_t effective_min_isr(std::int32_t dynamic, std::size_t replicas) const {
+    const std::int64_t configured = dynamic > 0 ? dynamic : min_insync;
+    const std::int64_t most = strict_min_isr ? static_cast<std::int64_t>(replicas) : configured;
+    return static_cast<std::int32_t>(std::min(configured, most));
+  }
 };
 
 struct ClientConfig {

@@ -6,6 +6,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/data/config.hpp"
+#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -105,9 +106,8 @@ void DataPlane::ended(world::World& world, NodeId node) {
   Broker& broker = found->second;
   const cluster::CrashFault how = std::exchange(broker.next_crash, {});
   // A kernel that lives writes everything; with the machine goes what it had not come to (vm.dirty_expire_centisecs).
-  constexpr Duration kWrittenBack = std::chrono::seconds(30);
   const bool loses = how.machine && how.unsynced != cluster::Unsynced::kKept;
-  broker.replicas.end(loses ? std::optional(world.local_now(node) - kWrittenBack) : std::nullopt);
+  broker.replicas.end(loses ? std::optional(world.local_now(node) - kWritebackDelay) : std::nullopt);
   if (how.wipe) broker.replicas.wipe();
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
   broker.inbox.clear();

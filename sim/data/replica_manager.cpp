@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
+#include "sim/data/page_cache.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -14,7 +15,6 @@ using namespace std::chrono_literals;
 constexpr Duration kIsrRetry = 500ms;      // between two requests to expand the same ISR
 constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
 constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
-constexpr Duration kWrittenBack = 30s;     // Linux, vm.dirty_expire_centisecs
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); }
 
@@ -83,7 +83,7 @@ void ReplicaManager::append(Time now, Partition& partition, LeaderEpoch epoch, s
   partition.written.emplace_back(now, partition.log.end());
   // The newest of those that are on the disk stays: it says how much that is.
   std::deque<std::pair<Time, Offset>>& written = partition.written;
-  while (written.size() > 1 && written[1].first + kWrittenBack <= now) written.pop_front();
+  while (written.size() > 1 && written[1].first + kWritebackDelay <= now) written.pop_front();
 }
 
 // ---- metadata ----
@@ -128,9 +128,8 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
 // ---- a leader ----
 
 std::size_t ReplicaManager::min_insync(const Partition& partition) const {
-  const std::int64_t least = partition.state.min_insync > 0 ? partition.state.min_insync : config_.min_insync;
-  const auto configured = static_cast<std::size_t>(least);
-  return config_.strict_min_isr ? std::min(configured, partition.state.replicas.size()) : configured;
+  const PartitionState& state = partition.state;
+  return static_cast<std::size_t>(config_.effective_min_isr(state.min_insync, state.replicas.size()));
 }
 
 bool ReplicaManager::is_held_by_min_isr(const Partition& partition) const {

@@ -87,11 +87,6 @@ std::optional<std::string> outcome_of(const raft::Message& answer, int attempts)
 
 }  // namespace
 
-std::string initial_topic_name(const cluster::ClusterSpec& spec, std::size_t kind, std::int32_t number) {
-  if (const std::string& name = spec.topics[kind].name; !name.empty()) return name;
-  return "t" + std::to_string(kind) + "-" + std::to_string(number);
-}
-
 Clients::Clients(const cluster::ClusterSpec& spec) : admin_(ids(spec.brokers)) {
   if (spec.coordination == cluster::Coordination::kKraft) initial_ = initial_topics(spec);  // or they are there already
 }

@@ -19,8 +19,7 @@
 
 namespace kraftsim::kraft_host {
 
-/// Of the `number`th topic of a kind, both counted from 0.
-[[nodiscard]] std::string initial_topic_name(const cluster::ClusterSpec& spec, std::size_t kind, std::int32_t number);
+using cluster::initial_topic_name;
 
 class Clients {
  public:

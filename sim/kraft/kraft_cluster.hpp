@@ -75,6 +75,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeId> misled() const override;
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;

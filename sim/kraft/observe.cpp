@@ -5,6 +5,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/partition_status.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -216,12 +217,20 @@ void KraftCluster::set_active(std::optional<NodeId> controller) {
 }
 
 /// Of the active controller's metadata.
+std::vector<cluster::PartitionStatus> KraftCluster::partitions() const {
+  return partition_statuses(*partition_events_.committed_image(), *spec_);
+}
+
 void KraftCluster::note_leaderships(bool directory_failed) {
   const HostedController* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
   const kraft::metadata::Image& image = *controller->committed_image();
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
     emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
+  }
+  if (spec_->availability) {
+    cluster::PartitionsChanged changed = changed_partitions(*partition_events_.committed_image(), image, *spec_);
+    if (!changed.partitions.empty()) emit(*active_, std::move(changed));
   }
   for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image())) {
     emit_and_trace(id, std::move(fact));

@@ -20,6 +20,8 @@ class PartitionEvents {
   /// The changes since the previous call. `image` is the committed image of the active controller.
   [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image);
 
+  /// The image of the last call.
+  [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const { return image_; }
   [[nodiscard]] kraft::Epoch committed_epoch() const { return image_->epoch; }
   /// The number of committed records that are neither in this log nor in the snapshot before it.
   [[nodiscard]] std::int64_t missing_records(const kraft::raft::Log& log) const;

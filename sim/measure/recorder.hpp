@@ -17,6 +17,7 @@
 #include "sim/cluster/fault_plan.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/availability_tracker.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/failovers.hpp"
@@ -54,6 +55,8 @@ class Recorder {
   /// Links that may have been cut or healed; `is_cut` tells.
   void links(const std::vector<cluster::DirectedLink>& links, const std::function<bool(NodeId, NodeId)>& is_cut,
              Time at);
+  /// DNS keeps a node from connecting to another.
+  void name_failure(const world::NameFailure& failure);
   /// A client asks for a change of the metadata.
   void operation_asked(Time at) {
     changes_.asked(at);
@@ -88,6 +91,7 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::LeaderlessPartitions& partitions);
   void on(const cluster::Observation& observation, const cluster::PartitionsLed& led);
   void on(const cluster::Observation& observation, const cluster::LeadersMoved& moved);
+  void on(const cluster::Observation& observation, const cluster::PartitionsChanged& changed);
   void on(const cluster::Observation& observation, const cluster::VotersChanged& changed);
   void on(const cluster::Observation& observation, const cluster::DamageRead& damage);
   void on(const cluster::Observation& observation, const cluster::GaveUp& gave_up);
@@ -138,6 +142,7 @@ class Recorder {
   Failovers failovers_;
   EnsembleFailovers ensemble_;
   Unserved unserved_;
+  std::optional<AvailabilityTracker> availability_;
   Changes changes_;
   std::multiset<Time> unanswered_;  // when operations were asked for that have no answer yet
   DataFlow data_flow_;

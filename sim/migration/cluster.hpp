@@ -90,6 +90,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   [[nodiscard]] bool administers() const override { return kraft_commands_ && active_; }
   [[nodiscard]] bool ready() const override { return zookeeper_.ready(); }

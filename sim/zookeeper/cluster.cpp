@@ -125,6 +125,12 @@ void ZookeeperCluster::boot() {
   world_->schedule(world_->now() + kRegistrationPatience, kReleaseElections, 0);
   Truth::Facts facts;
   truth_.report_partitions(servers_.begin()->first, facts);
+  if (spec_->availability) {
+    for (const cluster::NodeSpec& broker : spec_->brokers) {
+      replica_configs_[broker.id] = data::replica_config(broker.config);
+    }
+    facts.emplace_back(servers_.begin()->first, cluster::PartitionsChanged{partitions()});
+  }
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
 }
 
@@ -336,6 +342,11 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   for (const Committed& committed : fx.committed) {
     std::vector<Path> touched;
     if (!truth_.commit(world_->local_now(node), node, committed, touched, facts)) continue;
+    if (spec_->availability) {
+      cluster::PartitionsChanged changed;
+      for (const Path& path : touched) partition_reader().add_if_partition(path, changed);
+      if (!changed.partitions.empty()) facts.emplace_back(node, std::move(changed));
+    }
     committed_.push_back({committed.txn, std::move(touched)});
   }
   if (!fx.committed.empty()) truth_.report_partitions(node, facts);
@@ -456,6 +467,20 @@ TopicNumber ZookeeperCluster::number_of(const std::string& topic) {
   if (fresh) it->second = TopicNumber(++last_topic_);
   return it->second;
 }
+
+PartitionStatusReader ZookeeperCluster::partition_reader() const {
+  const auto topic_name = [this](TopicNumber topic) {
+    std::int32_t number = topic.value() - 1;
+    for (std::size_t kind = 0; kind < spec_->topics.size(); number -= spec_->topics[kind++].count) {
+      if (number < spec_->topics[kind].count) return cluster::initial_topic_name(*spec_, kind, number);
+    }
+    const auto created = std::ranges::find_if(topics_, [&](const auto& each) { return each.second == topic; });
+    return created == topics_.end() ? "topic-" + std::to_string(topic.value()) : created->first;
+  };
+  return {.tree = truth_.tree(), .brokers = replica_configs_, .topic_name = topic_name};
+}
+
+std::vector<cluster::PartitionStatus> ZookeeperCluster::partitions() const { return partition_reader().all(); }
 
 void ZookeeperCluster::submit(const cluster::Operation& operation) {
   const AdminRequest request{.operation = operation.id,

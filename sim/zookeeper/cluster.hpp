@@ -18,6 +18,7 @@
 #include "sim/data/data_plane.hpp"
 #include "sim/zookeeper/admin_client.hpp"
 #include "sim/zookeeper/broker.hpp"
+#include "sim/zookeeper/partition_status.hpp"
 #include "sim/zookeeper/plain_sessions.hpp"
 #include "sim/zookeeper/server.hpp"
 #include "sim/zookeeper/truth.hpp"
@@ -50,6 +51,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   [[nodiscard]] bool ready() const override { return ready_; }
   void take_observations(std::vector<cluster::Observation>& out) override;
@@ -115,6 +117,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] Time wake_at(NodeId node) const;
   [[nodiscard]] std::uint64_t fingerprint(NodeId node) const;
   [[nodiscard]] TopicNumber number_of(const std::string& topic);
+  [[nodiscard]] PartitionStatusReader partition_reader() const;
   [[nodiscard]] world::ThreadNumber on(world::ThreadNumber thread) const {
     return static_cast<world::ThreadNumber>(berth_.first_thread + thread);
   }

@@ -1,8 +1,6 @@
 // Partition.isUnderReplicated and Partition.isUnderMinIsr.
 #include "sim/zookeeper/replica_metrics.hpp"
 
-#include <algorithm>
-
 #include "sim/zookeeper/topic_config.hpp"
 
 namespace kraftsim::zookeeper {
@@ -21,8 +19,7 @@ std::map<NodeId, cluster::ControlPlane::LedCounts> replica_metrics(
       const auto& state = as<PartitionState>(znode->data);
       const auto leader = brokers.find(state.leader);
       if (leader == brokers.end()) continue;
-      std::int64_t min_isr = own > 0 ? own : leader->second.min_insync;
-      if (leader->second.strict_min_isr) min_isr = std::min<std::int64_t>(min_isr, std::ssize(replicas));
+      const std::int32_t min_isr = leader->second.effective_min_isr(own, replicas.size());
       if (state.isr.size() < replicas.size()) ++counts[state.leader].under_replicated;
       if (std::ssize(state.isr) < min_isr) ++counts[state.leader].under_min_isr;
     }

@@ -1,0 +1,27 @@
+// Translates the committed znodes of partitions into cluster::PartitionStatus.
+// Znodes know a topic by its number, so the caller supplies the names.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/partition_status.hpp"
+#include "sim/data/config.hpp"
+#include "sim/zookeeper/znode_tree.hpp"
+
+namespace kraftsim::zookeeper {
+
+struct PartitionStatusReader {
+  const ZnodeTree& tree;
+  const std::map<NodeId, data::ReplicaConfig>& brokers;  // with which each broker last started
+  std::function<std::string(TopicNumber)> topic_name;
+
+  /// Every partition, in order of topic number and index.
+  [[nodiscard]] std::vector<cluster::PartitionStatus> all() const;
+  /// Adds the partition if `path` is the znode of its state.
+  void add_if_partition(const Path& path, cluster::PartitionsChanged& changed) const;
+};
+
+}  // namespace kraftsim::zookeeper
