@@ -34,6 +34,7 @@
 
 #include "core/base/variant.hpp"
 #include "sim/cluster/fault_disk.hpp"
+#include "sim/cluster/fault_dns.hpp"
 #include "sim/cluster/fault_keys.hpp"
 #include "sim/cluster/fault_network.hpp"
 #include "sim/cluster/fault_process.hpp"
@@ -44,7 +45,8 @@ namespace kraftsim::cluster {
 using FaultAction =
     kraft::Variant<PauseFault, CrashFault, StopFault, RestartFault, StartFault, SlowCpuFault, ClockFault,
                    PartitionFault, CutFault, FlakyFault, BadLinkFault, SlowDiskFault, StallDiskFault, FailDiskFault,
-                   LyingFsyncFault, BitRotFault, LostWriteFault, MisdirectedWriteFault, FailLogDirFault>;
+                   LyingFsyncFault, BitRotFault, LostWriteFault, MisdirectedWriteFault, FailLogDirFault,
+                   DnsFailureFault>;
 
 /// An act and its times. By default it strikes once, at `at`.
 struct Fault {

@@ -26,6 +26,8 @@ KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, co
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
+KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses);
+KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
 KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);
 KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total);
@@ -36,6 +38,9 @@ KRAFTSIM_KEPT(measure::Missed, what, from, to, partitions, why, longest);
 KRAFTSIM_KEPT(measure::Moving, controller, state, from, to, records, znodes);
 KRAFTSIM_KEPT(measure::NotModelled, mechanism, text, hides_client_outages);
 KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
+KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
+KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
+KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
 KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
 KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);
 KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to, planned, controller);
@@ -49,7 +54,7 @@ KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cu
               ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
               processes, faults, fencings, missed, jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
               supervisor_restarts, probe_kills,
-              summary, story);
+              summary, story, availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults, digest,

@@ -32,6 +32,8 @@ concept KeptMap = requires { typename T::mapped_type; };
 template <class T> struct IndexOf;
 template <> struct IndexOf<check::MarkerCounts> : std::type_identity<check::Marker> {};
 template <> struct IndexOf<decltype(measure::Failover::phases)> : std::type_identity<cluster::Phase> {};
+template <>
+struct IndexOf<decltype(measure::AvailabilitySample::partitions)> : std::type_identity<measure::PartitionCondition> {};
 template <class T>
 concept KeptArray = requires { typename IndexOf<T>::type; };
 

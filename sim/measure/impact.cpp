@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/measure/availability_effects.hpp"
 #include "sim/measure/changes.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/metrics.hpp"
@@ -265,7 +266,8 @@ ImpactRow availability_row(const Measures& measures, ImpactArea area, const Clau
 }
 
 ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& spec) {
-  const Clauses effects = partition_effects(measures);
+  Clauses effects = partition_effects(measures);
+  append_clauses(effects, acks_all_effects(measures));
   // An interactive simulation can create topics that the scenario does not declare.
   const bool has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty() ||
                           has_entry(measures, Kind::kIsrShrunk) || measures.unavailable.partitions_most > 0;
@@ -320,6 +322,7 @@ ImpactRow data_loss_row(const Measures& measures) {
     losses.push_back((lost && lost->open ? "at least " : "") +
                      plural(measures.data.lost, "acknowledged record", "acknowledged records") + " lost");
   }
+  append_clauses(losses, partition_loss_effects(measures));
   if (measures.metadata_lost > 0) {
     losses.push_back(plural(measures.metadata_lost, "committed metadata record", "committed metadata records") +
                      " lost");

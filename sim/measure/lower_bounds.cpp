@@ -97,6 +97,10 @@ Bound partitions(const Measures& measures, std::size_t) {
   return measured_if(measures.is_open(Missed::What::kPartitions));
 }
 
+Bound acks_all(const Measures& measures, std::size_t) {
+  return measured_if(measures.availability && measures.availability->is_open());
+}
+
 Bound writing(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kWriting); }
 
 Bound reading(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kReading); }

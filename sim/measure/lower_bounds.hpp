@@ -25,6 +25,7 @@ using Bound = std::optional<std::int64_t>;
 [[nodiscard]] Bound controller(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound changes(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound partitions(const Measures& measures, std::size_t run);
+[[nodiscard]] Bound acks_all(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound writing(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound reading(const Measures& measures, std::size_t run);
 [[nodiscard]] Bound records_lost(const Measures& measures, std::size_t run);

@@ -14,6 +14,7 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/availability.hpp"
 #include "sim/measure/narrative/story.hpp"
 
 namespace kraftsim::measure {
@@ -238,6 +239,7 @@ struct Measures {
   std::optional<std::int64_t> probe_kills{};          // likewise
   std::string summary;                    // one sentence: what clients went through
   std::vector<Entry> story;               // in order of time
+  std::optional<Availability> availability;  // if the scenario asks for it
 
   /// Times that a broker was thrown out without having asked for it.
   [[nodiscard]] std::int64_t brokers_fenced() const;

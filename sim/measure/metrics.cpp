@@ -178,6 +178,17 @@ constexpr std::array kMetrics{
     Metric{"unavailable_partitions_most", Unit::kCount, "run",
            "peak number of partitions without an available leader", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }},
+    Metric{"unavailable_acks_all_longest", Unit::kNanoseconds, "run",
+           "longest time that any partition could not acknowledge acks=all writes; requires \"availability\"", "",
+           [](const Measures& m, std::size_t) {
+             return m.availability ? Value(m.availability->longest().count()) : Value();
+           }}.open_if(so_far::acks_all),
+    Metric{"partitions_with_loss", Unit::kCount, "run",
+           "partitions that lose acknowledged acks=all records if written to continuously; requires \"availability\"",
+           "",
+           [](const Measures& m, std::size_t) {
+             return m.availability ? Value(m.availability->partitions_with_loss()) : Value();
+           }}.open_if(so_far::acks_all),
     Metric{"unavailable_writing_longest", Unit::kNanoseconds, "run",
            "longest time that producers could not write to one of their partitions", "",
            [](const Measures& m, std::size_t) {

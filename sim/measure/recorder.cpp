@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/measure/model_gaps.hpp"
+#include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/stats/statistics.hpp"
 
 namespace kraftsim::measure {
@@ -32,7 +33,8 @@ Missed::Why why(const Outage& outage, Duration length, const std::vector<Failove
 bool degrades_until_healed(const std::optional<cluster::FaultAction>& action) {
   const auto is_any = [&]<class... Faults>() { return (holds_alternative<Faults>(*action) || ...); };
   return action && is_any.operator()<cluster::PartitionFault, cluster::CutFault, cluster::FlakyFault,
-                                     cluster::BadLinkFault, cluster::SlowCpuFault, cluster::SlowDiskFault>();
+                                     cluster::BadLinkFault, cluster::SlowCpuFault, cluster::SlowDiskFault,
+                                     cluster::DnsFailureFault>();
 }
 
 /// Times since the scenario's time 0.
@@ -70,6 +72,8 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     : command_(spec), failovers_(spec), knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
+  chronicle_.dns = spec.connection.dns;
+  if (spec.availability) availability_.emplace();
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
   const auto is_supervised = [](const cluster::NodeSpec& node) { return node.supervision != nullptr; };
   chronicle_.is_supervised =
@@ -94,6 +98,7 @@ void Recorder::begin(Time at) {
   failovers_.begin(at);
   ensemble_.begin(at);
   unserved_.begin(at);
+  if (availability_) availability_->begin(at);
   chronicle_ = {.coordination = chronicle_.coordination,
                 .controllers = std::move(chronicle_.controllers),
                 .servers = std::move(chronicle_.servers),
@@ -101,6 +106,7 @@ void Recorder::begin(Time at) {
                 .without_flag = std::move(chronicle_.without_flag),
                 .clients = std::move(chronicle_.clients),
                 .partners = std::move(chronicle_.partners),
+                .dns = chronicle_.dns,
                 .has_topics = chronicle_.has_topics,
                 .is_supervised = chronicle_.is_supervised,
                 .start_delay = chronicle_.start_delay,
@@ -142,6 +148,13 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   }
   if (const auto* crash = get_if<cluster::CrashFault>(&fault.action); knows_disks_ && crash && crash->wipe) {
     for (const NodeId node : fault.nodes) command_.disk_replaced(node, presence_, at);
+  }
+  if (const auto* crash = get_if<cluster::CrashFault>(&fault.action); availability_ && crash != nullptr) {
+    const bool loses_cache = crash->machine && crash->unsynced != cluster::Unsynced::kKept;
+    for (const NodeId node : fault.nodes) {
+      if (!cluster::is_broker(node) || (!crash->wipe && !loses_cache)) continue;
+      availability_->storage_lost(node, crash->wipe ? LossCause::kDiskErased : LossCause::kPowerLoss, at);
+    }
   }
   if (chronicle_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
   if (effects.stalls_disks) stall(fault.nodes, true, at);
@@ -249,7 +262,25 @@ bool Recorder::serves(NodeId broker) const {
 }
 
 void Recorder::look_at_broker(NodeId broker, Time at) {
-  if (cluster::is_broker(broker)) unserved_.serves(broker, serves(broker), at);
+  if (!cluster::is_broker(broker)) return;
+  unserved_.serves(broker, serves(broker), at);
+  if (!availability_) return;
+  const bool ready = presence_.runs(broker) && !not_ready_.contains(broker);
+  AvailabilityTracker::BrokerHealth health{.can_lead = ready && presence_.linked(broker, cluster::kClientNode),
+                                           .can_follow = ready};
+  for (const NodeId other : brokers_) {
+    if (!presence_.linked(broker, other)) health.cut_off.insert(other);
+  }
+  availability_->broker_changed(broker, std::move(health), at);
+}
+
+void Recorder::name_failure(const world::NameFailure& failure) {
+  note_name_failure(chronicle_, failure);
+  if (availability_) availability_->link_blocked(failure.client, failure.server, failure.at, failure.until);
+}
+
+void Recorder::on(const Observation& observation, const cluster::PartitionsChanged& changed) {
+  if (availability_) availability_->partitions_changed(changed, observation.at);
 }
 
 void Recorder::voters_change_asked(std::uint64_t operation, const cluster::QuorumChange& change, Time at) {
@@ -703,6 +734,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   Unserved unserved = unserved_;
   unserved.finish(end);
   measure_partition_outages(unserved, measures);
+  if (availability_) measures.availability = availability_->finish(end);
 
   Changes changes = changes_;
   changes.finish(end, floor_of(measures.operations), unanswered_);

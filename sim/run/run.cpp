@@ -89,6 +89,11 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
       ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
   supervisor_.attach(*spec_, plane_->world());
+  for (const auto* nodes : {&spec_->coordinators, &spec_->brokers}) {
+    for (const cluster::NodeSpec& node : *nodes) {
+      if (node.new_address) plane_->world().use_new_addresses(node.id);
+    }
+  }
   plane_->boot();
   if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
   if (spec_->raft_paper) begin();
@@ -142,6 +147,9 @@ bool Run::go_on(Time until) {
   const world::Happening* happening = world.advance(std::min(until, ends_at_));
   at_once_ = world.now() == before ? at_once_ + 1 : 0;
   ENSURE_LE(at_once_, kAtOnce, "simulated time is not advancing: each event schedules another at the same instant");
+  if (world.has_name_failures()) {
+    for (const world::NameFailure& failure : world.take_name_failures()) recorder_.name_failure(failure);
+  }
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
   if (happening == nullptr && until < ends_at_) return false;
   if (happening == nullptr && !began_ && has_mistakes_) {

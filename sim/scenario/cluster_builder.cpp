@@ -108,6 +108,11 @@ ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
 void ClusterBuilder::lay_over(const ObjectView& view) {
   overlay(view.object("network"), surroundings_.link);
   overlay(view.object("network").object("connection"), surroundings_.connection);
+  const ObjectView dns = view.object("network").object("dns");
+  world::DnsProfile& caching = surroundings_.connection.dns;
+  caching.ttl = dns.maybe_duration("ttl").value_or(caching.ttl);
+  caching.negative_ttl = dns.maybe_duration("negative_ttl").value_or(caching.negative_ttl);
+  caching.propagation = dns.maybe_duration("propagation").value_or(caching.propagation);
   overlay(view.object("disk"), surroundings_.disk);
   overlay(view.find("service"), surroundings_.service);
   overlay(view.object("pauses"), surroundings_.pauses);
@@ -131,6 +136,10 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.link = surroundings_.link;
   spec.connection = surroundings_.connection;
   spec.pauses = surroundings_.pauses;
+  spec.availability = scenario_.boolean("availability");
+  if (spec.availability && coordination == Coordination::kMigration) {
+    scenario_.wrong(problems, "availability", "\"availability\" requires coordination \"kraft\" or \"zookeeper\"");
+  }
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   if (moves && !release().empty() && !has(release(), coordination)) {

@@ -87,6 +87,9 @@ ObjectType scenario() {
           {.name = "jmx", .kind = Kind::kDuration, .fallback = "0s",
            .what = "Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless "
                    "`no_alert` is used, which samples every second."},
+          {.name = "availability", .kind = Kind::kBoolean, .fallback = "false",
+           .what = "Computes for every partition, from its leader and ISR, when it cannot acknowledge acks=all writes "
+                   "and whether it loses acknowledged records. Clients only sample partitions. Not for migrations."},
           {.name = "stop_at_first_failover", .kind = Kind::kBoolean, .fallback = "false",
            .what = "Ends the run when the failover caused by its last fault completes."},
           {.name = "coordination", .kind = Kind::kChoice, .shape = Shape::kOneOrList, .choices = coordinations(),
@@ -338,10 +341,26 @@ ObjectType network() {
   ObjectType type{.name = "network", .what = "Links between nodes.", .fields = link_fields()};
   type.fields.push_back({.name = "connection", .kind = Kind::kObject, .of = "connection",
                          .what = "TCP behaviour and Kafka's connection setup."});
+  type.fields.push_back({.name = "dns", .kind = Kind::kObject, .of = "dns", .what = "Caching of name lookups."});
   type.fields.push_back({.name = "links", .kind = Kind::kObject, .shape = Shape::kList, .of = "link",
                          .what = "Overrides for individual links."});
   type.fields.push_back(source());
   return type;
+}
+
+ObjectType dns() {
+  return {
+      .name = "dns",
+      .what = "Every process looks up a peer's name when it connects, and caches the result. This matters for nodes "
+              "with `supervision.new_address` and during a `dns_failure`.",
+      .fields = {
+          {.name = "ttl", .kind = Kind::kDuration,
+           .what = "How long an address is cached (networkaddress.cache.ttl). Defaults to 30s, as in the JVM."},
+          {.name = "negative_ttl", .kind = Kind::kDuration,
+           .what = "How long a failed lookup is cached (networkaddress.cache.negative.ttl). Defaults to 10s."},
+          {.name = "propagation", .kind = Kind::kDuration,
+           .what = "How long DNS still returns the old address after a node has got a new one. Defaults to 0s."},
+      }};
 }
 
 ObjectType link() {
@@ -637,7 +656,7 @@ const std::vector<ObjectType>& object_types() {
     std::vector<ObjectType> types{scenario(), profile(),    cluster_object(), controllers(), zookeeper(),
                                   brokers(),  node(),       machine(),        node_clock(),  topics(),
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
-                                  liveness(), replay(),   migration(),   pauses_object()};
+                                  liveness(), replay(),   migration(),   pauses_object(), dns()};
     for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
     }

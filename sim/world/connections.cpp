@@ -30,6 +30,7 @@ void World::request(NodeId from, NodeId to, PayloadRef payload, Channel channel)
         const bool answers = at(to).state != ProcessState::kDown;
         connection.flow(Direction::kToClient) = Flow{};
         connection.server_generation = answers ? connection.generation : 0;
+        connection.dialled = {.address = at(to).address};
         connected({index, connection.generation});
         break;
       }
@@ -96,6 +97,8 @@ Duration World::setup_timeout(ConnectionRef ref) const {
 
 void World::connect(ConnectionRef ref, Time departs) {
   const ConnectionProfile& profile = network_.profile();
+  Connection& connection = network_[ref.index];
+  connection.dialled = names_.look_up(resolver(connection.client), connection.server, departs);
   attempt_handshake({.connection = ref,
                      .sent = departs,
                      .retry_after = profile.syn_retransmission_timeout,
@@ -123,7 +126,22 @@ bool World::handle(Handshake& attempt) {
   if (!is_connecting(attempt.connection)) return false;
   Connection& connection = network_[attempt.connection.index];
   const Process& server = at(connection.server);
-  if (network_.is_cut(connection, Direction::kToServer) || network_.is_cut(connection, Direction::kToClient) ||
+  const auto note_failure = [&](NameProblem problem, Time until) {
+    if (server.state == ProcessState::kDown && !server.start_wanted) return;  // the attempt would have failed anyway
+    name_failures_.push_back({now_, until, connection.client, connection.server, problem});
+  };
+  if (!connection.dialled.address) {
+    remark("unknown host");
+    note_failure(NameProblem::kUnresolved, std::max(now_, connection.dialled.expires));
+    return lose_client(attempt.connection);
+  }
+  const bool has_moved = connection.dialled.address != server.address;
+  if (has_moved) {
+    const Time next_attempt = attempt.sent + attempt.retry_after;
+    note_failure(NameProblem::kOldAddress, std::max(now_, std::min(next_attempt, attempt.deadline)));
+  }
+  if (has_moved || network_.is_cut(connection, Direction::kToServer) ||
+      network_.is_cut(connection, Direction::kToClient) ||
       !server.machine_up || network_.loses_handshake(connection)) {
     remark("no answer");
     attempt.sent = std::max(now_, attempt.sent + attempt.retry_after);
@@ -209,8 +227,10 @@ void World::transmit(Deliver message) {
 
 bool World::is_silent(ConnectionRef ref, Direction direction) const {
   const Connection& connection = network_[ref.index];
-  return network_.is_cut(connection, direction) || !at(connection.receiver(direction)).machine_up ||
-         (!connection.receiver_open(direction, ref.generation) && network_.is_cut(connection, reverse(direction)));
+  if (network_.is_cut(connection, direction) || !at(connection.receiver(direction)).machine_up) return true;
+  if (connection.receiver_open(direction, ref.generation)) return false;
+  const bool has_moved = connection.dialled.address != at(connection.server).address;
+  return (has_moved && direction == Direction::kToServer) || network_.is_cut(connection, reverse(direction));
 }
 
 bool World::handle(Deliver& message) {

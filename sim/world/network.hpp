@@ -84,6 +84,7 @@ struct Connection {
   Time retry_at{};                      // no new attempt before: the client's reconnect back-off
   Time stands_since{};                  // if it is established
   std::uint32_t abandoned = 0;          // up to this generation, the client wants to hear nothing more
+  NameService::Lookup dialled{};        // the server's address, as the client resolved it for this generation
   std::array<Flow, 2> flows{};          // by direction
   std::vector<PayloadRef> waiting{};    // requests, while connecting
   kraft::Rng rng;                       // handshakes, negotiations, resets

@@ -104,6 +104,7 @@ struct Process {
   std::int32_t own_drift_ppm = 0;  // of the clock when no fault disturbs it
   ProcessState state = ProcessState::kDown;
   bool machine_up = true;
+  Address address = 0;
   bool start_wanted = false;
   bool supervised = false;
   bool held = true;                 // see World::hold

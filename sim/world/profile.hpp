@@ -8,6 +8,7 @@
 #include "core/base/time.hpp"
 #include "sim/engine/quantiles.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/name_service.hpp"
 
 namespace kraftsim::world {
 
@@ -53,6 +54,7 @@ struct ConnectionProfile {
   Duration retransmission_timeout = std::chrono::milliseconds(240);
   Duration retransmission_timeout_max = std::chrono::seconds(120);
   Duration syn_retransmission_timeout = std::chrono::seconds(1);  // while connecting (RFC 6298 §2.1); doubles
+  DnsProfile dns{};
   friend bool operator==(const ConnectionProfile&, const ConnectionProfile&) = default;
 };
 

@@ -15,6 +15,7 @@ using kraft::overloaded;
 
 World::World(const WorldOptions& options)
     : seed_(options.seed), served_by_(options.served_by), network_(options.seed, options.link, options.connection) {
+  names_.configure(options.connection.dns);
   if (options.shuffle_ties) queue_.shuffle_ties(kraft::Rng::stream(options.seed, -1, "engine.ties"));
   if (options.trace) trace_.enable();
 }
@@ -377,6 +378,7 @@ void World::launch(NodeId node, bool in_place) {
     process.start_wanted = true;
     process.held = false;
     process.restarted_in_place = in_place;
+    if (!in_place && process.boot() > 0) process.address = names_.replace(each, now_);
     process.starts_at = now_ + at_its_pace(process, start_delay_);
     process.start_paused_until = Time{};
     note_launch(process, ProcessChange::Kind::kLaunched);
@@ -514,7 +516,9 @@ std::size_t World::boot(NodeId node) const { return at(node).ends.size(); }
 void World::cut(NodeId from, NodeId to) { network_.cut(from, to); }
 void World::heal(NodeId from, NodeId to) { network_.heal(from, to); }
 bool World::is_cut(NodeId from, NodeId to) const { return network_.is_cut(from, to); }
-bool World::is_whole(NodeId from, NodeId to) const { return network_.is_whole(from, to); }
+bool World::is_whole(NodeId from, NodeId to) const {
+  return network_.is_whole(from, to) && names_.is_current(resolver(from), to, now_);
+}
 DamageId World::damage_link(NodeId from, NodeId to, const LinkDamage& damage) {
   return network_.damage(from, to, damage);
 }
@@ -533,6 +537,7 @@ void World::mend(NodeId node) {
   for (const NodeId each : sharing(node)) {
     Process& process = at(each);
     process.disk.mend();
+    names_.repair(each);
     if (is_starting(each)) mend_start(process);
     if (process.state != ProcessState::kPaused || process.paused_until == now_) continue;
     process.resume(now_);

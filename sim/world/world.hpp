@@ -149,7 +149,7 @@ class World {
   void cut(NodeId from, NodeId to);
   void heal(NodeId from, NodeId to);
   [[nodiscard]] bool is_cut(NodeId from, NodeId to) const;
-  /// Neither cut nor damaged.
+  /// Neither cut nor damaged, and `from` resolves the present address of `to`.
   [[nodiscard]] bool is_whole(NodeId from, NodeId to) const;
   /// Every later write, fsync of the node takes this much longer than it does by itself. An all-zero profile ends that.
   void slow_disk(NodeId node, const DiskProfile& extra);
@@ -180,6 +180,13 @@ class World {
   /// Damages one direction of a link until it is mended.
   [[nodiscard]] DamageId damage_link(NodeId from, NodeId to, const LinkDamage& damage);
   void mend_link(NodeId from, NodeId to, DamageId damage);
+  /// Every start of the node gives it a new address, except the first and those by `restart`.
+  void use_new_addresses(NodeId node) { names_.use_new_addresses(node); }
+  /// Whether DNS lookups of the node's name fail.
+  void fail_name(NodeId node, bool failing) { names_.set_failing(node, failing); }
+  /// The connection attempts that DNS has made fail since the last call.
+  [[nodiscard]] std::vector<NameFailure> take_name_failures() { return std::exchange(name_failures_, {}); }
+  [[nodiscard]] bool has_name_failures() const { return !name_failures_.empty(); }
   /// From now on, whatever the node's processes do takes `percent` of its own time: 200 is half as fast, 100 as before.
   void slow_cpu(NodeId node, std::int32_t percent);
   [[nodiscard]] ProcessState process(NodeId node) const;
@@ -275,6 +282,7 @@ class World {
   void transmit(Deliver message);
   void stall(Deliver message);
   void connect(ConnectionRef ref, Time departs);
+  [[nodiscard]] NameService::Resolver resolver(NodeId node) const { return {sharing(node).front(), at(node).boot()}; }
   void attempt_handshake(Handshake attempt);
   bool connected(ConnectionRef ref);
   bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});
@@ -307,6 +315,8 @@ class World {
   std::vector<Machine> machines_;
   std::vector<ProcessChange> changes_;  // not taken yet
   Network network_;
+  NameService names_;
+  std::vector<NameFailure> name_failures_;  // not taken yet
   engine::Trace trace_;
   kraft::Digest digest_;
 

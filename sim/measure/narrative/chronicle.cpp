@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/measure/narrative/narrative_builder.hpp"
 #include "sim/measure/narrative/outage_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
@@ -26,6 +27,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_faults();
   tell_acts();
   tell_healing();
+  add_name_failures(*this);
   tell_ended_processes();
   const std::vector<CrashLoop> loops = crash_loops(*this);
   add_supervision_entries(*this, loops);

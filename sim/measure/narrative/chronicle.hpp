@@ -151,6 +151,7 @@ struct Chronicle {
   std::vector<NodeId> without_flag{};  // controllers that the scenario keeps from taking part in a move
   std::vector<cluster::DataClients> clients{};
   std::map<NodeId, NodeId> partners{};  // the two of a process, each to the other
+  world::DnsProfile dns{};
   bool has_topics = false;
   bool is_supervised = false;  // any node is
   Duration start_delay{};      // of a JVM, as far as a start has shown it
@@ -179,6 +180,7 @@ struct Chronicle {
   std::vector<IsrChange> isr_changes{};
   std::vector<LeaderElection> elections{};
   std::vector<MetadataLoss> metadata_losses{};
+  std::vector<world::NameFailure> name_failures{};  // one for each episode of a pair of nodes
   std::vector<NodeId> behind{};  // voters that ran and had not caught up at the end
   bool cut_short = false;        // a broken promise ended the run before its time
 };

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 
 namespace kraftsim::measure {
@@ -62,7 +63,10 @@ void NarrativeBuilder::tell_outages() {
     } else {
       text += " " + until_the_end(seen_, length);
     }
-    const std::vector<Reason> reasons = quorum_timeouts(outage.from, outage.from + length, outage.before);
+    const std::vector<NodeId>& voters = seen_.controllers.empty() ? seen_.servers : seen_.controllers;
+    std::vector<Reason> reasons = name_failure_reasons(seen_, voters, outage.from, outage.from + length);
+    const bool is_dns = !reasons.empty();
+    if (!is_dns) reasons = quorum_timeouts(outage.from, outage.from + length, outage.before);
     std::pair<std::string, Duration> why{"the /controller znode has not been deleted", named_in_vain(outage)};
     if (why.second < kNoticed && !outage.why.empty()) {
       why = *std::ranges::max_element(outage.why, {}, [](const auto& reason) { return reason.second; });

@@ -43,6 +43,7 @@ std::string line(Kind kind) {
     case Kind::kProbeFailed: return "probe_failed";
     case Kind::kSupervisorRestart: return "supervisor_restart";
     case Kind::kStartLimitReached: return "start_limit_reached";
+    case Kind::kNameFailure: return "name_failure";
   }
   return {};
 }
@@ -93,6 +94,7 @@ std::string title(Kind kind) {
     case Kind::kProbeFailed: return "termination by a probe";
     case Kind::kSupervisorRestart: return "restart by the supervisor";
     case Kind::kStartLimitReached: return "start limit reached";
+    case Kind::kNameFailure: return "connection failure caused by DNS";
   }
   return {};
 }

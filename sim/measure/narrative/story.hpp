@@ -60,8 +60,9 @@ enum class Kind : std::uint8_t {
   kProbeFailed,         // the supervisor terminated a process
   kSupervisorRestart,
   kStartLimitReached,   // the supervisor gave up
+  kNameFailure,  // nodes could not connect to others because of DNS
 };
-inline constexpr int kKinds = 38;
+inline constexpr int kKinds = 39;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);

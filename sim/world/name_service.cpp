@@ -1,0 +1,42 @@
+// Follows java.net.InetAddress: an entry expires a fixed time after its lookup, and using it does not extend that time.
+#include "sim/world/name_service.hpp"
+
+namespace kraftsim::world {
+
+Address NameService::replace(kraft::NodeId node, kraft::Time now) {
+  const auto found = records_.find(node);
+  if (found == records_.end()) return 0;
+  Record& record = found->second;
+  if (!record.changes) return record.address;
+  if (now >= record.published) record.previous = record.address;
+  record.published = now + profile_.propagation;
+  return ++record.address;
+}
+
+NameService::Record NameService::record(kraft::NodeId name) const {
+  const auto found = records_.find(name);
+  return found == records_.end() ? Record{} : found->second;
+}
+
+NameService::Lookup NameService::answer(const Resolver& resolver, kraft::NodeId name, kraft::Time now) const {
+  const Record present = record(name);
+  if (present.repaired) return {.address = present.address, .expires = now};
+  const auto cached = caches_.find({resolver.process, name});
+  if (cached != caches_.end() && cached->second.boot == resolver.boot && now < cached->second.lookup.expires) {
+    return cached->second.lookup;
+  }
+  if (present.failing) return {.address = std::nullopt, .expires = now + profile_.negative_ttl};
+  return {.address = now < present.published ? present.previous : present.address, .expires = now + profile_.ttl};
+}
+
+NameService::Lookup NameService::look_up(const Resolver& resolver, kraft::NodeId name, kraft::Time now) {
+  const Lookup lookup = answer(resolver, name, now);
+  caches_[{resolver.process, name}] = {.boot = resolver.boot, .lookup = lookup};
+  return lookup;
+}
+
+bool NameService::is_current(const Resolver& resolver, kraft::NodeId name, kraft::Time now) const {
+  return answer(resolver, name, now).address == record(name).address;
+}
+
+}  // namespace kraftsim::world
