@@ -24,6 +24,8 @@ template <class Struct> struct KeptMembers;
 
 KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, count, affects_safety);
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
+KRAFTSIM_KEPT(cluster::DiskUsage, node, capacity, peak_bytes, filled, full_after, bounded_at, log_bytes_per_hour,
+              snapshot_bytes, segment_bytes, held_by_segment);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
 KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses);
@@ -52,7 +54,8 @@ KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
               ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
-              processes, faults, fencings, missed, jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
+              processes, faults, fencings, missed, disks,
+              jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
               supervisor_restarts, probe_kills,
               summary, story, availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);

@@ -224,10 +224,13 @@ class Chain {
         case measure::Kind::kTopicsDeleted:
         case measure::Kind::kMetadataLost:
         case measure::Kind::kRegistrationFailed:
+        case measure::Kind::kAppendsBlocked:
+        case measure::Kind::kDiskFull:
         case measure::Kind::kVotersChange: break;
         case measure::Kind::kFault:
         case measure::Kind::kStopped:
         case measure::Kind::kSessionsBack:
+        case measure::Kind::kWritesCached:
         case measure::Kind::kBrokersBack:
         case measure::Kind::kIsrExpanded:
         case measure::Kind::kPartitionsUnserved:

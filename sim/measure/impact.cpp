@@ -15,6 +15,7 @@
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/narrative.hpp"
 #include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/storage_impact.hpp"
 #include "sim/measure/supervision_impact.hpp"
 
 namespace kraftsim::measure {
@@ -406,6 +407,7 @@ std::string line(ImpactArea area) {
     case ImpactArea::kConsumers: return "consumers";
     case ImpactArea::kDataLoss: return "data_loss";
     case ImpactArea::kMigration: return "migration";
+    case ImpactArea::kMetadataDisk: return "metadata_disk";
     case ImpactArea::kRestarts: return "restarts";
   }
   return {};
@@ -421,6 +423,7 @@ std::string title(ImpactArea area) {
     case ImpactArea::kConsumers: return "Consumers";
     case ImpactArea::kDataLoss: return "Data loss";
     case ImpactArea::kMigration: return "Migration";
+    case ImpactArea::kMetadataDisk: return "Metadata disk";
     case ImpactArea::kRestarts: return "Restarts";
   }
   return {};
@@ -445,6 +448,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   add_if_affected(ImpactArea::kMetadataOperations, operation_effects(measures));
   Clauses brokers = broker_exits(measures);
   append_clauses(brokers, broker_effects(measures));
+  append_clauses(brokers, blocked_append_effects(measures));
   add_if_affected(ImpactArea::kBrokers, brokers);
   rows.push_back(partitions_row(measures, spec));
   rows.push_back(producers_row(measures));
@@ -452,18 +456,20 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   rows.push_back(data_loss_row(measures));
   if (auto row = migration_row(measures, spec.migration)) rows.push_back(*std::move(row));
   add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
+  if (auto row = metadata_disk_row(measures)) rows.push_back(*std::move(row));
   return rows;
 }
 
 std::vector<std::string> availability_effects(const Measures& measures) {
   // The main effect of each area comes before the secondary effects of any.
-  Clauses primary;
+  Clauses primary = full_disk_effects(measures);
   Clauses secondary;
   for (const Clauses& area : {client_effects(measures, /*readers=*/false), client_effects(measures, /*readers=*/true),
                               partition_effects(measures), controller_effects(measures), operation_effects(measures),
                               broker_effects(measures), supervision_effects(measures)}) {
     for (std::size_t i = 0; i < area.size(); ++i) (i == 0 ? primary : secondary).push_back(area[i]);
   }
+  append_clauses(primary, blocked_append_effects(measures));
   append_clauses(primary, secondary);
   return primary;
 }

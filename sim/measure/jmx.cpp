@@ -15,6 +15,7 @@ using Value = std::optional<std::int64_t>;
 
 /// Of Raft's own metrics, which no node has that runs with ZooKeeper alone.
 template <Value State::* kField> Value raft(const State& node) { return node.has_raft ? node.*kField : Value(); }
+Value disk_bytes(const State& node) { return node.disk_bytes; }
 Value metadata(const State& node) { return node.metadata; }
 
 /// Of what a controller knows of the cluster.
@@ -79,6 +80,8 @@ constexpr std::array kJmxMetrics{
               raft<&State::log_end>},
     JmxMetric{"kafka.server:type=broker-metadata-metrics last-applied-record-offset",
               "the last metadata log offset that the broker has applied", metadata},
+    JmxMetric{"kraftsim:type=MetadataDisk,name=MetadataDiskUsedBytes",
+              "bytes of metadata log and snapshots on a disk that has a disk.size; not a Kafka metric", disk_bytes},
 };
 
 }  // namespace

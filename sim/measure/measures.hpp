@@ -12,6 +12,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
+#include "sim/cluster/disk_usage.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability.hpp"
@@ -230,6 +231,7 @@ struct Measures {
   std::vector<Struck> faults;
   std::vector<Fenced> fencings;
   std::vector<Missed> missed;
+  std::vector<cluster::DiskUsage> disks;  // metadata disks that have a capacity
   std::vector<JmxSample> jmx;      // if the scenario asks for them
   std::vector<Moving> migration;   // of drivers that had something to do
   std::int64_t zookeeper_behind = 0;  // records, at most, while both were written to

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/measure/lower_bounds.hpp"
+#include "sim/measure/storage_impact.hpp"
 #include "sim/measure/tables.hpp"
 
 namespace kraftsim::measure {
@@ -253,6 +254,12 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return m.supervisor_restarts; }},
     Metric{"probe_kills", Unit::kCount, "run", "processes terminated by a failed startup or liveness probe", "",
            [](const Measures& m, std::size_t) { return m.probe_kills; }},
+    Metric{"metadata_disk_peak_bytes", Unit::kCount, "run",
+           "most bytes of metadata log and snapshots on any disk that has a disk.size", "", metadata_disk_peak},
+    Metric{"metadata_disk_time_to_full", Unit::kNanoseconds, "run",
+           "forecast of the time from the end of the run until a metadata disk is full; 0 if one filled, and no value "
+           "if retention bounds the usage",
+           "", metadata_disk_time_to_full, {}, true},
     // While a cluster moves.
     Metric{"zookeeper_behind", Unit::kCount, "run",
            "peak number of records committed in KRaft but not yet written to ZooKeeper in dual-write mode; "

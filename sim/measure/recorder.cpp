@@ -256,6 +256,7 @@ void Recorder::blame_faults(Time at) {
 
 bool Recorder::serves(NodeId broker) const {
   if (!presence_.runs(broker) || not_ready_.contains(broker)) return false;
+  if (has_blocked_appends(broker)) return false;
   if (!presence_.linked(broker, cluster::kClientNode)) return false;
   const auto reached = std::ranges::count_if(brokers_, [&](NodeId other) { return presence_.linked(broker, other); });
   return 2 * reached >= std::ssize(brokers_);  // itself included
@@ -819,6 +820,7 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
   open.pending_fault =
       std::ranges::any_of(chronicle_.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   open.records_at_risk = open.recent_fault || are_records_at_risk(end);
+  open.recent_fault = open.recent_fault || is_page_cache_filling();
   open.silent_broker = std::ranges::any_of(brokers_, [&](NodeId broker) {
     const std::optional<NodeId>& active = command_.active();
     const bool heard = presence_.runs(broker) && (!active || presence_.linked(broker, *active));

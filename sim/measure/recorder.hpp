@@ -111,6 +111,9 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::IsrChanged& changed);
   void on(const cluster::Observation& observation, const cluster::LeadersElected& elected);
   void on(const cluster::Observation& observation, const cluster::MetadataLost& lost);
+  void on(const cluster::Observation& observation, const cluster::DiskOverloaded& disk);
+  void on(const cluster::Observation& observation, const cluster::AppendsBlocked& appends);
+  void on(const cluster::Observation& observation, const cluster::DiskFilled& filled);
   void on(const cluster::Observation& observation, const cluster::MigrationEntered& entered);
   void on(const cluster::Observation& observation, const cluster::MigrationWorked& worked);
   void on(const cluster::Observation& observation, const cluster::MigrationAwaits& awaits);
@@ -124,6 +127,8 @@ class Recorder {
   [[nodiscard]] std::vector<Fenced> fencings() const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
   [[nodiscard]] bool is_fenced(NodeId broker) const;
+  [[nodiscard]] bool has_blocked_appends(NodeId broker) const;
+  [[nodiscard]] bool is_page_cache_filling() const;
   [[nodiscard]] bool are_records_at_risk(Time end) const;
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.

@@ -13,6 +13,7 @@
 #include "sim/measure/narrative/outage_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
+#include "sim/measure/narrative/storage_entries.hpp"
 #include "sim/measure/narrative/summary_sentence.hpp"
 #include "sim/measure/narrative/supervision_entries.hpp"
 
@@ -27,6 +28,8 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_faults();
   tell_acts();
   tell_healing();
+  add_overloaded_disks(*this);
+  add_full_disks(*this);
   add_name_failures(*this);
   tell_ended_processes();
   const std::vector<CrashLoop> loops = crash_loops(*this);

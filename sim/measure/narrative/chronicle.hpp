@@ -143,6 +143,24 @@ struct MetadataLoss {
   cluster::MetadataLost what{};
   std::int64_t topics = 0;  // in the cluster before the loss
 };
+/// A fault kept a broker's disk slower than the data that it received.
+struct DiskOverload {
+  NodeId broker{};
+  Time from{};
+  std::optional<Time> to{};
+  cluster::DiskOverloaded what{};
+};
+struct BlockedAppends {
+  std::size_t overload = 0;  // index into Chronicle::overloads
+  Time from{};
+  std::optional<Time> to{};
+  std::int64_t led = 0;  // partitions that the broker led at first
+};
+struct FullDisk {
+  NodeId node{};
+  Time at{};
+  cluster::DiskFilled what{};
+};
 struct Chronicle {
   cluster::Coordination coordination{};
   std::vector<NodeId> controllers{};  // KRaft's
@@ -180,6 +198,9 @@ struct Chronicle {
   std::vector<IsrChange> isr_changes{};
   std::vector<LeaderElection> elections{};
   std::vector<MetadataLoss> metadata_losses{};
+  std::vector<DiskOverload> overloads{};
+  std::vector<BlockedAppends> blocked_appends{};
+  std::vector<FullDisk> full_disks{};
   std::vector<world::NameFailure> name_failures{};  // one for each episode of a pair of nodes
   std::vector<NodeId> behind{};  // voters that ran and had not caught up at the end
   bool cut_short = false;        // a broken promise ended the run before its time

@@ -81,6 +81,8 @@ Narrative::Cause Narrative::cause(Time at, const Victims& victims, std::initiali
   };
   for (const Kind kind : kinds) {
     look(kind);
+    if (kind == Kind::kFault) look(Kind::kAppendsBlocked);
+    if (kind == Kind::kFault) look(Kind::kDiskFull);
     if (kind == Kind::kFault) look(Kind::kMove);
   }
   return best;

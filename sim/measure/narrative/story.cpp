@@ -39,6 +39,9 @@ std::string line(Kind kind) {
     case Kind::kPreferredElection: return "preferred_election";
     case Kind::kUncleanElection: return "unclean_election";
     case Kind::kRegistrationFailed: return "registration_failed";
+    case Kind::kWritesCached: return "writes_cached";
+    case Kind::kAppendsBlocked: return "appends_blocked";
+    case Kind::kDiskFull: return "disk_full";
     case Kind::kCrashLoop: return "crash_loop";
     case Kind::kProbeFailed: return "probe_failed";
     case Kind::kSupervisorRestart: return "supervisor_restart";
@@ -90,6 +93,9 @@ std::string title(Kind kind) {
     case Kind::kPreferredElection: return "preferred leader election";
     case Kind::kUncleanElection: return "unclean leader election";
     case Kind::kRegistrationFailed: return "failed registration";
+    case Kind::kWritesCached: return "appends absorbed by the page cache";
+    case Kind::kAppendsBlocked: return "appends blocked by a full page cache";
+    case Kind::kDiskFull: return "metadata disk full";
     case Kind::kCrashLoop: return "crash loop";
     case Kind::kProbeFailed: return "termination by a probe";
     case Kind::kSupervisorRestart: return "restart by the supervisor";

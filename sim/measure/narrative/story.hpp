@@ -61,8 +61,11 @@ enum class Kind : std::uint8_t {
   kSupervisorRestart,
   kStartLimitReached,   // the supervisor gave up
   kNameFailure,  // nodes could not connect to others because of DNS
+  kWritesCached,        // the page cache absorbed the appends to a stalled or slow disk
+  kAppendsBlocked,      // it was full
+  kDiskFull,            // a metadata disk had no space left
 };
-inline constexpr int kKinds = 39;
+inline constexpr int kKinds = 42;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);

@@ -48,11 +48,14 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kTopicsDeleted:
     case Kind::kNeverStruck:
     case Kind::kRegistrationFailed:
+    case Kind::kWritesCached:
     case Kind::kProbeFailed:
     case Kind::kStartLimitReached:
     case Kind::kUncleanElection:
     case Kind::kDamageFound: return 2;
     case Kind::kCrashLoop:
+    case Kind::kAppendsBlocked:
+    case Kind::kDiskFull:
     case Kind::kRecordsLost:
     case Kind::kMetadataLost: return 4;
     case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
