@@ -11,6 +11,13 @@
 
 namespace kraftsim::cluster {
 
+/// The settings as the reasons in an event narrative name them.
+inline constexpr std::string_view kStartupProbeKey = "supervision.startup_probe";
+inline constexpr std::string_view kLivenessProbeKey = "supervision.liveness_probe";
+inline constexpr std::string_view kStartLimitKey = "supervision.start_limit";
+/// The limit of `failure_threshold` and `start_limit`.
+inline constexpr std::int64_t kLargestSupervisionCount = 10'000;
+
 enum class ServiceManager : std::uint8_t { kKubernetes, kSystemd, kDocker };
 [[nodiscard]] std::string_view title(ServiceManager manager);  // "Kubernetes"
 

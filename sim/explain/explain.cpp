@@ -13,6 +13,7 @@
 #include "sim/explain/explain_candidates.hpp"
 #include "sim/explain/explain_effect.hpp"
 #include "sim/explain/explainer.hpp"
+#include "sim/explain/supervision_candidates.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::scenario {
@@ -54,6 +55,7 @@ Explanation Explainer::explain(const Question& question) {
   for (Tried& setting : surroundings_to_try(document_, scenario_.spec(result_.coordination))) {
     result_.tried.push_back(std::move(setting));
   }
+  for (Tried& setting : supervision_to_try(document_, result_.run)) result_.tried.push_back(std::move(setting));
   try_all();
   judge_luck();
   for (std::size_t i = 0; i < result_.tried.size(); ++i) judge(result_.tried[i], outcome_.changed[i]);

@@ -116,7 +116,7 @@ std::vector<cluster::Reason> reasons_around(const RunResult& run, const measure:
   }
   for (const measure::Entry& entry : run.measures.story) {
     const bool meanwhile = entry.at >= effect.at && entry.at <= effect.at + effect.duration.value_or(Duration{});
-    if (entry.kind == measure::Kind::kProcessEnded && meanwhile) {
+    if ((entry.kind == measure::Kind::kProcessEnded || entry.kind == measure::Kind::kCrashLoop) && meanwhile) {
       reasons.insert(reasons.end(), entry.reasons.begin(), entry.reasons.end());
     }
   }

@@ -23,7 +23,6 @@ using cluster::SupervisionSpec;
 
 constexpr std::int64_t kShortestDelayNs = 10'000'000;  // bounds the number of events in a crash loop
 constexpr std::int64_t kShortestPeriodNs = 100'000'000;
-constexpr std::int64_t kLargestCount = 10'000;
 
 /// Objects of one type, from the least to the most specific.
 struct Layers {
@@ -167,7 +166,7 @@ ObjectType settings_object() {
                    "Running time after which the back-off is reset. Defaults to 10s for docker, and otherwise to 10m."),
           {.name = "start_limit",
            .kind = Kind::kInteger,
-           .max = kLargestCount,
+           .max = cluster::kLargestSupervisionCount,
            .what = "Starts per `start_limit_interval`, after which the manager gives up (StartLimitBurst). 0 means no "
                    "limit. Defaults to 5 for systemd, and otherwise to 0."},
           duration("start_limit_interval", 1, "10s", "The interval of `start_limit` (StartLimitIntervalSec)."),
@@ -210,7 +209,7 @@ ObjectType probe_object() {
                .kind = Kind::kInteger,
                .fallback = "3",
                .min = 1,
-               .max = kLargestCount,
+               .max = cluster::kLargestSupervisionCount,
                .what = "Number of consecutive failed checks after which the process is terminated."},
           }};
 }

@@ -72,8 +72,15 @@ std::string probe_text(const Chronicle& seen, const SupervisorEvent& failure) {
 Reason probe_reason(const SupervisorEvent& failure) {
   return {.kind = Reason::Kind::kExit,
           .request = failure.startup_probe ? "the startup probe" : "the liveness probe",
-          .key = "supervision." + probe_key(failure),
+          .key = std::string(failure.startup_probe ? cluster::kStartupProbeKey : cluster::kLivenessProbeKey),
           .timeout = probe_of(failure).budget()};
+}
+
+Reason start_limit_reason(const SupervisorEvent& event) {
+  return {.kind = Reason::Kind::kExit,
+          .request = "a start",
+          .key = std::string(cluster::kStartLimitKey),
+          .timeout = event.settings->start_limit_interval};
 }
 
 std::string failure_text(const Chronicle& seen, const FailedRun& run) {
@@ -130,6 +137,7 @@ void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<Nod
     reasons.insert(reasons.end(), run->reasons.begin(), run->reasons.end());
     if (run->probe != nullptr) reasons.push_back(probe_reason(*run->probe));
   }
+  if (loop.given_up != nullptr) reasons.push_back(start_limit_reason(*loop.given_up));
   const Narrative::Victims victims = narrative.with_controller(nodes, at);
   narrative.add(
       {.at = at,
@@ -190,6 +198,7 @@ std::optional<Entry> entry_of(const Narrative& narrative, const SupervisorEvent&
       return entry;
     case Type::kGiveUp:
       entry.kind = Kind::kStartLimitReached;
+      entry.reasons = {start_limit_reason(event)};
       entry.text = fmt::format("{} stops restarting {} {}", manager(event), names, give_up_text(event));
       return entry;
     case Type::kProbeFailed:
