@@ -23,6 +23,7 @@ struct AdminRules {
   ElectionRules elections;
   TokenLifetimes tokens;
   std::int64_t max_records = 10'000;  // more are refused: QuorumController.MAX_RECORDS_PER_USER_OP
+  const FeatureSupport* features = nullptr;  // none: every node runs Kafka 4.1
 };
 
 /// Who gets what for their decision.
@@ -55,7 +56,9 @@ struct Administration {
     return decide(image.settings, asked, token_call());
   }
   auto operator()(const UnregisterBrokerRequest& asked) const { return decide(image, asked, rules.elections); }
-  auto operator()(const UpdateFeaturesRequest& asked) const { return decide(image, asked, rules.elections); }
+  auto operator()(const UpdateFeaturesRequest& asked) const {
+    return decide(image, asked, rules.elections, rules.features == nullptr ? FeatureSupport() : *rules.features);
+  }
 
  private:
   [[nodiscard]] TokenCall token_call() const { return {.now_ms = now_ms, .lifetimes = rules.tokens}; }

@@ -43,7 +43,8 @@ void apply_one(Image& image, const RegisterBrokerRecord& record) {
                                                   .in_controlled_shutdown = record.in_controlled_shutdown,
                                                   .is_migrating = record.is_migrating_zk_broker,
                                                   .registered_at = image.end_offset,
-                                                  .log_dirs = {record.log_dirs.begin(), record.log_dirs.end()}};
+                                                  .log_dirs = {record.log_dirs.begin(), record.log_dirs.end()},
+                                                  .supported = levels_in(record.features)};
 }
 
 void apply_one(Image& image, const UnregisterBrokerRecord& record) {
@@ -53,7 +54,8 @@ void apply_one(Image& image, const UnregisterBrokerRecord& record) {
 
 void apply_one(Image& image, const RegisterControllerRecord& record) {
   image.controllers.upsert(record.controller_id) = {.incarnation_id = record.incarnation_id,
-                                                    .can_migrate = record.zk_migration_ready};
+                                                    .can_migrate = record.zk_migration_ready,
+                                                    .supported = levels_in(record.features)};
 }
 
 void apply_one(Image& image, const UnregisterControllerRecord& record) {

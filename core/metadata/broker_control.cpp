@@ -68,12 +68,17 @@ Decision<BrokerRegistrationResponse> decide(const Image& image, const BrokerRegi
   if (const Error error = check_log_dirs(image, request); error != Error::kNone) {
     return {.records = {}, .response = {.error_code = error}, .refused = true};
   }
+  const std::optional<SupportedLevels> supported = levels_in(request.features);
+  if (supported && !supported->metadata_version.contains(finalized_metadata_version(image))) {
+    return {.records = {}, .response = {.error_code = Error::kUnsupportedVersion}, .refused = true};
+  }
   // A new incarnation's epoch is the offset where its registration is written: unique and rising. The same incarnation
   // keeps what it has; only a new one leaves controlled shutdown.
   RegisterBrokerRecord record{.broker_id = request.broker_id,
                               .is_migrating_zk_broker = request.is_migrating_zk_broker,
                               .incarnation_id = request.incarnation_id,
                               .broker_epoch = BrokerEpoch(image.end_offset.value()),
+                              .features = feature_list(supported),
                               .rack = request.rack};
   if (amends) {
     record.broker_epoch = known->epoch;

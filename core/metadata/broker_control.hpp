@@ -12,7 +12,7 @@
 namespace kraft::metadata {
 
 /// `has_session`: a registration under this id is alive. Another incarnation must wait until that session is over, or
-/// two processes would act under one broker id.
+/// two processes would act under one broker id. A broker that cannot run the finalized metadata.version is rejected.
 [[nodiscard]] Decision<BrokerRegistrationResponse> decide(const Image& image, const BrokerRegistrationRequest& request,
                                                           bool has_session, const ElectionRules& rules = {});
 

@@ -7,7 +7,6 @@
 namespace kraft::metadata {
 namespace {
 
-constexpr const char* kMetadataVersionName = "metadata.version";
 constexpr const char* kEligibleLeaderReplicas = "eligible.leader.replicas.version";
 constexpr const char* kMinIsrConfig = "min.insync.replicas";
 
@@ -46,12 +45,13 @@ records::ConfigRecord cluster_min_isr(const ElectionRules& rules) {
 using FeatureUpdate = UpdateFeaturesRequest::FeatureUpdateKey;
 
 /// `metadata_version` is the level that the cluster has after the request.
-bool is_supported(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version) {
+bool is_supported(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version,
+                  const FeatureSupport& support) {
   const std::int16_t now = level_of(image, update.feature);
   const std::int16_t level = update.max_version_level;
-  if (update.feature == kMetadataVersionName) {
+  if (update.feature == kMetadataVersionFeature) {
     const auto loses = [&](std::int16_t newer) { return level < newer && newer <= now; };
-    return level >= kOldestMetadataVersion && level <= kDefaultMetadataVersion &&
+    return blockers_of(image, support, kMetadataVersionFeature, level).empty() &&
            std::ranges::none_of(kNewRecords, loses);
   }
   const auto feature = std::ranges::find(kFeatures, update.feature, &Feature::name);
@@ -60,11 +60,12 @@ bool is_supported(const Image& image, const FeatureUpdate& update, std::int16_t 
          (level == 0 || metadata_version >= feature->needs_metadata_version);
 }
 
-bool is_permitted(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version) {
+bool is_permitted(const Image& image, const FeatureUpdate& update, std::int16_t metadata_version,
+                  const FeatureSupport& support) {
   const std::int16_t now = level_of(image, update.feature);
   const UpgradeType type{update.upgrade_type};
   const bool down = type == UpgradeType::kSafeDowngrade || type == UpgradeType::kUnsafeDowngrade;
-  return is_supported(image, update, metadata_version) &&
+  return is_supported(image, update, metadata_version, support) &&
          (down ? update.max_version_level <= now : type == UpgradeType::kUpgrade && update.max_version_level >= now);
 }
 
@@ -94,6 +95,15 @@ std::string_view metadata_version_name(std::int16_t level) {
   return level >= 1 && level <= std::ssize(kNames) ? kNames[level - 1] : std::string_view();
 }
 
+std::int16_t metadata_version_level(std::string_view version) {
+  const std::string_view series = version.substr(0, version.find('.', version.find('.') + 1));
+  for (std::int16_t level = kNewestMetadataVersion; level > 0; --level) {
+    const std::string_view name = metadata_version_name(level);
+    if (name == version || name.substr(0, name.find('-')) == series) return level;
+  }
+  return 0;
+}
+
 std::int16_t Feature::level_at(std::int16_t metadata_version) const {
   return static_cast<std::int16_t>(std::ranges::count_if(since, [&](auto first) { return first <= metadata_version; }));
 }
@@ -105,16 +115,16 @@ records::MetadataRecords feature_records(const FeatureLevels& levels) {
   const auto add = [&](const std::string& name, std::int16_t level) {
     records.push_back(records::FeatureLevelRecord{.name = name, .feature_level = level});
   };
-  add(kMetadataVersionName, levels.at(kMetadataVersionName));
+  add(kMetadataVersionFeature, levels.at(kMetadataVersionFeature));
   for (const auto& [name, level] : levels) {
-    if (level > 0 && name != kMetadataVersionName && name != "kraft.version") add(name, level);
+    if (level > 0 && name != kMetadataVersionFeature && name != "kraft.version") add(name, level);
   }
   return records;
 }
 
-records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rules) {
+records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rules, std::int16_t metadata_version) {
   if (!image.features.empty()) return {};
-  FeatureLevels levels{{kMetadataVersionName, kDefaultMetadataVersion}};
+  FeatureLevels levels{{kMetadataVersionFeature, metadata_version}};
   for (const Feature& feature : kFeatures) levels.emplace(feature.name, feature.level_at(kDefaultMetadataVersion));
   if (!rules.eligible_leader_replicas) levels[kEligibleLeaderReplicas] = 0;
   records::MetadataRecords records{records::BeginTransactionRecord{.name = "Bootstrap records"}};
@@ -125,17 +135,17 @@ records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rule
 }
 
 Decision<UpdateFeaturesResponse> decide(const Image& image, const UpdateFeaturesRequest& request,
-                                        const ElectionRules& rules) {
+                                        const ElectionRules& rules, const FeatureSupport& support) {
   Decision<UpdateFeaturesResponse> decision;
-  std::int16_t metadata_version = level_of(image, kMetadataVersionName);
+  std::int16_t metadata_version = level_of(image, kMetadataVersionFeature);
   for (const FeatureUpdate& update : request.feature_updates) {
-    if (update.feature == kMetadataVersionName) metadata_version = update.max_version_level;
+    if (update.feature == kMetadataVersionFeature) metadata_version = update.max_version_level;
     if (update.feature == kEligibleLeaderReplicas && update.max_version_level > 0) {
       append_uniform_min_isr(image, rules, decision.records);
     }
   }
   for (const FeatureUpdate& update : request.feature_updates) {
-    if (!is_permitted(image, update, metadata_version)) {
+    if (!is_permitted(image, update, metadata_version, support)) {
       return {.records = {}, .response = {.error_code = Error::kInvalidUpdateVersion}};
     }
     decision.records.push_back(

@@ -18,12 +18,14 @@ namespace kraft::metadata {
 inline constexpr std::int16_t kOldestMetadataVersion = 7;
 inline constexpr std::int16_t kNewestMetadataVersion = 33;
 /// The defaults of Kafka 4.1: 4.1-IV1, or 4.2-IV1 with unstable.feature.versions.enable=true. Simulated nodes support
-/// the feature levels of that release, and `storage format` uses it unless a newer one is requested.
+/// its feature levels unless they name a release, and `storage format` uses it unless a newer one is requested.
 inline constexpr std::int16_t kDefaultMetadataVersion = 27;
 inline constexpr std::int16_t kUnstableDefaultMetadataVersion = 29;
 
 /// "4.1-IV1" for level 27 of metadata.version; empty: Kafka up to 4.4 has no such level.
 [[nodiscard]] std::string_view metadata_version_name(std::int16_t level);
+/// The level of a name, or the newest level of a release such as "4.1" or "4.1.1"; 0: there is none.
+[[nodiscard]] std::int16_t metadata_version_level(std::string_view version);
 
 /// By name; metadata.version is one of them.
 using FeatureLevels = std::map<std::string, std::int16_t, std::less<>>;
@@ -48,13 +50,15 @@ struct Feature {
 
 /// What the first active controller writes into an empty log: the features of a cluster that `kafka-storage format` of
 /// Kafka 4.1 made, as one transaction (ActivationRecordsGenerator; KIP-868). Nothing if it has features already.
-[[nodiscard]] records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rules);
+[[nodiscard]] records::MetadataRecords bootstrap(const Image& image, const ElectionRules& rules,
+                                                 std::int16_t metadata_version = kDefaultMetadataVersion);
 
 /// Which way a level may go (FeatureUpdate.UpgradeType). Nothing is done that loses something, whatever is allowed.
 enum class UpgradeType : std::int8_t { kUpgrade = 1, kSafeDowngrade, kUnsafeDowngrade };
 /// Finalizes other levels (kafka-features), all or none. kraft.version is the quorum's, which Raft itself changes.
-/// Every node is taken to run Kafka 4.1.
+/// For features other than metadata.version, every node is taken to run Kafka 4.1.
 [[nodiscard]] Decision<UpdateFeaturesResponse> decide(const Image& image, const UpdateFeaturesRequest& request,
-                                                      const ElectionRules& rules = {});
+                                                      const ElectionRules& rules = {},
+                                                      const FeatureSupport& support = {});
 
 }  // namespace kraft::metadata

@@ -24,6 +24,7 @@
 #include "core/base/shared.hpp"
 #include "core/metadata/cow_map.hpp"
 #include "core/metadata/settings.hpp"
+#include "core/metadata/supported_levels.hpp"
 #include "core/records/record.hpp"
 
 namespace kraft::metadata {
@@ -47,6 +48,7 @@ struct Broker {
   /// forgotten, and the snapshot's end stands for it (Kafka's registerBrokerRecordOffsets).
   Offset registered_at{-1};
   std::vector<DirectoryId> log_dirs{};  // that work; empty: it has not named them, and what it has works
+  std::optional<SupportedLevels> supported{};  // none: it has not stated them
   /// A replica there can be read and written, as far as the broker has said (DirectoryId.isOnline).
   [[nodiscard]] bool has_online(const DirectoryId& directory) const;
   /// Where a new replica on it lies (ClusterControlManager.defaultDir).
@@ -57,7 +59,7 @@ struct Broker {
   friend bool operator==(const Broker& a, const Broker& b) {
     return a.incarnation_id == b.incarnation_id && a.epoch == b.epoch && a.rack == b.rack && a.fenced == b.fenced &&
            a.in_controlled_shutdown == b.in_controlled_shutdown && a.is_migrating == b.is_migrating &&
-           a.log_dirs == b.log_dirs;
+           a.log_dirs == b.log_dirs && a.supported == b.supported;
   }
 };
 
@@ -120,6 +122,7 @@ struct CollidingNamesAdjacent {
 struct Controller {
   Uuid incarnation_id;
   bool can_migrate = false;  // it can take a cluster over from ZooKeeper
+  std::optional<SupportedLevels> supported{};
   friend bool operator==(const Controller&, const Controller&) = default;
 };
 

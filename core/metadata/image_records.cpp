@@ -42,13 +42,15 @@ std::vector<records::MetadataRecords> image_records(const Image& image) {
   for (const auto& [id, controller] : image.controllers) {
     add(records::RegisterControllerRecord{.controller_id = id,
                                           .incarnation_id = controller.incarnation_id,
-                                          .zk_migration_ready = controller.can_migrate});
+                                          .zk_migration_ready = controller.can_migrate,
+                                          .features = feature_list(controller.supported)});
   }
   for (const auto& [id, broker] : image.brokers) {
     add(records::RegisterBrokerRecord{.broker_id = id,
                                       .is_migrating_zk_broker = broker.is_migrating,
                                       .incarnation_id = broker.incarnation_id,
                                       .broker_epoch = broker.epoch,
+                                      .features = feature_list(broker.supported),
                                       .rack = broker.rack,
                                       .fenced = broker.fenced,
                                       .in_controlled_shutdown = broker.in_controlled_shutdown,

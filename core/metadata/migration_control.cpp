@@ -9,7 +9,8 @@ namespace kraft::metadata {
 
 using records::MetadataRecords;
 
-MetadataRecords activation(const Image& latest, const ElectionRules& rules, std::optional<bool> migration) {
+MetadataRecords activation(const Image& latest, const ElectionRules& rules, std::optional<bool> migration,
+                           const FeatureSupport& features) {
   const bool open = latest.before_transaction != nullptr;
   const Image& image = open ? *latest.before_transaction : latest;
   MetadataRecords result;
@@ -18,7 +19,7 @@ MetadataRecords activation(const Image& latest, const ElectionRules& rules, std:
     result.push_back(records::ZkMigrationStateRecord{static_cast<std::int8_t>(phase)});
   };
   if (!migration) {
-    std::ranges::move(bootstrap(image, rules), std::back_inserter(result));
+    std::ranges::move(bootstrap(image, rules, features.bootstrap_level), std::back_inserter(result));
   } else if (image.features.empty()) {
     result.push_back(records::BeginTransactionRecord{.name = "Bootstrap records"});
     result.push_back(
@@ -40,7 +41,8 @@ Decision<ControllerRegistrationResponse> decide(const Image& image, const Contro
   if (known != nullptr && known->incarnation_id == request.incarnation_id) return {};
   return {.records = {records::RegisterControllerRecord{.controller_id = request.controller_id,
                                                         .incarnation_id = request.incarnation_id,
-                                                        .zk_migration_ready = request.zk_migration_ready}},
+                                                        .zk_migration_ready = request.zk_migration_ready,
+                                                        .features = feature_list(levels_in(request.features))}},
           .response = {}};
 }
 

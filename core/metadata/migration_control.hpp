@@ -17,7 +17,7 @@ inline constexpr std::int16_t kMigrationMetadataVersion = 21;
 /// left open; in an empty log it finalizes features; and without `migration` (zookeeper.metadata.migration.enable) it
 /// ends the move for good, by accident or not. `migration` is none where no cluster has come from ZooKeeper.
 [[nodiscard]] records::MetadataRecords activation(const Image& image, const ElectionRules& rules,
-                                                  std::optional<bool> migration);
+                                                  std::optional<bool> migration, const FeatureSupport& features = {});
 
 /// ClusterControlManager.registerBroker: brokers with ZooKeeper register where the controller has `migration`
 /// (zookeeper.metadata.migration.enable), others not before ZooKeeper's metadata are here.

@@ -36,6 +36,7 @@ std::optional<Body> BrokerLifecycle::next_request(Time now, Offset applied) {
   if (!broker_epoch_) {
     return BrokerRegistrationRequest{.broker_id = self_,
                                      .incarnation_id = incarnation_id_,
+                                     .features = metadata::feature_list(config_.supported),
                                      .rack = config_.rack,
                                      .is_migrating_zk_broker = config_.is_migrating,
                                      .log_dirs = {config_.log_dirs.begin(), config_.log_dirs.end()},

@@ -11,6 +11,7 @@
 #include "core/metadata/credential_control.hpp"
 #include "core/metadata/heartbeat_tracker.hpp"
 #include "core/metadata/partition_change.hpp"
+#include "core/metadata/supported_levels.hpp"
 #include "core/raft/config.hpp"
 
 namespace kraft::node {
@@ -41,6 +42,7 @@ struct ControllerConfig {
   /// zookeeper.metadata.migration.enable of a cluster that comes from ZooKeeper; none: of another, where controllers do
   /// not tell what they can do.
   std::optional<bool> migration{};
+  metadata::FeatureSupport features{};
 };
 
 struct BrokerConfig {
@@ -62,6 +64,7 @@ struct BrokerConfig {
   Duration initial_registration_timeout = std::chrono::milliseconds(60'000);  // initial.broker.registration.timeout.ms
   Duration controlled_shutdown_timeout = std::chrono::minutes(5);             // hard-coded in KafkaBroker.shutdown
   bool is_migrating = false;  // zookeeper.metadata.migration.enable: it still runs with ZooKeeper
+  std::optional<metadata::SupportedLevels> supported{};  // stated in its registration
 };
 
 }  // namespace kraft::node

@@ -90,8 +90,8 @@ void Controller::hear(const Step& step, RaftNews&& news) {
   if (active_) track_append(step, news.appended);
   loader_.step(step.now, news, step.cache, step.effects);
   // Its registration may have been taken back with a transaction.
-  const bool is_registered = !config_.migration || committed_image()->controllers.contains(self_);
-  if (!is_registered && register_at_ == kNever) register_at_ = step.now;
+  const bool registers = config_.migration || config_.features.stated;
+  if (registers && register_at_ == kNever && lacks_registration()) register_at_ = step.now;
   if (active_) {
     settle_committed(step);
   } else if (news.leads && news.leader.epoch != resigned_) {
@@ -115,9 +115,8 @@ void Controller::claim(const Step& step, Offset next_offset) {
       .parked = {},
       .history = image->history});
   step.effects.notices.emplace_back(BecameActive{active_->epoch});
-  if (MetadataRecords first = metadata::activation(*image, config_.elections, config_.migration); !first.empty()) {
-    write(step, std::move(first));
-  }
+  MetadataRecords first = metadata::activation(*image, config_.elections, config_.migration, config_.features);
+  if (!first.empty()) write(step, std::move(first));
 }
 
 void Controller::renounce(const Step& step) {
@@ -195,12 +194,16 @@ Rpc Controller::reply_to(const Rpc& rpc, Body&& body) const {
 void Controller::handle(const Step& step, const Receive& received, const auto& administrators_request) {
   const metadata::AdminRules rules{.elections = rules_in_force(config_, *active_->ahead),
                                    .tokens = config_.tokens,
-                                   .max_records = config_.max_records_per_user_op};
+                                   .max_records = config_.max_records_per_user_op,
+                                   .features = &config_.features};
   const metadata::Administration with{*active_->ahead, rules, millis(step.now), placement_rng_};
   auto decision = metadata::administer(with, administrators_request);
   if constexpr (std::is_same_v<decltype(administrators_request), const metadata::UnregisterBrokerRequest&>) {
     // Its session must neither expire nor hold back a controlled shutdown.
     if (!decision.refused) active_->heartbeats.fence(administrators_request.broker_id);
+  }
+  if constexpr (std::is_same_v<decltype(administrators_request), const metadata::UpdateFeaturesRequest&>) {
+    if (decision.response.error_code != Error::kNone) note_refusal(step, administrators_request);
   }
   carry_out(step, received.rpc, std::move(decision));
 }
@@ -291,6 +294,24 @@ void Controller::handle(const Step& step, const Receive& received, const Control
   carry_out(step, received.rpc, metadata::decide(*active_->ahead, request));
 }
 
+void Controller::note_refusal(const Step& step, const metadata::UpdateFeaturesRequest& request) const {
+  for (const auto& update : request.feature_updates) {
+    if (update.feature != metadata::kMetadataVersionFeature) continue;
+    step.effects.notices.emplace_back(MetadataVersionRefused{
+        .level = update.max_version_level,
+        .finalized = metadata::finalized_metadata_version(*active_->ahead),
+        .blockers =
+            metadata::blockers_of(*active_->ahead, config_.features, update.feature, update.max_version_level)});
+  }
+}
+
+bool Controller::lacks_registration() const {
+  const metadata::Controller* const known = committed_image()->controllers.find(self_);
+  if (config_.migration) return known == nullptr;
+  return (known == nullptr || known->incarnation_id != incarnation_id_) &&
+         metadata::has_controller_registration(metadata::finalized_metadata_version(*committed_image()));
+}
+
 /// ControllerRegistrationManager: it tells the active controller what it can do until the metadata say so.
 void Controller::register_self(const Step& step) {
   const metadata::Controller* const known = committed_image()->controllers.find(self_);
@@ -299,8 +320,10 @@ void Controller::register_self(const Step& step) {
     return;
   }
   register_at_ = step.now + kRegistrationPause;
-  const ControllerRegistrationRequest request{
-      .controller_id = self_, .incarnation_id = incarnation_id_, .zk_migration_ready = *config_.migration};
+  const ControllerRegistrationRequest request{.controller_id = self_,
+                                              .incarnation_id = incarnation_id_,
+                                              .zk_migration_ready = config_.migration.value_or(false),
+                                              .features = metadata::feature_list(config_.features.stated)};
   if (active_) {
     auto decision = metadata::decide(*active_->ahead, request);
     if (!decision.records.empty()) write(step, std::move(decision.records));

@@ -27,10 +27,10 @@ class Controller {
   /// replicas go.
   Controller(const ControllerConfig& config, NodeId self, Rng placement_rng, Time now)
       : config_(config), self_(self), loader_(config.snapshot, now), placement_rng_(placement_rng) {
-    if (!config_.migration) return;
-    config_.elections.migrating = *config_.migration;
+    if (!config_.migration && !config_.features.stated) return;
+    if (config_.migration) config_.elections.migrating = *config_.migration;
     incarnation_id_ = {placement_rng_.next(), static_cast<std::uint64_t>(self.value())};
-    register_at_ = now;
+    if (config_.migration) register_at_ = now;  // otherwise once it knows the metadata.version
   }
 
   /// Consumes one input; `effects` must be clear. See step.hpp for what the host then owes.
@@ -96,7 +96,9 @@ class Controller {
   void handle(const Step& step, const Receive& received, const ControllerRegistrationRequest& request);
   void handle(const Step& step, const Receive& received, const auto& administrators_request);
   void migrate(const Step& step, Migrate&& records);
+  [[nodiscard]] bool lacks_registration() const;
   void register_self(const Step& step);
+  void note_refusal(const Step& step, const metadata::UpdateFeaturesRequest& request) const;
   template <class Response> void carry_out(const Step& step, const Rpc& rpc, metadata::Decision<Response>&& decision);
 
   void write(const Step& step, records::MetadataRecords&& records);

@@ -42,6 +42,7 @@ std::string line(const Notice& notice) {
           [](const BrokerFenced& n) {
             return fmt::format("fenced {}{}", n.broker_id.value(), n.by_session ? " session expired" : "");
           },
+          [](const MetadataVersionRefused& n) { return fmt::format("metadata.version {} refused", n.level); },
           [](const BrokerUnfenced& n) { return fmt::format("unfenced {}", n.broker_id.value()); },
           [](const ControllerFound& n) {
             return fmt::format("controller {} on {}", n.controller_id.value(), line(n.channel));

@@ -23,6 +23,7 @@
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
 #include "core/metadata/image.hpp"
+#include "core/metadata/supported_levels.hpp"
 #include "core/node/message.hpp"
 #include "core/node/raft_news.hpp"
 #include "core/raft/step.hpp"
@@ -151,8 +152,15 @@ struct LifecycleTimedOut {
   Duration timeout{};
 };
 
+/// An UpdateFeatures request was refused. Without blockers, the level is lower than the finalized one.
+struct MetadataVersionRefused {
+  std::int16_t level = 0;
+  std::int16_t finalized = 0;
+  std::vector<metadata::FeatureBlocker> blockers{};
+};
+
 using Notice = Variant<BecameActive, Renounced, BatchTooLarge, BrokerFenced, BrokerUnfenced, ControllerFound,
-                       BrokerStateChanged, RequestFailed, LifecycleTimedOut>;
+                       BrokerStateChanged, RequestFailed, LifecycleTimedOut, MetadataVersionRefused>;
 [[nodiscard]] std::string line(const Notice& notice);
 
 /// How much a step did, so that a host can charge for it.

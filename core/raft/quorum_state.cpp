@@ -96,7 +96,8 @@ void QuorumState::to_prospective(const VoterSet& voters, Time election_deadline)
 
 void QuorumState::to_candidate(const VoterSet& voters, Time election_deadline) {
   if (const auto* prospective = get_if<Prospective>(&role_)) {
-    ENSURE(prospective->pre_votes.is_granted(), "a candidacy needs a majority of pre-votes (KIP-996)");
+    ENSURE(prospective->pre_votes.is_granted() || prospective->is_unsupported,
+           "a candidacy needs a majority of pre-votes (KIP-996)");
   }
   move(data_.leader_epoch + 1, Candidate{.votes = Tally(voters, self_.id), .election_deadline = election_deadline},
        std::nullopt, self_);

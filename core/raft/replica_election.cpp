@@ -42,6 +42,12 @@ VoteResponse Replica::answer(Turn& turn, const VoteRequest& request) {
 }
 
 bool Replica::accept(Turn& turn, NodeId from, const VoteResponse& response) {
+  if (response.error == Error::kUnsupportedVersion) {  // KafkaRaftClient.handleVoteResponse
+    if (role() != Role::kProspective) return false;
+    quorum_.as<Prospective>().is_unsupported = true;
+    become_candidate(turn, Reason::kPreVoteUnsupported);
+    return true;
+  }
   const Verdict verdict = judge(turn, response.error, response.leader);
   if (verdict != Verdict::kGoOn) return verdict == Verdict::kDone;
   if (role() == Role::kProspective && response.pre_vote) {

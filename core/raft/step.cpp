@@ -49,6 +49,7 @@ std::string line(Reason reason) {
     case Reason::kElectionTimeout: return "election timeout";
     case Reason::kEndQuorumEpoch: return "leader ended its epoch";
     case Reason::kPreVoteMajority: return "pre-vote majority";
+    case Reason::kPreVoteUnsupported: return "pre-vote unsupported";
     case Reason::kPreVoteRejected: return "pre-vote rejected";
     case Reason::kVoteMajority: return "vote majority";
     case Reason::kHigherEpoch: return "higher epoch";

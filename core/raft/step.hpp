@@ -115,6 +115,7 @@ enum class Reason : std::uint8_t {
   kResignRequested,
   kShutdown,
   kRemovedFromVoters,     // leader: the voter set without it is committed
+  kPreVoteUnsupported,    // a voter runs a release without pre-vote
 };
 [[nodiscard]] std::string line(Reason reason);  // "fetch timeout"
 

@@ -12,6 +12,7 @@ namespace kraft::raft {
 struct Prospective {
   Tally pre_votes;
   Time election_deadline = kNever;
+  bool is_unsupported = false;  // a voter does not know pre-votes, so no majority of them is needed
 
   [[nodiscard]] bool grants(const Ballot& ballot, const QuorumStateData& state) const {
     return grants_unbound(ballot, state);

@@ -15,7 +15,8 @@ class CandidacyNeedsPreVotes {
  public:
   static constexpr Card kCard{
       "CandidacyNeedsPreVotes",
-      "A node becomes a candidate only after a majority granted it pre-votes in the previous epoch.",
+      "A node becomes a candidate only after a majority granted it pre-votes in the previous epoch, or a voter "
+      "turned out not to support pre-vote.",
       "KIP-996; Raft thesis §9.6", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
@@ -29,6 +30,9 @@ class CandidacyNeedsPreVotes {
     const NodeView& now = *step.after;
     if (!same_process(step) || now.role != kraft::raft::Role::kCandidate || now.epoch == step.before->epoch) return {};
     if (now.voter_set == nullptr || !now.config->election.pre_vote) return {};
+    const auto* const response =
+        step.received == nullptr ? nullptr : get_if<kraft::raft::VoteResponse>(&step.received->body);
+    if (response != nullptr && response->error == kraft::Error::kUnsupportedVersion) return {};
     std::size_t granted = 0;
     for (const auto& voter : now.voter_set->voters()) {
       const auto answer = granted_.find({now.id, voter.id});
