@@ -13,6 +13,7 @@
 #include "sim/swarm/dice.hpp"
 #include "sim/swarm/draw_engine.hpp"
 #include "sim/swarm/draw_migration.hpp"
+#include "sim/swarm/draw_operations.hpp"
 #include "sim/swarm/draw_quorum.hpp"
 #include "sim/swarm/draw_rare.hpp"
 #include "sim/swarm/draw_zookeeper.hpp"
@@ -52,6 +53,7 @@ class Drawing : private Dice {
     document["faults"] = faults(end);
     draw_quorum(seed_, tempo_, end, document);
     draw_rare(seed_, tempo_, end, document);
+    draw_operations(seed_, {document, Coordination::kKraft, controllers_, brokers_, tempo_, end});
     sort_faults(document);
     return document;
   }
@@ -96,6 +98,8 @@ class Drawing : private Dice {
     document["expect"] = Document::array({{{"verdict", "live"}, {"within", duration_value(to_recover)}}});
     if (chance(1, 3)) document["workload"].push_back({{"clients", {{"producers", 1}, {"consumers", 1}}}});
     draw_zookeeper_brokers(seed_, document);
+    draw_operations(seed_, {document, Coordination::kZookeeper, controllers_, brokers_, tempo_, end});
+    sort_faults(document);
     return document;
   }
 
