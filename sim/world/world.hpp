@@ -282,7 +282,10 @@ class World {
   void transmit(Deliver message);
   void stall(Deliver message);
   void connect(ConnectionRef ref, Time departs);
-  [[nodiscard]] NameService::Resolver resolver(NodeId node) const { return {sharing(node).front(), at(node).boot()}; }
+  [[nodiscard]] NameService::Resolver resolver(NodeId node) const {
+    const NodeId first = sharing(node).front();
+    return {first, at(first).boot()};
+  }
   void attempt_handshake(Handshake attempt);
   bool connected(ConnectionRef ref);
   bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});

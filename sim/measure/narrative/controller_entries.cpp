@@ -74,12 +74,13 @@ void NarrativeBuilder::tell_outages() {
     if (why.second >= kNoticed) {
       const bool nearly_all = 4 * why.second >= 3 * length;
       text += nearly_all ? ": " + why.first : fmt::format("; for {} of that time, {}", about(why.second), why.first);
-    } else if (outage.attempts > kUsualAttempts) {
+    } else if (!is_dns && outage.attempts > kUsualAttempts) {
       text += fmt::format(", although a majority is running and connected: {} election attempts fail",
                           grouped(outage.attempts));
-    } else {
+    } else if (!is_dns) {
       text += setting_of(reasons);
     }
+    if (is_dns) text += "; DNS keeps the voters from connecting to each other" + setting_of(reasons);
     std::vector<NodeId> nodes;
     if (outage.before) nodes.push_back(*outage.before);
     add({.at = outage.from,

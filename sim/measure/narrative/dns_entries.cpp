@@ -5,7 +5,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ranges>
+
+#include "sim/measure/narrative/reason_text.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -66,7 +67,8 @@ std::string episode_text(const Narrative& narrative, const NameEpisode& episode,
 }  // namespace
 
 void note_name_failure(Chronicle& chronicle, const world::NameFailure& failure) {
-  for (world::NameFailure& earlier : std::views::reverse(chronicle.name_failures)) {
+  for (auto last = chronicle.name_failures.rbegin(); last != chronicle.name_failures.rend(); ++last) {
+    world::NameFailure& earlier = *last;
     if (earlier.client != failure.client || earlier.server != failure.server) continue;
     if (earlier.problem != failure.problem || failure.at > earlier.until + kAttemptGap) break;
     earlier.until = std::max(earlier.until, failure.until);
@@ -81,13 +83,14 @@ void add_name_failures(Narrative& narrative) {
     episode.clients = ascending(std::move(episode.clients));
     episode.servers = ascending(std::move(episode.servers));
     const bool open = episode.until > end;
+    const std::vector reasons{name_reason(narrative.seen().dns, episode.problem)};
     narrative.add({.at = episode.from,
                    .kind = Kind::kNameFailure,
                    .nodes = episode.servers,
-                   .text = episode_text(narrative, episode, open),
+                   .text = episode_text(narrative, episode, open) + setting_of(reasons),
                    .cause = narrative.cause(episode.from, {.nodes = episode.servers}, {Kind::kFault}),
                    .duration = std::min(episode.until, end) - episode.from,
-                   .reasons = {name_reason(narrative.seen().dns, episode.problem)},
+                   .reasons = reasons,
                    .open = open});
   }
 }

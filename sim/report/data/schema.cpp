@@ -90,6 +90,26 @@ Json with_engine(Json schema, Json known_bug) {
   return schema;
 }
 
+Json with_availability(Json schema) {
+  const auto groups = [](Json properties) {
+    properties.update({{"partitions", count()},
+                       {"replicas", count()},
+                       {"min_isr", count()},
+                       {"topics", list_of(text())},
+                       {"has_more_topics", flag()}});
+    return list_of(object(std::move(properties)));
+  };
+  schema["properties"]["availability"] = object(
+      {{"partitions", count()},
+       {"outages", groups({{"from_ns", count()},
+                           {"to_ns", count()},
+                           {"open", flag()},
+                           {"longest_ns", count()},
+                           {"condition", text()}})},
+       {"losses", groups({{"at_ns", count()}, {"cause", text()}})}});
+  return schema;
+}
+
 Json known_bug_of_run() {
   return object({{"name", text()},
                  {"summary", text()},
@@ -368,7 +388,7 @@ std::string result_schema() {
         {"entry", entry()},
         {"failover", failover()},
         {"markers", markers()},
-        {"run", with_engine(run(), known_bug_of_run())},
+        {"run", with_availability(with_engine(run(), known_bug_of_run()))},
         {"metric", metric()},
         {"side", with_engine(side(), known_bug_of_side())}}}};
   Json assessment = assessment_schema(schema["$defs"]);
