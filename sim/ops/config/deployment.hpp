@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/ops/config/node_runtime.hpp"
 #include "sim/ops/config/origin.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/release.hpp"
@@ -27,6 +28,7 @@ struct Deployment {
     Origin origin{};                   // of the node itself: its file, service or replica count
     std::vector<std::string> hosts{};  // names by which other nodes can reach it, if the deployment defines them
     std::optional<Origin> ephemeral_storage{};  // set if its data is known to be lost when it is rescheduled
+    NodeRuntime runtime{};
   };
   struct ZookeeperServer {
     Origin origin{};
@@ -34,6 +36,7 @@ struct Deployment {
     std::vector<std::string> hosts{};
     bool is_observer = false;
     std::optional<Origin> ephemeral_storage{};
+    NodeRuntime runtime{};
   };
   struct Partition {
     std::vector<std::int32_t> replicas{};  // node ids, the preferred leader first

@@ -147,6 +147,7 @@ void replace_ensemble(std::vector<Server> servers, const Origin& origin, Deploym
     if (known == by_host.end()) continue;
     server.hosts = known->second->hosts;
     server.ephemeral_storage = known->second->ephemeral_storage;
+    server.runtime = known->second->runtime;
   }
   deployment.zookeeper = std::move(servers);
 }

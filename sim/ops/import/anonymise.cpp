@@ -42,6 +42,20 @@ class Replacements {
     if (rack != properties.end() && !has_placeholder(rack->second)) name("rack", rack->second);
   }
 
+  void runtime(NodeRuntime& runtime) {
+    const auto source = [this](auto& maybe) {
+      if (maybe) origin(maybe->origin);
+    };
+    origin(runtime.manager.origin);
+    source(runtime.grace);
+    source(runtime.restart_delay);
+    source(runtime.max_restarts);
+    source(runtime.liveness);
+    source(runtime.startup);
+    for (auto& [path, size] : runtime.volumes) origin(size.origin);
+    for (Note& note : runtime.notes) origin(note.origin);
+  }
+
  private:
   std::map<std::string, std::map<std::string, std::string>> replacements_;
 };
@@ -55,6 +69,7 @@ void anonymise(Quorum& quorum, Deployment& deployment) {
     names.name("file", node.path);
     names.origin(node.origin);
     names.settings(node.settings);
+    names.runtime(node.runtime);
     if (!node.metadata) continue;
     for (auto& [id, broker] : node.metadata->brokers) {
       if (broker.rack) names.name("rack", *broker.rack);
@@ -65,6 +80,7 @@ void anonymise(Quorum& quorum, Deployment& deployment) {
     names.origin(server.origin);
     names.origin(server.ephemeral_storage);
     names.settings(server.settings);
+    names.runtime(server.runtime);
   }
   for (Release& release : deployment.releases) names.origin(release.origin);
   for (Deployment::Topic& topic : deployment.topics) {

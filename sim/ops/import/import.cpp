@@ -56,6 +56,7 @@ Imported Importer::run() {
   if (is_combined_) cluster["combined"] = true;
   cluster["brokers"] = brokers();
   state_controller_min_isr(cluster);
+  write_runtime(cluster);
   if (Document shapes = topics(); !shapes.empty()) cluster["topics"] = std::move(shapes);
   if (!exceptions_.empty()) cluster["nodes"] = std::move(exceptions_);
   report_settings(*coordinator_settings_, with_zookeeper_ ? "ZooKeeper" : "controller");

@@ -113,6 +113,9 @@ class Importer {
   std::string description() const { return about_it() + numbering_; }
   std::string about_it() const;
 
+  // imported_runtime.cpp
+  void write_runtime(Document& cluster);
+
   // ignored_input.cpp
   void report_ignored_settings();
   void report_settings_of_other_role();

@@ -42,6 +42,7 @@ void take_settings(QuorumNode& node, Deployment::Node& file) {
   node.settings_are_whole = file.is_whole;
   node.hosts = std::move(file.hosts);
   node.origin = file.origin;
+  node.runtime = std::move(file.runtime);
 }
 
 /// Throws FileError if Kafka would not start on it.

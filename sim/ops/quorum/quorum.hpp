@@ -61,6 +61,7 @@ struct QuorumNode {
   LogEpochs epochs{};                // of the log, if it is intact
   std::vector<std::string> hosts{};  // see Deployment::Node
   Origin origin{};                   // of the node in its deployment
+  NodeRuntime runtime{};
 
   [[nodiscard]] bool is_member() const { return membership == Membership::kMember; }
   /// Describes what is newer than this kraftsim in its files; empty if nothing is.

@@ -57,6 +57,7 @@ class DefinitionMerger {
         scalar(*deploy, "mode", service.deploy_mode);
       }
     }
+    supervision(definition, service);
     names(definition, "profiles", service.profiles);
     names(definition, "depends_on", service.depends_on);
 
@@ -89,6 +90,22 @@ class DefinitionMerger {
 
   void scalar(const Yaml& map, std::string_view key, Text& field) const {
     if (const Yaml* value = attribute(map, key, field)) field = scope_.text(*value);
+  }
+
+  void supervision(const Yaml& definition, Service& service) const {
+    scalar(definition, "restart", service.restart);
+    scalar(definition, "stop_grace_period", service.stop_grace_period);
+    if (const Yaml* check = attribute(definition, "healthcheck", service.healthcheck)) {
+      service.healthcheck = check->origin;
+    }
+    const Yaml* deploy = attribute(definition, "deploy", service.restart_policy);
+    const Yaml* value = deploy == nullptr ? nullptr : attribute(*deploy, "restart_policy", service.restart_policy);
+    if (value == nullptr) return;
+    if (!service.restart_policy) service.restart_policy = RestartPolicy{.origin = value->origin};
+    scalar(*value, "condition", service.restart_policy->condition);
+    scalar(*value, "delay", service.restart_policy->delay);
+    scalar(*value, "max_attempts", service.restart_policy->max_attempts);
+    scalar(*value, "window", service.restart_policy->window);
   }
 
   /// The items of a list or the keys of a map.

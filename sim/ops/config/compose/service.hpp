@@ -1,5 +1,5 @@
 // The attributes of a Compose service that affect what its containers run, and the rules for merging definitions.
-// Other attributes, such as ports and health checks, are neither read nor validated.
+// Other attributes, such as ports, are neither read nor validated.
 #pragma once
 
 #include <cstdint>
@@ -68,6 +68,14 @@ struct Build {
   Assignments arguments{};
 };
 
+struct RestartPolicy {
+  Origin origin{};
+  Text condition{};
+  Text delay{};
+  Text max_attempts{};
+  Text window{};
+};
+
 struct Service {
   Origin origin{};
   Text image{};
@@ -83,6 +91,11 @@ struct Service {
   Text deploy_mode{};
   std::set<std::string> profiles{};
   std::set<std::string> depends_on{};
+
+  Text restart{};
+  std::optional<RestartPolicy> restart_policy{};  // of `deploy`
+  Text stop_grace_period{};
+  std::optional<Origin> healthcheck{};
 
   Text hostname{};
   Text domainname{};

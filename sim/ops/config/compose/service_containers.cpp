@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "sim/ops/config/compose/restart_policy.hpp"
+
 namespace kraftsim::tools::compose {
 namespace {
 
@@ -113,6 +115,7 @@ Container ServiceContainers::container(const SurveyedService& entry, int number,
   result.hostname = expand_swarm_templates(service.hostname.value, number);
   result.hosts = hosts(entry.name, number, count);
   result.ephemeral_storage = memory_storage(entry);
+  result.runtime = service_runtime(service);
   for (const auto* mounts : {&service.volumes, &service.configs}) {
     for (const auto& [path, mount] : *mounts) result.mount_points.emplace(path, mount.origin);
   }

@@ -27,6 +27,7 @@ struct Container {
   std::string hostname{};            // empty if it is generated at run time
   std::vector<std::string> hosts{};  // all names by which other containers can reach it
   std::optional<Origin> ephemeral_storage{};
+  NodeRuntime runtime{};
 
   struct MountedFile {
     Origin mount{};

@@ -163,7 +163,8 @@ class ContainerReader {
       zookeeper_.push_back({{.origin = container.origin,
                              .settings = std::move(*outcome.zookeeper),
                              .hosts = container.hosts,
-                             .ephemeral_storage = container.ephemeral_storage},
+                             .ephemeral_storage = container.ephemeral_storage,
+                             .runtime = container.runtime},
                             container.name,
                             outcome.zookeeper_id});
     }
@@ -277,7 +278,8 @@ class ContainerReader {
                        .is_whole = outcome.is_exact,
                        .origin = container.origin,
                        .hosts = container.hosts,
-                       .ephemeral_storage = container.ephemeral_storage},
+                       .ephemeral_storage = container.ephemeral_storage,
+                       .runtime = container.runtime},
                       outcome.is_standalone,
                       std::move(outcome.initial_controllers)});
   }

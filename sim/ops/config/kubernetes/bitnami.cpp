@@ -12,6 +12,7 @@
 #include "sim/ops/config/kubernetes/declared_topics.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/helm.hpp"
+#include "sim/ops/config/kubernetes/operator_runtime.hpp"
 #include "sim/ops/config/node_settings.hpp"
 #include "sim/ops/limits.hpp"
 
@@ -96,7 +97,8 @@ class BitnamiCluster {
                          .is_broker = !controllers || chart_.layout.are_controllers_brokers,
                          .is_controller = controllers,
                          .origin = count_origin(role, section_name, count),
-                         .ephemeral_storage = ephemeral_storage(role)};
+                         .ephemeral_storage = ephemeral_storage(role),
+                         .runtime = bitnami_kafka_runtime(chart_, role, controllers)};
     const std::string prefix = section_name.empty() ? name_ : fmt::format("{}-{}", name_, section_name);
     add_stateful_pods(pods, first, count, prefix, prefix + "-headless");
     if (section(role, {"autoscaling", "hpa", "enabled"}).text == "true") {
@@ -212,7 +214,8 @@ class BitnamiCluster {
                              .client_service = name_ + "-zookeeper",
                              .servers = servers,
                              .origin = count_origin(values, "zookeeper", servers),
-                             .ephemeral_storage = ephemeral_storage(values)};
+                             .ephemeral_storage = ephemeral_storage(values),
+                             .runtime = bitnami_zookeeper_runtime(values)};
     for (const auto& [key, value] :
          {std::pair{"tickTime", "2000"}, {"initLimit", "10"}, {"syncLimit", "5"}, {"maxSessionTimeout", "40000"}}) {
       result.settings.set(key, text_or(values, {key}, value), origin_or(values, {key}, bitnami_default()));

@@ -32,6 +32,7 @@ struct BitnamiChart {
   const Yaml* values = nullptr;
   ChartGeneration generation = ChartGeneration::kUpTo21;
   ChartLayout layout{};
+  std::optional<int> major{};  // of the chart's version, if the input states it
 
   [[nodiscard]] bool has_role_sections() const { return generation >= ChartGeneration::k24To31; }
 };

@@ -122,7 +122,7 @@ BitnamiChart identify_bitnami_chart(const Yaml& values, std::optional<int> chart
       error += fmt::format("with chart {}, {}; ", chart_versions(generation), result.error);
       continue;
     }
-    const BitnamiChart chart{&values, generation, result.layout};
+    const BitnamiChart chart{&values, generation, result.layout, chart_major};
     if (chosen && chosen->layout != chart.layout) {
       reject(values.origin, fmt::format("the cluster depends on the version of Bitnami's Kafka chart, which these "
                                         "values do not show: {}, and {}; {}",

@@ -107,7 +107,8 @@ void ClusterBuilder::add(const KafkaPod& pod, Properties settings) {
                                .settings = std::move(settings),
                                .origin = pod.origin,
                                .hosts = {pod.host},
-                               .ephemeral_storage = pod.ephemeral_storage});
+                               .ephemeral_storage = pod.ephemeral_storage,
+                               .runtime = pod.runtime});
 }
 
 void ClusterBuilder::add(const ZookeeperEnsemble& ensemble) {
@@ -122,7 +123,8 @@ void ClusterBuilder::add(const ZookeeperEnsemble& ensemble) {
     deployment_.zookeeper.push_back({.origin = ensemble.origin,
                                      .settings = settings,
                                      .hosts = {host, ensemble.client_service},
-                                     .ephemeral_storage = ensemble.ephemeral_storage});
+                                     .ephemeral_storage = ensemble.ephemeral_storage,
+                                     .runtime = ensemble.runtime});
   }
 }
 

@@ -31,6 +31,7 @@ struct KafkaPod {
   bool is_controller = false;
   Origin origin{};  // of the replica count
   std::optional<Origin> ephemeral_storage{};
+  NodeRuntime runtime{};
 };
 
 /// How the nodes of a cluster reach each other and their metadata.
@@ -53,6 +54,7 @@ struct ZookeeperEnsemble {
   Origin origin{};
   Properties settings{};
   std::optional<Origin> ephemeral_storage{};
+  NodeRuntime runtime{};
 };
 
 /// Its functions throw FileError if the cluster exceeds the limits on nodes or on the size of their settings.

@@ -7,6 +7,7 @@
 #include "sim/ops/config/kubernetes/cluster_builder.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/helm.hpp"
+#include "sim/ops/config/kubernetes/operator_runtime.hpp"
 #include "sim/ops/limits.hpp"
 
 namespace kraftsim::tools::operators {
@@ -35,7 +36,8 @@ void read_confluent_chart(const Yaml& kafka, const Yaml& zookeeper, Deployment& 
   std::vector<KafkaPod> pods;
   const KafkaPod first{.is_broker = true,
                        .origin = origin_or(kafka, {"brokers"}, kafka.origin),
-                       .ephemeral_storage = ephemeral_storage(kafka)};
+                       .ephemeral_storage = ephemeral_storage(kafka),
+                       .runtime = confluent_chart_runtime()};
   add_stateful_pods(pods, first, count(kafka, "brokers"), "cp-kafka", "cp-kafka-headless");
   ClusterBuilder builder(pods, std::move(wiring), deployment);
   for (const KafkaPod& pod : pods) {
@@ -55,7 +57,8 @@ void read_confluent_chart(const Yaml& kafka, const Yaml& zookeeper, Deployment& 
                                .client_service = "cp-zookeeper-headless",
                                .servers = count(zookeeper, "servers"),
                                .origin = origin_or(zookeeper, {"servers"}, kafka.origin),
-                               .ephemeral_storage = ephemeral_storage(zookeeper)};
+                               .ephemeral_storage = ephemeral_storage(zookeeper),
+                               .runtime = confluent_chart_runtime()};
     for (const auto& [key, value] : {std::pair{"tickTime", "2000"}, {"initLimit", "10"}, {"syncLimit", "5"}}) {
       ensemble.settings.set(key, text_or(zookeeper, {key}, value), origin_or(zookeeper, {key}, chart_default));
     }

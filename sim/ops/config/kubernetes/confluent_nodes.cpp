@@ -9,6 +9,7 @@
 #include "sim/ops/config/kubernetes/cluster_builder.hpp"
 #include "sim/ops/config/kubernetes/confluent.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/operator_runtime.hpp"
 #include "sim/ops/config/node_settings.hpp"
 
 namespace kraftsim::tools::operators {
@@ -80,7 +81,8 @@ class ConfluentNodes {
             first_id_at(yaml, {"metadata", "annotations", "platform.confluent.io/broker-id-offset"}).value_or(first_id),
         .is_broker = is_broker,
         .is_controller = !is_broker,
-        .origin = section(yaml, {"spec", "replicas"}).origin};
+        .origin = section(yaml, {"spec", "replicas"}).origin,
+        .runtime = confluent_runtime(section(yaml, {"spec"}))};
     add_stateful_pods(pods, first, replicas, name, name);
     if (const Yaml* image = field(yaml, {"spec", "image", "application"})) {
       // Up to Confluent Platform 6, the operator needed images of its own, such as cp-server-operator.
@@ -171,7 +173,8 @@ class ConfluentNodes {
                              .servers = confluent_replicas(resource),
                              .first_id = 0,
                              .origin = section(*resource.yaml, {"spec", "replicas"}).origin,
-                             .settings = config_overrides(resource)};
+                             .settings = config_overrides(resource),
+                             .runtime = confluent_runtime(section(*resource.yaml, {"spec"}))};
     deployment_.assume(
         "ZooKeeper timeouts that configOverrides does not set have their usual defaults; the operator's own are in the "
         "ConfigMaps that it generates");

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/operator_runtime.hpp"
 #include "sim/ops/config/kubernetes/strimzi.hpp"
 #include "sim/ops/config/node_settings.hpp"
 
@@ -47,12 +48,13 @@ ClusterWiring strimzi_wiring(const StrimziCluster& cluster) {
 struct StrimziStorage {
   std::vector<std::string> mounts{};
   std::string metadata_mount{};
+  const Yaml* metadata_volume = nullptr;
   std::optional<Origin> ephemeral{};
 };
 
 StrimziStorage read_strimzi_storage(const Yaml& storage) {
   const std::string base = "/var/lib/kafka/data";
-  StrimziStorage result{.metadata_mount = base};
+  StrimziStorage result{.metadata_mount = base, .metadata_volume = &storage};
   if (storage.text_at({"type"}) == "ephemeral") result.ephemeral = storage.origin;
   std::optional<std::pair<bool, std::int32_t>> best;  // the volume marked kraftMetadata, or else the lowest id
   for (const Yaml& volume : storage.text_at({"type"}) == "jbod" ? list_at(storage, {"volumes"}) : std::span<Yaml>{}) {
@@ -61,6 +63,7 @@ StrimziStorage read_strimzi_storage(const Yaml& storage) {
     if (const std::pair rank{volume.text_at({"kraftMetadata"}) != "shared", id}; !best || rank < *best) {
       best = rank;
       result.metadata_mount = result.mounts.back();
+      result.metadata_volume = &volume;
     }
     if (volume.text_at({"type"}) == "ephemeral") result.ephemeral = volume.origin;
   }
@@ -136,6 +139,7 @@ class StrimziNodes {
     for (std::size_t i = 0; i < pool.ids.size(); ++i) {
       KafkaPod node = pod(pool, pool.ids[i]);
       node.ephemeral_storage = storage.ephemeral;
+      node.runtime = strimzi_kafka_runtime(spec_, *pool.spec, *storage.metadata_volume, builder.uses_kraft(node));
       Properties settings = builder.wiring_settings(node);
       const bool is_node_pool = pool.resource->yaml != cluster_.kafka;  // without pools, ids always start at 0
       if (is_node_pool && pool.guessed_ids.contains(node.id)) {
@@ -202,7 +206,8 @@ class StrimziNodes {
                              .client_service = cluster_.name + "-zookeeper-client",
                              .servers = servers,
                              .origin = section(spec, {"replicas"}).origin,
-                             .ephemeral_storage = read_strimzi_storage(section(spec, {"storage"})).ephemeral};
+                             .ephemeral_storage = read_strimzi_storage(section(spec, {"storage"})).ephemeral,
+                             .runtime = strimzi_zookeeper_runtime(spec)};
     for (const auto& [key, value] : {std::pair{"tickTime", "2000"}, {"initLimit", "5"}, {"syncLimit", "2"}}) {
       result.settings.set(key, value, strimzi_default());
     }

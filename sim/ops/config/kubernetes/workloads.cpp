@@ -8,6 +8,8 @@
 #include <set>
 
 #include "sim/ops/config/compose/container_survey.hpp"
+#include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/pod_runtime.hpp"
 #include "sim/ops/config/kubernetes/workload_environment.hpp"
 #include "sim/ops/config/kubernetes/workload_volumes.hpp"
 #include "sim/ops/config/secrets.hpp"
@@ -216,6 +218,8 @@ class WorkloadReader {
     const auto volumes =
         std::make_shared<const ContainerVolumes>(specification, pod, *workload.resource, index_, budget_);
     container.ephemeral_storage = volumes->ephemeral_storage();
+    container.runtime =
+        operators::container_runtime(specification, operators::section(*pod.definition, {"spec"}), *workload.resource);
     container.shared_volumes = volumes->shared();
     container.mount_points = volumes->mount_points();
     container.mounted = [volumes](const std::string& path) { return volumes->file(path); };

@@ -1,0 +1,27 @@
+// The probes, grace periods and volumes of the pods that operators and Helm charts generate.
+// Each function returns what all pods of one group have in common.
+#pragma once
+
+#include <optional>
+
+#include "sim/ops/config/kubernetes/bitnami.hpp"
+#include "sim/ops/config/node_runtime.hpp"
+#include "sim/ops/config/yaml.hpp"
+
+namespace kraftsim::tools::operators {
+
+/// `kafka` is spec.kafka, `pool` the spec of the node pool, and `volume` the storage that holds the metadata log.
+[[nodiscard]] NodeRuntime strimzi_kafka_runtime(const Yaml& kafka, const Yaml& pool, const Yaml& volume,
+                                                bool uses_kraft);
+[[nodiscard]] NodeRuntime strimzi_zookeeper_runtime(const Yaml& spec);
+
+/// `spec` is that of a Kafka, KRaftController or Zookeeper resource of Confluent for Kubernetes.
+[[nodiscard]] NodeRuntime confluent_runtime(const Yaml& spec);
+/// The charts cp-kafka and cp-zookeeper define no probes and no grace period.
+[[nodiscard]] NodeRuntime confluent_chart_runtime();
+
+/// `role` is the section `controller` or `broker`, or up to chart 23 the values themselves.
+[[nodiscard]] NodeRuntime bitnami_kafka_runtime(const BitnamiChart& chart, const Yaml& role, bool of_controllers);
+[[nodiscard]] NodeRuntime bitnami_zookeeper_runtime(const Yaml& values);
+
+}  // namespace kraftsim::tools::operators

@@ -1,0 +1,142 @@
+// Reads how the kubelet runs a container. Source: the Kubernetes API reference (PodSpec, Probe, Quantity).
+#include "sim/ops/config/kubernetes/pod_runtime.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/ops/config/compose/container_survey.hpp"
+#include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/ops/config/kubernetes/probe_commands.hpp"
+#include "sim/ops/config/properties.hpp"
+
+namespace kraftsim::tools::operators {
+namespace pod_fields {
+namespace {
+
+std::optional<std::int32_t> whole_number(const Yaml& value) {
+  const auto number = to_number<std::int32_t>(value.text);
+  return number && *number >= 0 ? number : std::nullopt;
+}
+
+/// Quantities with an exponent or a suffix for fractions are not used for volumes.
+std::optional<std::int64_t> quantity_bytes(std::string_view text) {
+  constexpr std::int64_t kThousand = 1000;
+  constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
+      {"", 1},           {"k", kThousand},  {"M", 1'000'000},  {"G", 1'000'000'000}, {"T", 1'000'000'000'000},
+      {"Ki", 1LL << 10}, {"Mi", 1LL << 20}, {"Gi", 1LL << 30}, {"Ti", 1LL << 40}};
+  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
+  const std::size_t point = std::min(number.find('.'), number.size());
+  const std::string fraction = std::string(number.substr(std::min(point + 1, number.size()))) + "000";
+  const auto whole = to_number<std::int64_t>(std::string(number.substr(0, point)));
+  const auto thousandths = to_number<std::int64_t>(fraction.substr(0, 3));
+  for (const auto& [suffix, unit] : kUnits) {
+    if (suffix != text.substr(number.size()) || !whole || !thousandths) continue;
+    if (*whole < std::numeric_limits<std::int64_t>::max() / unit)
+      return *whole * unit + *thousandths * unit / kThousand;
+  }
+  return std::nullopt;
+}
+
+DeclaredProbe read_handler(const Yaml& probe, const NamedPorts& ports) {
+  if (const Yaml* port = field(probe, {"tcpSocket", "port"})) {
+    if (is_set(probe, {"tcpSocket", "host"})) return {.problem = "it names a host"};
+    if (const auto number = whole_number(*port)) return {.check = DeclaredProbe::Check::kPort, .port = *number};
+    const auto named = ports.find(port->text);
+    return named != ports.end() ? named->second : DeclaredProbe{.problem = "its port is not a port of the container"};
+  }
+  if (const Yaml* command = field(probe, {"exec", "command"})) {
+    std::vector<std::string> words;
+    for (const Yaml& word : command->items) words.push_back(word.text);
+    return probe_of_command(words);
+  }
+  return {.problem = "it is neither a tcpSocket nor an exec probe"};
+}
+
+/// The claim template takes precedence over a volume of the same name.
+const Yaml& volume_size(const std::string& name, const Yaml& pod, const Yaml& workload) {
+  for (const Yaml& claim : section(workload, {"spec", "volumeClaimTemplates"}).items) {
+    if (claim.text_at({"metadata", "name"}) == name)
+      return section(claim, {"spec", "resources", "requests", "storage"});
+  }
+  for (const Yaml& volume : section(pod, {"volumes"}).items) {
+    if (volume.text_at({"name"}) != name) continue;
+    return section(volume, {"ephemeral", "volumeClaimTemplate", "spec", "resources", "requests", "storage"});
+  }
+  return kAbsentValue;
+}
+
+}  // namespace
+}  // namespace pod_fields
+
+NodeRuntime pod_runtime(const Yaml& pod, Origin origin) {
+  NodeRuntime runtime{.manager = {NodeRuntime::Manager::kKubernetes, std::move(origin)},
+                      .has_stable_address = lower_case(pod.text_at({"hostNetwork"})) == "true"};
+  if (!is_set(pod, {"terminationGracePeriodSeconds"})) return runtime;
+  const Yaml& grace = section(pod, {"terminationGracePeriodSeconds"});
+  if (const auto seconds = pod_fields::whole_number(grace)) {
+    runtime.grace = {std::chrono::seconds(*seconds), grace.origin};
+  } else {
+    runtime.ignore("terminationGracePeriodSeconds, because it is not a whole number", grace.origin);
+  }
+  return runtime;
+}
+
+DeclaredProbe with_timing(DeclaredProbe defaults, const Yaml& stated) {
+  using Member = std::int32_t DeclaredProbe::*;
+  constexpr std::pair<std::string_view, Member> kFields[] = {{"initialDelaySeconds", &DeclaredProbe::initial_delay_s},
+                                                             {"periodSeconds", &DeclaredProbe::period_s},
+                                                             {"timeoutSeconds", &DeclaredProbe::timeout_s},
+                                                             {"failureThreshold", &DeclaredProbe::failure_threshold}};
+  for (const auto& [key, member] : kFields) {
+    const Yaml* value = field(stated, {key});
+    if (value == nullptr) continue;
+    defaults.origin = stated.origin;
+    if (const auto number = pod_fields::whole_number(*value)) {
+      defaults.*member = *number > 0 ? *number : DeclaredProbe{}.*member;  // the API server replaces 0 with its default
+      continue;
+    }
+    return {.problem = std::string(key) + " is not a whole number", .origin = value->origin};
+  }
+  return defaults;
+}
+
+DeclaredProbe read_probe(const Yaml& probe, const NamedPorts& ports) {
+  DeclaredProbe result = pod_fields::read_handler(probe, ports);
+  result.origin = probe.origin;
+  return with_timing(std::move(result), probe);
+}
+
+void add_volume(NodeRuntime& runtime, const std::string& path, const Yaml& size) {
+  const auto bytes = pod_fields::quantity_bytes(size.text);
+  runtime.volumes[path] = {bytes.value_or(0), size.origin};
+  if (!bytes && !size.text.empty()) runtime.ignore("a volume size that is not a quantity such as 10Gi", size.origin);
+}
+
+NodeRuntime container_runtime(const Yaml& container, const Yaml& pod, const Yaml& workload) {
+  NodeRuntime runtime = pod_runtime(pod, origin_or(pod, {"restartPolicy"}, container.origin));
+  // Only the pods of a StatefulSet have DNS names of their own. Others are reached through a Service's cluster IP.
+  runtime.has_stable_address = runtime.has_stable_address || workload.text_at({"kind"}) != "StatefulSet";
+  for (const Yaml& mount : section(container, {"volumeMounts"}).items) {
+    add_volume(runtime, "/" + path_below("/", mount.text_at({"mountPath"})).value_or(""),
+               pod_fields::volume_size(mount.text_at({"name"}), pod, workload));
+  }
+  if (pod.text_at({"restartPolicy"}) == "Never") {
+    runtime.manager.value = NodeRuntime::Manager::kNone;
+    runtime.ignore("probes and grace period of pods with restartPolicy Never", runtime.manager.origin);
+    return runtime;
+  }
+  NamedPorts ports;
+  for (const Yaml& port : section(container, {"ports"}).items) {
+    const auto number = pod_fields::whole_number(section(port, {"containerPort"}));
+    if (number) ports[port.text_at({"name"})] = {.check = DeclaredProbe::Check::kPort, .port = *number};
+  }
+  if (is_set(container, {"livenessProbe"})) runtime.liveness = read_probe(section(container, {"livenessProbe"}), ports);
+  if (is_set(container, {"startupProbe"})) runtime.startup = read_probe(section(container, {"startupProbe"}), ports);
+  if (const Yaml* hook = field(container, {"lifecycle", "preStop"})) runtime.ignore("preStop hooks", hook->origin);
+  return runtime;
+}
+
+}  // namespace kraftsim::tools::operators

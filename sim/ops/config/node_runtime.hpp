@@ -1,0 +1,64 @@
+// How a deployment runs a node's process: its restart policy, probes and volumes.
+// The readers record what the input declares; `import` relates it to the node's listeners and directories.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/ops/config/origin.hpp"
+
+namespace kraftsim::tools {
+
+/// A liveness or startup probe. The defaults are those of Kubernetes.
+struct DeclaredProbe {
+  enum class Check : std::uint8_t {
+    kUnknown,  // see `problem`
+    kProcess,
+    kPort,  // a TCP connection to `port`
+    kBrokerPort,
+    kControllerPort,
+    kZookeeperPort,
+    kZookeeperRequest,  // the four-letter word ruok
+  };
+  Check check = Check::kUnknown;
+  std::int32_t port = 0;
+  std::string problem{};  // why the probe cannot be simulated; contains nothing from the input
+  std::int32_t initial_delay_s = 0;
+  std::int32_t period_s = 10;
+  std::int32_t timeout_s = 1;
+  std::int32_t failure_threshold = 3;
+  Origin origin{};
+};
+
+template <class Value> struct Sourced {
+  Value value{};
+  Origin origin{};
+};
+
+struct NodeRuntime {
+  enum class Manager : std::uint8_t { kNone, kKubernetes, kDocker };
+
+  Sourced<Manager> manager{};  // kNone: nothing restarts the process, or the input does not show it
+  std::optional<Sourced<std::chrono::milliseconds>> grace{};
+  std::optional<Sourced<std::chrono::milliseconds>> restart_delay{};  // constant
+  std::optional<Sourced<std::int32_t>> max_restarts{};
+  bool has_stable_address = false;  // peers reach a new pod at the previous pod's address
+  std::optional<DeclaredProbe> liveness{};
+  std::optional<DeclaredProbe> startup{};
+  /// The capacity in bytes of each volume, by mount path; 0 if it is unknown. "/" stands for the node's data volume.
+  std::map<std::string, Sourced<std::int64_t>> volumes{};
+  std::vector<Note> notes{};  // reported only if the node becomes part of a scenario
+
+  void assume(std::string text, Origin origin = {}) {
+    notes.push_back({Note::Kind::kAssumed, std::move(text), {}, std::move(origin)});
+  }
+  void ignore(std::string text, Origin origin = {}) {
+    notes.push_back({Note::Kind::kIgnored, std::move(text), {}, std::move(origin)});
+  }
+};
+
+}  // namespace kraftsim::tools
