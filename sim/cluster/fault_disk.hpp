@@ -57,7 +57,8 @@ struct StallDiskFault {
   Span length{};
 
   static constexpr FaultCard kCard{.name = "stall_disk",
-                                   .what = "Stalls a disk: no write or fsync completes.",
+                                   .what = "Stalls a disk: no write or fsync completes. With the recovery model, a "
+                                           "broker's appends block once its page cache is full.",
                                    .example = R"({"node": "controller:1", "for": "10s"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);

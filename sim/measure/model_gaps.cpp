@@ -36,6 +36,28 @@ template <class... Faults> bool is_one_of(const FaultSeen& fault) {
   return (holds_alternative<Faults>(*fault.action) || ...);
 }
 
+bool delays_appends(const FaultSeen& fault, Time end) {
+  return is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault) &&
+         fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
+}
+
+/// Brokers whose disk a fault delayed in a way that the page cache model does not cover.
+std::vector<NodeId> brokers_with_unmodelled_delays(const Chronicle& seen, Time end) {
+  std::vector<NodeId> brokers;
+  for (const FaultSeen& fault : seen.faults) {
+    if (!fault.action || !delays_appends(fault, end)) continue;
+    for (const NodeId broker : brokers_in(seen, fault.nodes)) {
+      const bool stalled = is_one_of<cluster::StallDiskFault>(fault) && std::ranges::count(fault.nodes, broker) > 0;
+      const bool overloaded = std::ranges::any_of(seen.overloads, [&](const DiskOverload& overload) {
+        return overload.broker == broker && overload.from <= fault.at &&
+               overload.to.value_or(end) >= fault.ended.value_or(end);
+      });
+      if (!stalled && !overloaded) brokers.push_back(broker);
+    }
+  }
+  return brokers;
+}
+
 bool wipes(const FaultSeen& fault) {
   const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
   return crash != nullptr && crash->wipe;
@@ -92,6 +114,11 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
                     .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
                             "which can fail a probe or keep a crash loop below the start limit."});
   }
+  if (seen.has_zookeeper_disk_size) {
+    gaps.push_back({.mechanism = "zookeeper_disk_size",
+                    .text = "the space that ZooKeeper's transaction logs and snapshots take. disk.size limits only "
+                            "KRaft's metadata log."});
+  }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
                         const std::string& consequence, bool hides_client_outages) {
@@ -102,12 +129,16 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
                     .text = what + cluster::names(brokers, seen.coordination) + ". " + consequence,
                     .hides_client_outages = hides_client_outages});
   };
-  const auto delays_appends = [&](const FaultSeen& fault) {
-    return is_one_of<cluster::StallDiskFault, cluster::SlowDiskFault>(fault) &&
-           fault.ended.value_or(end) - fault.at > kHiddenByPageCache;
-  };
-  note("data_disk", brokers_hit(seen, delays_appends), "appends to the stalled or slow disk of ",
-       "The page cache absorbs only short stalls. Longer ones block producers while the broker remains leader.", true);
+  if (seen.has_page_caches) {
+    note("data_disk", brokers_with_unmodelled_delays(seen, end), "the latency of appends to the slow disk of ",
+         "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.", true);
+  } else {
+    note("data_disk", brokers_hit(seen, [&](const FaultSeen& fault) { return delays_appends(fault, end); }),
+         "appends to the stalled or slow disk of ",
+         "They block once the page cache is full, while the broker remains leader. To simulate that, set "
+         "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.",
+         true);
+  }
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
     const auto exited = [&](const auto& exit) {
       return exit.second >= fault.at && std::ranges::count(fault.nodes, exit.first) > 0;

@@ -72,6 +72,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     : command_(spec), failovers_(spec), knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
+  chronicle_.has_page_caches = spec.recovery != nullptr;
   chronicle_.dns = spec.connection.dns;
   if (spec.availability) availability_.emplace();
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
@@ -81,11 +82,13 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   for (const cluster::NodeSpec& node : spec.coordinators) {
     const bool server = spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id);
     (server ? chronicle_.servers : chronicle_.controllers).push_back(node.id);
+    if (server && node.disk_size > 0) chronicle_.has_zookeeper_disk_size = true;
     const auto flag = node.config.find(cluster::kMigrationEnable);
     if (flag != node.config.end() && flag->second == 0) chronicle_.without_flag.push_back(node.id);
   }
   for (const cluster::NodeSpec& broker : spec.brokers) {
     brokers_.push_back(broker.id);
+    if (chronicle_.controllers.empty() && broker.disk_size > 0) chronicle_.has_zookeeper_disk_size = true;
     chronicle_.brokers.push_back(broker.id);
     const auto partner = cluster::partner_of(spec, broker.id);
     if (partner) chronicle_.partners.insert({{broker.id, *partner}, {*partner, broker.id}});
@@ -108,6 +111,8 @@ void Recorder::begin(Time at) {
                 .partners = std::move(chronicle_.partners),
                 .dns = chronicle_.dns,
                 .has_topics = chronicle_.has_topics,
+                .has_page_caches = chronicle_.has_page_caches,
+                .has_zookeeper_disk_size = chronicle_.has_zookeeper_disk_size,
                 .is_supervised = chronicle_.is_supervised,
                 .start_delay = chronicle_.start_delay,
                 .supervisor_events = std::move(chronicle_.supervisor_events),

@@ -115,6 +115,8 @@ void Run::begin() {
   }
   strokes_.begin(world, start);
   pauses_.begin(world);
+  page_caches_.begin(*spec_, *plane_);
+  plane_->measure_disk_growth();
   load_.begin(world, start);
   supervisor_.begin(world, start, seed_);
 }
@@ -168,6 +170,7 @@ bool Run::go_on(Time until) {
   if (const auto* due_now = get_if<world::Due>(&happening->what);
       due_now != nullptr && due_now->kind < cluster::kFirstCoordinationDue) {
     due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
+    page_caches_.update(*plane_, observations_);
   } else {
     plane_->handle(*happening);
     judge_.after_event(*plane_, *happening);
@@ -224,6 +227,7 @@ void Run::due(Due what, std::size_t value) {
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
     case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_).cuts); return;
     case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
+    case Due::kPageCache: return;  // page caches are updated after every Due
     case Due::kPause: pauses_.strike(value, plane_->world()); return;
     case Due::kQuorumChange: submit(load_.change_quorum(value)); return;
     case Due::kAdminister:
@@ -301,6 +305,7 @@ RunResult Run::result() const {
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short);
+  result.measures.disks = plane_->disk_usage();
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
   result.liveness = healing_.result();

@@ -19,6 +19,7 @@
 #include "sim/run/due.hpp"
 #include "sim/run/healing.hpp"
 #include "sim/run/judge.hpp"
+#include "sim/run/page_caches.hpp"
 #include "sim/run/pauses.hpp"
 #include "sim/run/recovery.hpp"
 #include "sim/run/run.hpp"
@@ -121,6 +122,7 @@ class Run {
   ClientLoad load_;
   Supervisor supervisor_;
   Healing healing_;
+  PageCaches page_caches_;
   Recovery recovery_;
 
   bool has_mistakes_;  // in its nodes' files, so that it may never be ready

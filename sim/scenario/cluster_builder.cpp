@@ -82,6 +82,7 @@ void overlay(const Value* config, Coordination coordination, KeyRole role, clust
 /// Disk, service times and configuration of a role or of one node, on top of what `node` has.
 void overlay(const ObjectView& view, Coordination coordination, KeyRole role, NodeSpec& node) {
   overlay(view.object("disk"), node.disk);
+  node.disk_size = view.object("disk").size("size").value_or(node.disk_size);
   overlay(view.find("service"), node.service);
   overlay(view.find("config"), coordination, role, node.config);
 }
@@ -114,6 +115,7 @@ void ClusterBuilder::lay_over(const ObjectView& view) {
   caching.negative_ttl = dns.maybe_duration("negative_ttl").value_or(caching.negative_ttl);
   caching.propagation = dns.maybe_duration("propagation").value_or(caching.propagation);
   overlay(view.object("disk"), surroundings_.disk);
+  surroundings_.disk_size = view.object("disk").size("size").value_or(surroundings_.disk_size);
   overlay(view.find("service"), surroundings_.service);
   overlay(view.object("pauses"), surroundings_.pauses);
 }
@@ -201,6 +203,7 @@ NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, Ke
                 .service = surroundings_.service};
   const std::vector<ObjectView::Item> racks = view.items("racks");
   if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].value->text;
+  node.disk_size = surroundings_.disk_size;
   if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
   if (role == KeyRole::kController && coordination == Coordination::kKraft) {
     node.engine = parse_engine(scenario_.text("engine")).value_or(node.engine);
@@ -237,7 +240,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
 }
 
 /// One process has one server.properties and one meta.properties; what is said of the controller comes first.
-void ClusterBuilder::share_files(ClusterSpec& spec) {
+void ClusterBuilder::share_files(ClusterSpec& spec) const {
   for (NodeSpec& controller : spec.coordinators) {
     const auto partner = partner_of(spec, controller.id);
     if (!partner) continue;
@@ -246,6 +249,9 @@ void ClusterBuilder::share_files(ClusterSpec& spec) {
     NodeSpec& hears = &says == &controller ? broker : controller;
     hears.voters = says.voters;
     hears.cluster_id = says.cluster_id;
+    // The process has one metadata log, which is counted on the controller.
+    if (controller.disk_size == surroundings_.disk_size) controller.disk_size = broker.disk_size;
+    broker.disk_size = 0;
   }
 }
 

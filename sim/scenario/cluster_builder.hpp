@@ -40,6 +40,7 @@ class ClusterBuilder {
     world::LinkProfile link;
     world::ConnectionProfile connection;
     world::DiskProfile disk;
+    std::int64_t disk_size = 0;
     cluster::ServiceTimes service;
     std::vector<cluster::PauseSpec> pauses;
   };
@@ -48,7 +49,7 @@ class ClusterBuilder {
   [[nodiscard]] cluster::NodeSpec node(std::string_view of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
   void exceptions(cluster::ClusterSpec& spec) const;
-  static void share_files(cluster::ClusterSpec& spec);
+  void share_files(cluster::ClusterSpec& spec) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
   void add_data_clients(const ObjectView& view, cluster::Coordination mode, cluster::Workload& load) const;

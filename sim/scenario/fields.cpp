@@ -400,11 +400,14 @@ ObjectType connection() {
 ObjectType disk_object() {
   return {
       .name = "disk",
-      .what = "Disk latency and throughput.",
+      .what = "Disk latency, throughput and capacity.",
       .fields = {
           {.name = "write", .kind = Kind::kLatency, .what = "Latency of a write to the page cache."},
           {.name = "fsync", .kind = Kind::kLatency, .what = "Latency of an fsync."},
           {.name = "bandwidth", .kind = Kind::kRate, .what = "Throughput limit. Unlimited by default."},
+          {.name = "size", .kind = Kind::kSize, .min = 1'000, .max = 1'000'000'000'000'000,
+           .what = "Space for the KRaft metadata log and its snapshots; topic data is not counted. A node exits when "
+                   "it is full. Unlimited by default."},
           source(),
       }};
 }

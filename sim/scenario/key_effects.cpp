@@ -47,6 +47,11 @@ std::string why_disabled(const Configured& node, std::string_view key) {
   if (key == "log.dir.failure.timeout.ms" && node.spec->coordination == Coordination::kMigration) {
     return "log directory failures are not simulated in a migration";
   }
+  const auto has_size = [](const cluster::NodeSpec& each) { return each.disk_size > 0; };
+  if (key.starts_with("metadata.log.segment.") && std::ranges::none_of(node.spec->coordinators, has_size) &&
+      std::ranges::none_of(node.spec->brokers, has_size)) {
+    return "the space on a metadata disk is simulated only with disk.size";
+  }
   if (key == "zookeeper.max.in.flight.requests" && is("controller.sequential", true)) {
     return "brokers send one ZooKeeper request at a time before Kafka 1.1";
   }

@@ -61,9 +61,9 @@ void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
       const Named kind = cluster::parse_target(node.value->text)->kind;
       if (kind != Named::kBroker && kind != Named::kAnyBroker && kind != Named::kAllBrokers) continue;
       problems.add(node.value->place, node.pointer,
-                   "the effect on producers and consumers is not modelled: in the simulation, only the metadata log "
-                   "waits for a broker's disk. On a real broker the page cache hides short stalls, and long ones block "
-                   "appends");
+                   "the effect on producers and consumers is not modelled without a byte rate: set "
+                   "workload[].clients.rate or recovery.produce_rate. A real broker blocks appends once its page cache "
+                   "(recovery.page_cache) is full");
       break;
     }
   }
@@ -87,7 +87,9 @@ void find_retired_services(const Value& object, const std::string& pointer, Prob
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
   warn_of_unreplicated_topics(root, scenario, problems);
   for (const ObjectView& expected : root.objects("expect")) warn_of_expectation(root, expected, problems);
-  for (const ObjectView& fault : root.objects("faults")) warn_of_broker_disks(fault, problems);
+  if (std::ranges::none_of(scenario.clusters, [](const auto& spec) { return spec.recovery != nullptr; })) {
+    for (const ObjectView& fault : root.objects("faults")) warn_of_broker_disks(fault, problems);
+  }
 }
 
 void warn_of_retired_services(const Value& document, Problems& problems) {
