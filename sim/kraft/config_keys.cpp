@@ -66,7 +66,7 @@ std::vector<ConfigKey> quorum_keys(KeyRole role) {
   };
 }
 
-/// What was otherwise in older releases; `"kafka"` in a scenario sets it (sim/scenario/versions.cpp).
+/// What was otherwise in older releases; `"kafka"` in a scenario sets it (sim/cluster/versions.cpp).
 std::vector<ConfigKey> version_keys() {
   return {
       {"controller.quorum.check.quorum", KeyRole::kController, 1, 0, 1,

@@ -1,5 +1,5 @@
 // The table of changes, each with the first series whose branch had it and its backports to earlier series.
-#include "sim/scenario/versions.hpp"
+#include "sim/cluster/versions.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -7,10 +7,7 @@
 
 #include "core/base/check.hpp"
 
-namespace kraftsim::scenario {
-
-using cluster::Coordination;
-using cluster::KeyRole;
+namespace kraftsim::cluster {
 
 namespace {
 
@@ -183,8 +180,8 @@ bool includes(std::string_view version, const VersionChange& change) {
   return version_number(change.since) <= version_number(version) || std::ranges::any_of(change.backports, covers);
 }
 
-cluster::ConfigValues settings_of(std::string_view version, Coordination coordination, KeyRole role) {
-  cluster::ConfigValues values;
+ConfigValues settings_of(std::string_view version, Coordination coordination, KeyRole role) {
+  ConfigValues values;
   const bool moves = coordination == Coordination::kMigration;
   if (moves && !has(version, coordination)) version = kMoves;
   if (version.empty()) return values;
@@ -196,4 +193,19 @@ cluster::ConfigValues settings_of(std::string_view version, Coordination coordin
   return values;
 }
 
-}  // namespace kraftsim::scenario
+void set_release(NodeSpec& node, std::string_view version, Coordination coordination, KeyRole role) {
+  for (const std::string& key : std::exchange(node.release_keys, {})) node.config.erase(key);
+  node.release = version;
+  for (const auto& [key, value] : settings_of(version, coordination, role)) {
+    if (node.config.emplace(key, value).second) node.release_keys.push_back(key);
+  }
+}
+
+void set_explicitly(NodeSpec& node, const ConfigValues& settings) {
+  for (const auto& [key, value] : settings) {
+    node.config[key] = value;
+    std::erase(node.release_keys, key);
+  }
+}
+
+}  // namespace kraftsim::cluster
