@@ -10,7 +10,7 @@ import pytest
 from cli_process import BIN, BOTH, ROOT, SMALL, kraftsim
 
 VERBS = ("run", "init", "sweep", "merge", "compare", "tune", "explain", "swarm", "shrink", "replay", "materialise", "check", "diff",
-         "list", "schema", "version", "import", "calibrate", "log", "quorum", "metadata", "storage", "plan")
+         "list", "schema", "version", "import", "calibrate", "log", "quorum", "metadata", "storage", "plan", "assess")
 DESIGN_SYNTAX = '--variant: expected [NAME:] POINTER=VALUE,... such as "five: /cluster/controllers/count=5,/cluster/brokers/count=6"'
 
 

@@ -1,0 +1,239 @@
+"""`kraftsim assess` as a user sees it: inputs, exit codes, the four report formats, and the commands that it prints."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import xml.etree.ElementTree as ET
+from html.parser import HTMLParser
+from pathlib import Path
+from typing import Any
+
+import jsonschema
+import pytest
+from cli_process import BIN, ROOT, interrupt, kraftsim
+
+EXAMPLE = ROOT / "docs/examples/strimzi.yaml"
+QUICK = ["--seeds", "1", "--jobs", "1", "--no-suggestions"]
+CRASHES = [*QUICK, "--only", "crash"]
+MARKUP = "<b>&\"'</script>\x1b"
+PROPERTIES = """node.id=1
+process.roles=broker,controller
+controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://a:9092,CONTROLLER://a:9093
+"""
+# Only the loss of broker 3 takes a partition offline.
+TOPICS = """Topic: safe\tPartitionCount: 1\tReplicationFactor: 3\tConfigs:
+\tTopic: safe\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3
+Topic: lonely\tPartitionCount: 2\tReplicationFactor: 1\tConfigs:
+\tTopic: lonely\tPartition: 0\tLeader: 3\tReplicas: 3\tIsr: 3
+\tTopic: lonely\tPartition: 1\tLeader: 3\tReplicas: 3\tIsr: 3
+"""
+
+
+def cluster(replication: int = 3, **brokers: Any) -> dict[str, Any]:
+    return {
+        "version": 1,
+        "description": "d",
+        "duration": "10s",
+        "cluster": {
+            "brokers": {"count": 3, "config": {"min.insync.replicas": 2}} | brokers,
+            "topics": [{"partitions": 3, "replication": replication}],
+        },
+    }
+
+
+def result(*arguments: str | Path) -> Any:
+    done = kraftsim("assess", *arguments, "--format", "json")
+    assert done.returncode in (0, 1), done.stderr
+    return json.loads(done.stdout)
+
+
+def paste(command: str, folder: Path) -> subprocess.CompletedProcess[str]:
+    (folder / "bin").mkdir(exist_ok=True)
+    if not (folder / "bin/kraftsim").exists():
+        (folder / "bin/kraftsim").symlink_to(Path(BIN).absolute())
+    environment = os.environ | {"PATH": f"{folder / 'bin'}:{os.environ['PATH']}"}
+    return subprocess.run(["sh", "-c", command], cwd=folder, env=environment, capture_output=True, text=True)
+
+
+def printed_commands(text: str) -> list[str]:
+    return re.findall(r"^    reproduce  ((?:.*\\\n)*.*)$", text, re.MULTILINE)
+
+
+def worst_digest(row: dict[str, Any]) -> str:
+    return next(one["digest"] for one in row["trials"] if (one["case"], one["seed"]) == (row["case"], row["seed"]))
+
+
+@pytest.fixture
+def files(tmp_path: Path) -> list[Path]:
+    folder = tmp_path / "it's my --cluster"
+    folder.mkdir()
+    (folder / 'a "b" $c.properties').write_text(PROPERTIES)
+    (folder / "topics.txt").write_text(TOPICS)
+    return sorted(folder.iterdir())
+
+
+@pytest.mark.parametrize(
+    ("replication", "options", "code", "word"),
+    [(3, [], 0, "PASS"), (2, [], 1, "FAIL"), (3, ["--max-partition-outage", "1s"], 1, "FAIL")],
+)
+def test_the_verdict_comes_first_and_sets_the_exit_code(write, replication, options, code, word):
+    done = kraftsim("assess", write(cluster(replication)), *CRASHES, *options)
+    assert (done.returncode, done.stdout.split()[0]) == (code, word)
+    assert "Only these failure types were assessed: crash." in done.stdout
+
+
+def test_a_cluster_that_is_never_writable_fails_in_every_format(write, tmp_path):
+    done = kraftsim("assess", write(cluster(1) | {"kafka": "3.6"}), *QUICK, "--junit", tmp_path / "out.xml")
+    assert (done.returncode, done.stdout.split()[0]) == (1, "UNHEALTHY")
+    assert len(ET.parse(tmp_path / "out.xml").findall(".//failure")) == 1
+    [command] = printed_commands(done.stdout)
+    assert "digest" in paste(command, tmp_path).stdout
+
+
+def test_text_fits_100_columns_and_summarises_the_tail():
+    short, full = (kraftsim("assess", EXAMPLE, *QUICK, *more).stdout for more in ([], ["--all"]))
+    assert max(map(len, full.replace(str(ROOT), "").splitlines())) <= 100
+    hidden = int(re.search(r"^(\d+) more failures", short, re.MULTILINE)[1])
+    assert len(printed_commands(full)) == len(printed_commands(short)) + hidden
+    assert "more failures" not in full
+    assert "Assumed or ignored by the import" in short and "min.insync.replicas" in short.split("Problems found")[1]
+
+
+def test_imported_placement_is_kept_and_nothing_is_written(files, tmp_path):
+    done = paste(f"kraftsim assess */*.properties */topics.txt {' '.join(CRASHES)} --format json", tmp_path)
+    [mode] = json.loads(done.stdout)["modes"]
+    failing = {case for row in mode["rows"] if row["breaches"] for case in row["stands_for"]}
+    assert (done.returncode, failing) == (1, {"controller:3"})
+    assert [topic["topic"] for topic in mode["rows"][0]["topics"] if topic["lasting"]] == ["lonely"]
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["bin", files[0].parent.name]
+
+
+def test_commands_for_imported_files_repeat_the_run(files, tmp_path):
+    options = [*files, *CRASHES, "--set", '/description=it\'s "mine" --really']
+    found = result(*options)
+    assert "replication-factor-one" in [problem["code"] for problem in found["import"]["problems"]]
+    row = found["modes"][0]["rows"][0]
+    from_text = printed_commands(kraftsim("assess", *options).stdout)[0]
+    assert "\\\n" in from_text
+    for command in (from_text, row["reproduce"], row["run_command"]):
+        done = paste(command, tmp_path)
+        assert worst_digest(row) in done.stdout, done.stderr
+    assert paste(row["reproduce"], tmp_path).returncode == 1
+
+
+def test_commands_name_the_mode_of_their_row(write, tmp_path):
+    found = result(write(cluster() | {"coordination": ["kraft", "zookeeper"]}, "a b.json"), *CRASHES)
+    assert [mode["coordination"] for mode in found["modes"]] == ["kraft", "zookeeper"]
+    for mode in found["modes"]:
+        assert worst_digest(mode["rows"][0]) in paste(mode["rows"][0]["reproduce"], tmp_path).stdout
+
+
+def test_a_saved_scenario_gives_the_same_assessment(files, tmp_path):
+    saved = tmp_path / "saved.json"
+    first = result(*files, *CRASHES, "--save-scenario", saved, "--anonymise")
+    assert "lonely" not in json.dumps(first) and "topics.txt" not in json.dumps(first)
+    assert first["modes"] == result(saved, *CRASHES)["modes"]
+
+
+def test_the_zone_of_dedicated_controllers_counts(tmp_path):
+    common = "controller.quorum.voters=1@n1:9093,2@n2:9093,3@n3:9093\ncontroller.listener.names=CONTROLLER\n"
+    for node, rack in enumerate("aababc", 1):
+        role, listener = ("controller", "CONTROLLER://n{}:9093") if node <= 3 else ("broker", "PLAINTEXT://n{}:9092")
+        text = f"node.id={node}\nprocess.roles={role}\nlisteners={listener.format(node)}\nbroker.rack={rack}\n"
+        (tmp_path / f"{node}.properties").write_text(common + text)
+    [mode] = result(*sorted(tmp_path.iterdir()), *QUICK, "--only", "rack_loss")["modes"]
+    assert [row["stands_for"] for row in mode["rows"] if row["worst"]["quorum_lasting"]] == [["rack:a"]]
+
+
+def test_json_follows_the_schema_and_a_suggestion_can_be_pasted(tmp_path):
+    options = ["--seeds", "1", "--jobs", "1", "--only", "crash"]
+    found = result(EXAMPLE, *options)
+    validator = jsonschema.Draft202012Validator(json.loads(kraftsim("schema", "result").stdout))
+    validator.validate(found)
+    assert not validator.is_valid(found | {"verdict": "held"})
+    fix = next(one for one in found["modes"][0]["suggestions"] if one["passes"])
+    assert paste(f"kraftsim assess '{EXAMPLE}' {' '.join(CRASHES)} {fix['arguments']}", tmp_path).returncode == 0
+
+
+class Page(HTMLParser):
+    def __init__(self, html: str) -> None:
+        super().__init__()
+        self.tags: list[str] = []
+        self.text = ""
+        self.feed(html)
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        self.tags.append(tag)
+        assert not {"src", "href"} & dict(attrs).keys()
+
+    def handle_data(self, data: str) -> None:
+        self.text += data
+
+
+def test_junit_and_html_have_every_failure_and_keep_names_as_text(write, tmp_path):
+    path = write(cluster(racks=[MARKUP, MARKUP, "c"]) | {"name": MARKUP})
+    files = ["--junit", tmp_path / "out.xml", "--html", tmp_path / "out.html"]
+    rows = result(path, *QUICK, "--only", "rack_loss", *files)["modes"][0]["rows"]
+    shown = MARKUP.replace("\x1b", "?")
+
+    [suite] = ET.parse(tmp_path / "out.xml").getroot()
+    cases = suite.findall("testcase")
+    assert [case.find("failure") is not None for case in cases] == [bool(row["breaches"]) for row in rows]
+    assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("2", "1", "0")
+    assert shown in cases[0].get("name") and "reproduce: kraftsim assess" in cases[0].findtext("failure")
+
+    page = Page((tmp_path / "out.html").read_text())
+    assert page.tags.count("summary") == len(rows) and not {"b", "script"} & set(page.tags)
+    assert f"Assessment of {shown} FAIL" in page.text and f"rack {shown}" in page.text
+
+
+def test_an_interrupted_assessment_never_passes(write, tmp_path):
+    arguments = ["assess", str(write(cluster())), "--seeds", "1-1000", "--jobs", "1", "--format", "json"]
+    code, out, err = interrupt([*arguments, "--junit", str(tmp_path / "out.xml")], after=0.3)
+    found = json.loads(out)
+    assert (code, found["interrupted"], found["verdict"]) == (130, True, "inconclusive")
+    assert "interrupted" in err
+    assert ET.parse(tmp_path / "out.xml").findall(".//error")
+
+
+@pytest.mark.parametrize(
+    ("arguments", "code", "message"),
+    [
+        ("demo --depth 3", 2, "--depth: expected 1 or 2"),
+        ("demo --only crash,flood", 2, "got 'flood'"),
+        ("demo --seeds 0-18446744073709551615", 2, "--seeds"),
+        ("demo --seeds 1-1001", 2, "at most 1000 seeds"),
+        ("demo --fail-on-pairs", 2, "requires --depth 2"),
+        ("demo --show crash:broker:1 --only crash", 2, "either --show or --only"),
+        ("demo --show crash:broker:99 --seeds 1", 3, "crash:broker:99"),
+        ("demo --save-scenario s.json", 2, "got the scenario 'demo'"),
+        ("kafka.yaml --anonymise", 2, "requires --save-scenario"),
+        ("kafka.yaml --save-scenario s.yaml", 2, "expected the name of a .json file"),
+        ("kafka.yaml --html kafka.yaml", 2, "--html"),
+        ("kafka.yaml --junit out --html out", 2, "--html"),
+        ("kafka.yaml --set /cluster/brokers/cuont=4", 3, "cuont"),
+        ("kafka.yaml missing.txt", 3, "missing.txt"),
+        ("dmeo", 3, "did you mean"),
+        ("broken.json", 3, "broken.json:1:"),
+        ("notes.txt", 3, "notes.txt"),
+        ("migration_plain", 3, "migration"),
+    ],
+)
+def test_bad_input_is_refused(tmp_path, arguments, code, message):
+    shutil.copy(EXAMPLE, tmp_path / "kafka.yaml")
+    (tmp_path / "broken.json").write_text('{"version": 1, "duration": }')
+    (tmp_path / "notes.txt").write_text("buy milk\n")
+    done = paste(f"kraftsim assess {arguments}", tmp_path)
+    assert (done.returncode, done.stdout) == (code, "")
+    assert message in done.stderr
+    assert (tmp_path / "kafka.yaml").read_text() == EXAMPLE.read_text()
+
+
+def test_the_guide_shows_the_example_file():
+    assert f"```yaml\n{EXAMPLE.read_text()}```" in (ROOT / "docs/assess.md").read_text()
