@@ -55,7 +55,7 @@ struct Progress {
 struct Options {
   std::vector<std::uint64_t> seeds{1, 2, 3};
   int depth = 1;                     // 2: also pairs of failures that overlap in time
-  std::vector<FailureKind> kinds{};  // empty: all. A subset is recorded in ModeAssessment::notes
+  std::vector<FailureKind> kinds{};  // empty: all. A subset is named in ModeAssessment::caveats
   /// A Trial::case_id. Only that case is simulated, whatever `depth`, `kinds` and `suggest` say, so a mode has one row
   /// per role that its nodes had. With the same seed it is the same run as in a complete assessment.
   std::string only{};
@@ -223,7 +223,7 @@ struct Suggestion {
 
 enum class Verdict : std::uint8_t {
   kPass,
-  kInconclusive,  // interrupted, or a run that counts was inconclusive; nothing that finished fails
+  kInconclusive,  // interrupted, or a run was inconclusive or did not recover; nothing that finished fails
   kFail,
   kUnhealthy,  // the cluster is unavailable, or never starts, without any failure; there are no rows
 };
@@ -246,7 +246,8 @@ struct ModeAssessment {
   std::vector<std::string> reasons{};      // for any verdict but kPass: one sentence each
   std::string baseline_command{};          // the run without failures
   std::vector<std::string> assumptions{};  // sizes, rates and clients that the scenario does not state
-  std::vector<std::string> notes{};        // what was replaced, and what was not assessed
+  std::vector<std::string> notes{};        // what was replaced
+  std::vector<std::string> caveats{};      // limits of the verdict: what was not assessed, or not modelled
   std::vector<Row> rows{};                 // the most severe first; if interrupted, only the complete ones
   std::int64_t cases = 0;                  // failures before equivalent ones were merged
   std::vector<Suggestion> suggestions{};   // the most helpful first
