@@ -1,0 +1,203 @@
+// Derives figures from a run's measures. An outage is lasting if it covers a window that ends with a node's absence.
+#include "sim/assess/outcome.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <tuple>
+
+#include "core/base/digest.hpp"
+#include "sim/assess/causes.hpp"
+#include "sim/cluster/recovery_spec.hpp"
+#include "sim/measure/watched_faults.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+constexpr std::size_t kMostListedTopics = 10;
+/// A process that is killed at the end of its grace period fails just as its restart begins.
+constexpr Duration kRestartSlack = std::chrono::milliseconds(500);
+
+struct Window {
+  Time from{};
+  Time to{};
+  [[nodiscard]] bool is_covered(Time outage_from, Time outage_to) const {
+    return outage_from <= from && outage_to >= to;
+  }
+};
+
+/// The end of the failure, or the time that each process of a rolling restart takes to start.
+std::vector<Window> absence_windows(const Evidence& evidence) {
+  if (!evidence.of.representative.has(FailureKind::kRollingRestart)) {
+    const Time end(evidence.schedule.first_end);
+    return {{.from = end - std::max<Duration>(evidence.timing.noise, kRestartSlack), .to = end}};
+  }
+  std::vector<Window> windows;
+  for (const measure::Struck& restart : evidence.run.result.measures.faults) {
+    if (!restart.to) continue;
+    const Time running = *restart.to + evidence.subject.spec().recovery->process_start;
+    windows.push_back({.from = std::max(restart.at, running - kShortestRestart) + kRestartSlack, .to = running});
+  }
+  return windows;
+}
+
+/// A slow election can outlast a restart without depending on it.
+bool may_depend_on_absence(const Evidence& evidence, const measure::Missed& outage) {
+  if (!evidence.of.representative.has(FailureKind::kRollingRestart)) return true;
+  const cluster::ClusterSpec& spec = evidence.subject.spec();
+  return outage.why == measure::Missed::Why::kNoMajority || evidence.subject.voters() <= 2 ||
+         (spec.coordination == cluster::Coordination::kZookeeper && spec.brokers.size() == 1);
+}
+
+void measure_controller(const Evidence& evidence, const std::vector<Window>& windows, Outcome& outcome) {
+  const measure::Measures& measures = evidence.run.result.measures;
+  Figures& figures = outcome.trial.figures;
+  figures.controller_outage = measures.unavailable.controller_longest;
+  for (const measure::Missed& outage : measures.missed) {
+    if (outage.what != measure::Missed::What::kController) continue;
+    const auto is_covered = [&](const Window& window) {
+      return window.is_covered(outage.from, outage.to.value_or(measures.end));
+    };
+    if (may_depend_on_absence(evidence, outage) && std::ranges::any_of(windows, is_covered)) {
+      figures.quorum_lasting = true;
+    }
+    if (!outage.to && measures.end - outage.from > evidence.timing.failure) outcome.ends_unavailable = true;
+  }
+}
+
+void measure_partitions(const Evidence& evidence, const std::vector<Window>& windows, Outcome& outcome) {
+  using measure::PartitionCondition;
+  const measure::Availability& availability = *evidence.run.result.measures.availability;
+  Figures& figures = outcome.trial.figures;
+  figures.partitions_affected = availability.peak();
+  figures.partition_outage = availability.longest();
+  figures.partitions_with_loss = availability.partitions_with_loss();
+
+  std::map<std::string, TopicImpact> topics;
+  const auto mark_topics = [&](const measure::PartitionGroup& group, bool TopicImpact::* flag) {
+    outcome.has_more_topics = outcome.has_more_topics || group.has_more_topics;
+    for (const std::string& name : group.topics) {
+      TopicImpact& topic = topics.try_emplace(name, TopicImpact{.topic = name}).first->second;
+      if (flag != nullptr) topic.*flag = true;
+    }
+  };
+  for (const measure::PartitionLoss& loss : availability.losses) mark_topics(loss.group, &TopicImpact::with_loss);
+  for (const measure::PartitionOutage& outage : availability.outages) {
+    mark_topics(outage.group, nullptr);
+    if (outage.open && outage.longest > evidence.timing.failure) outcome.ends_unavailable = true;
+  }
+  for (const Window& window : windows) {
+    std::int64_t lasting = 0;
+    for (const measure::PartitionOutage& outage : availability.outages) {
+      if (!window.is_covered(outage.from, outage.to)) continue;
+      lasting += outage.group.partitions;
+      mark_topics(outage.group, &TopicImpact::lasting);
+    }
+    const measure::AvailabilitySample sample = availability.at(window.to - Duration(1));
+    const std::int64_t offline = sample.partitions[static_cast<std::size_t>(PartitionCondition::kNoLeader)] +
+                                 sample.partitions[static_cast<std::size_t>(PartitionCondition::kLeaderUnavailable)];
+    figures.partitions_lasting = std::max(figures.partitions_lasting, lasting);
+    figures.offline_lasting = std::max(figures.offline_lasting, std::min(lasting, offline));
+  }
+
+  for (auto& [name, topic] : topics) outcome.topics.push_back(std::move(topic));
+  std::ranges::stable_sort(outcome.topics, std::greater{},
+                           [](const TopicImpact& topic) { return std::pair(topic.with_loss, topic.lasting); });
+  if (outcome.topics.size() <= kMostListedTopics) return;
+  outcome.topics.resize(kMostListedTopics);
+  outcome.has_more_topics = true;
+}
+
+/// The cluster has recovered when its replicas have, and the controller is back.
+std::optional<Duration> recovery_time(const Evidence& evidence, const Outcome& outcome) {
+  std::optional<Time> recovered = evidence.run.witnessed.recovered_at;
+  if (!recovered || outcome.ends_unavailable) return std::nullopt;
+  const Time faults_end(evidence.run.faults_end);
+  for (const measure::Missed& outage : evidence.run.result.measures.missed) {
+    if (outage.what == measure::Missed::What::kController && outage.from <= faults_end && outage.to) {
+      recovered = std::max(*recovered, *outage.to);
+    }
+  }
+  return *recovered - faults_end;
+}
+
+std::string problem_of(const scenario::RunResult& result) {
+  if (result.verdict == scenario::Verdict::kHeld) return {};
+  if (!result.invariant) return "inconclusive run: " + result.detail;
+  return "the invariant " + *result.invariant + " was violated: " + result.detail;
+}
+
+Severity severity_of(const Outcome& outcome) {
+  const Figures& figures = outcome.trial.figures;
+  if (figures.loses_data()) return Severity::kDataLoss;
+  if (figures.lasts()) return Severity::kLastingOutage;
+  if (!outcome.problem.empty()) return Severity::kInconclusive;
+  if (!figures.recovery || !outcome.blocked_roll.empty()) return Severity::kNotRecovered;
+  const Duration longest = std::max({figures.controller_outage, figures.partition_outage, figures.client_outage});
+  return longest > Duration::zero() ? Severity::kTransient : Severity::kNone;
+}
+
+std::vector<std::string> notes_of(const Evidence& evidence) {
+  std::vector<std::string> notes = evidence.schedule.notes;
+  if (evidence.of.representative.has(FailureKind::kDiskStall) && evidence.of.exposure.partitions > 0 &&
+      !evidence.run.witnessed.appends_blocked) {
+    notes.emplace_back("The page cache did not fill during the stall, so appends never blocked.");
+  }
+  for (const measure::NotModelled& gap : evidence.run.result.measures.not_modelled) {
+    notes.push_back("Not modelled: " + gap.text);
+  }
+  return notes;
+}
+
+}  // namespace
+
+Outcome evaluate(const Evidence& evidence) {
+  const scenario::RunResult& result = evidence.run.result;
+  const measure::Measures& measures = result.measures;
+  const Case& simulated = evidence.of.representative;
+  Outcome outcome{.trial = {.seed = result.seed,
+                            .case_id = simulated.id(),
+                            .stands_for = evidence.of.members,
+                            .digest = kraft::hex(result.digest)},
+                  .row_key = evidence.of.row_key,
+                  .title = simulated.title(),
+                  .failures = simulated.failures(),
+                  .fault_duration = evidence.run.faults_end - kFailureStart,
+                  .problem = problem_of(result),
+                  .notes = notes_of(evidence),
+                  .overrides = evidence.run.overrides};
+  for (const Failure& failure : outcome.failures) {
+    outcome.trial.targets.insert(outcome.trial.targets.end(), failure.targets.begin(), failure.targets.end());
+  }
+  for (const measure::RollResult& roll : measures.rolls) {
+    if (roll.outcome != measure::RollResult::Outcome::kCompleted && outcome.problem.empty()) {
+      outcome.blocked_roll = "the rolling restart " + measure::outcome_text(roll, evidence.subject.mode());
+    }
+    outcome.killed_during_roll = evidence.run.witnessed.log_recovery > Duration::zero();
+  }
+
+  Figures& figures = outcome.trial.figures;
+  figures.lost_records = evidence.run.witnessed.lost_records;
+  figures.metadata_lost = measures.metadata_lost;
+  figures.client_outage = std::max(measures.data.writing_longest, measures.data.reading_longest);
+  if (result.began) {
+    const std::vector<Window> windows = absence_windows(evidence);
+    measure_controller(evidence, windows, outcome);
+    measure_partitions(evidence, windows, outcome);
+  }
+  figures.recovery = recovery_time(evidence, outcome);
+  outcome.trial.severity = severity_of(outcome);
+  outcome.causes = find_causes(evidence, outcome);
+  return outcome;
+}
+
+bool is_worse(Severity severity, const Figures& figures, Severity other_severity, const Figures& other) {
+  const auto rank = [](Severity level, const Figures& of) {
+    return std::tuple(level, of.metadata_lost > 0, of.partitions_with_loss, of.lost_records, of.partitions_lasting,
+                      of.quorum_lasting, of.offline_lasting, std::max(of.partition_outage, of.controller_outage),
+                      of.client_outage, of.recovery.value_or(Duration::max()));
+  };
+  return rank(severity, figures) > rank(other_severity, other);
+}
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,45 @@
+// Outcome: the figures, severity and causes of one run.
+// It keeps little of the run, because an assessment holds the outcomes of thousands.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/assess/simulate.hpp"
+#include "sim/assess/symmetry.hpp"
+
+namespace kraftsim::assess {
+
+struct Outcome {
+  Trial trial{};
+  std::string row_key{};
+  std::string title{};
+  std::vector<Failure> failures{};
+  Duration fault_duration{};
+  std::vector<TopicImpact> topics{};
+  bool has_more_topics = false;
+  std::vector<Cause> causes{};
+  std::string problem{};
+  std::vector<std::string> notes{};
+  Overrides overrides{};
+  std::string blocked_roll{};       // why a rolling restart did not complete
+  bool ends_unavailable = false;    // the quorum or a partition was still unavailable when the run ended
+  bool killed_during_roll = false;  // a broker's shutdown outlasted its grace period
+};
+
+/// Everything that is known about one run.
+struct Evidence {
+  const Subject& subject;
+  const Timing& timing;
+  const CaseClass& of;
+  const Schedule& schedule;
+  const Simulated& run;
+};
+
+[[nodiscard]] Outcome evaluate(const Evidence& evidence);
+
+/// The ranking: by severity, then by the extent of data loss and lasting outages, then by duration.
+[[nodiscard]] bool is_worse(Severity severity, const Figures& figures, Severity other_severity, const Figures& other);
+
+}  // namespace kraftsim::assess

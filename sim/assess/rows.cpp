@@ -1,0 +1,186 @@
+// The verdict's rules. The loss of a node or rack and the rolling restart count. A GC pause or disk stall counts only
+// if it loses data: a pause lasts as a crash does, and no Kafka configuration moves leaders off a hung disk.
+#include "sim/assess/rows.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sim/support/text.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+/// Each figure's value at `rank` in ascending order.
+Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
+  Figures result;
+  const auto pick = [&]<class T>(T Figures::* member) {
+    std::vector<T> values;
+    values.reserve(all.size());
+    for (const Figures& figures : all) values.push_back(figures.*member);
+    std::sort(values.begin(), values.end());
+    result.*member = values[rank];
+  };
+  for (const auto member : {&Figures::lost_records, &Figures::partitions_with_loss, &Figures::metadata_lost,
+                            &Figures::partitions_lasting, &Figures::offline_lasting, &Figures::partitions_affected}) {
+    pick(member);
+  }
+  for (const auto member : {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage}) {
+    pick(member);
+  }
+  const auto without_loss_of_quorum = std::ranges::count(all, false, &Figures::quorum_lasting);
+  result.quorum_lasting = rank >= static_cast<std::size_t>(without_loss_of_quorum);
+  std::vector<Duration> recoveries;
+  for (const Figures& figures : all) {
+    if (figures.recovery) recoveries.push_back(*figures.recovery);
+  }
+  std::ranges::sort(recoveries);
+  if (rank < recoveries.size()) result.recovery = recoveries[rank];
+  return result;
+}
+
+bool counts_towards_verdict(const Row& row, const Thresholds& thresholds) {
+  if (row.failures.size() > 1 && !thresholds.pairs) return false;
+  const FailureKind kind = row.failures.back().kind;
+  const bool is_stall = kind == FailureKind::kPause || kind == FailureKind::kDiskStall;
+  return !is_stall || thresholds.stalls || row.worst.loses_data();
+}
+
+std::vector<std::string> breaches_of(const Row& row, const std::vector<const Outcome*>& outcomes,
+                                     const Thresholds& thresholds) {
+  const Figures& worst = row.worst;
+  const auto partitions = [](std::int64_t count) { return support::plural(count, "partition", "partitions"); };
+  const std::string until = row.failures.front().kind == FailureKind::kRollingRestart
+                                ? "until the restarted node is back"
+                                : "until the failure ends";
+  std::vector<std::string> breaches;
+  if (worst.partitions_with_loss > 0) {
+    breaches.push_back("acknowledged acks=all data is lost in " + partitions(worst.partitions_with_loss));
+  } else if (worst.lost_records > 0) {
+    breaches.emplace_back("acknowledged acks=all records are lost");
+  }
+  if (worst.metadata_lost > 0) breaches.emplace_back("committed metadata is lost");
+  if (worst.quorum_lasting) breaches.push_back("there is no active controller " + until);
+  if (worst.partitions_lasting > 0) {
+    breaches.push_back(fmt::format("{} {} unavailable {}", partitions(worst.partitions_lasting),
+                                   worst.partitions_lasting == 1 ? "is" : "are", until));
+  }
+  const auto blocked = std::ranges::find_if(outcomes, [](const Outcome* each) { return !each->blocked_roll.empty(); });
+  if (blocked != outcomes.end()) breaches.push_back((*blocked)->blocked_roll);
+  if (std::ranges::any_of(outcomes, &Outcome::ends_unavailable)) {
+    breaches.emplace_back("the quorum or a partition is still unavailable when the run ends");
+  }
+  const auto check_limit = [&](const char* outage, Duration found, const std::optional<Duration>& limit) {
+    if (!limit || found <= *limit) return;
+    breaches.push_back(
+        fmt::format("{} for {}, which exceeds the limit of {}", outage, cluster::about(found), cluster::about(*limit)));
+  };
+  check_limit("a partition is unavailable", worst.partition_outage, thresholds.partition_outage);
+  check_limit("there is no active controller", worst.controller_outage, thresholds.controller_outage);
+  return breaches;
+}
+
+/// Orders "broker:2" before "broker:10".
+bool is_naturally_before(const std::string& a, const std::string& b) {
+  const auto padded = [](const std::string& name) {
+    constexpr std::size_t kDigits = 8;
+    std::string text;
+    for (std::size_t at = 0; at < name.size();) {
+      const std::size_t end = std::min(name.find_first_not_of("0123456789", at), name.size());
+      if (end > at && end - at < kDigits) text.append(kDigits - (end - at), '0');
+      const std::size_t length = std::max<std::size_t>(end - at, 1);
+      text.append(name, at, length);
+      at += length;
+    }
+    return std::pair(text, name);
+  };
+  return padded(a) < padded(b);
+}
+
+Row build_row(const std::vector<const Outcome*>& outcomes, const Thresholds& thresholds) {
+  const Outcome& worst = **std::ranges::min_element(outcomes, [](const Outcome* a, const Outcome* b) {
+    return is_worse(a->trial.severity, a->trial.figures, b->trial.severity, b->trial.figures);
+  });
+  Row row{.title = worst.title,
+          .failures = worst.failures,
+          .fault_duration = worst.fault_duration,
+          .severity = worst.trial.severity,
+          .case_id = worst.trial.case_id,
+          .seed = worst.trial.seed,
+          .topics = worst.topics,
+          .has_more_topics = worst.has_more_topics,
+          .causes = worst.causes,
+          .problem = worst.problem,
+          .notes = worst.notes,
+          .overrides = worst.overrides};
+  std::vector<Figures> figures;
+  for (const Outcome* const outcome : outcomes) {
+    const Trial& trial = outcome->trial;
+    row.trials.push_back(trial);
+    figures.push_back(trial.figures);
+    row.stands_for.insert(row.stands_for.end(), trial.stands_for.begin(), trial.stands_for.end());
+    if (row.problem.empty() && !outcome->problem.empty()) {
+      row.problem = fmt::format("{} with seed {}: {}", trial.case_id, trial.seed, outcome->problem);
+    }
+  }
+  std::ranges::sort(row.stands_for, is_naturally_before);
+  row.stands_for.erase(std::unique(row.stands_for.begin(), row.stands_for.end()), row.stands_for.end());
+  row.worst = worst_figures(figures);
+  row.median = figures_at_rank(figures, figures.size() / 2);
+  row.gates = counts_towards_verdict(row, thresholds);
+  if (row.gates) row.breaches = breaches_of(row, outcomes, thresholds);
+  return row;
+}
+
+std::string row_id(const Row& row) {
+  std::string id;
+  for (const Failure& failure : row.failures)
+    id += (id.empty() ? "" : "+") + line(failure.kind) + "/" + line(failure.role);
+  if (row.stands_for.empty()) return id;
+  std::string first = row.stands_for.front();
+  std::erase(first, ' ');
+  std::ranges::replace(first, '&', '+');
+  return id + "/" + first;
+}
+
+}  // namespace
+
+Figures worst_figures(const std::vector<Figures>& all) { return figures_at_rank(all, all.size() - 1); }
+
+std::vector<Row> build_rows(const std::vector<Outcome>& outcomes, const Thresholds& thresholds) {
+  std::map<std::string, std::size_t> positions;
+  std::vector<std::vector<const Outcome*>> groups;
+  for (const Outcome& outcome : outcomes) {
+    const auto [position, is_new] = positions.try_emplace(outcome.row_key, groups.size());
+    if (is_new) groups.emplace_back();
+    groups[position->second].push_back(&outcome);
+  }
+  std::vector<Row> rows;
+  std::map<std::string, int> uses;
+  for (const std::vector<const Outcome*>& group : groups) {
+    Row& row = rows.emplace_back(build_row(group, thresholds));
+    row.id = row_id(row);
+    if (const int use = ++uses[row.id]; use > 1) row.id += fmt::format("/{}", use);
+  }
+  std::ranges::stable_sort(
+      rows, [](const Row& a, const Row& b) { return is_worse(a.severity, a.worst, b.severity, b.worst); });
+  return rows;
+}
+
+void decide_verdict(ModeAssessment& assessment) {
+  std::vector<std::string> breaches;
+  std::vector<std::string> doubts;
+  for (const Row& row : assessment.rows) {
+    if (!row.breaches.empty()) breaches.push_back(row.title + ": " + row.breaches.front());
+    if (!row.problem.empty()) {
+      doubts.push_back(row.title + ": " + row.problem);
+    } else if (row.gates && !row.worst.recovery) {
+      doubts.push_back(row.title + ": the cluster had not recovered when the run ended");
+    }
+  }
+  assessment.verdict = !breaches.empty() ? Verdict::kFail : !doubts.empty() ? Verdict::kInconclusive : Verdict::kPass;
+  assessment.reasons = breaches.empty() ? std::move(doubts) : std::move(breaches);
+}
+
+}  // namespace kraftsim::assess

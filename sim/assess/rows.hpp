@@ -1,0 +1,20 @@
+// Rows: outcomes grouped over seeds, ranked, and checked against the verdict's rules.
+// A row breaches the verdict if any of its runs does.
+#pragma once
+
+#include <vector>
+
+#include "sim/assess/outcome.hpp"
+
+namespace kraftsim::assess {
+
+/// The most severe row first, without `Row::command`. The order of `outcomes` breaks ties.
+[[nodiscard]] std::vector<Row> build_rows(const std::vector<Outcome>& outcomes, const Thresholds& thresholds);
+
+/// Sets the verdict and its reasons from the rows.
+void decide_verdict(ModeAssessment& assessment);
+
+/// The worst value of each figure.
+[[nodiscard]] Figures worst_figures(const std::vector<Figures>& all);
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,112 @@
+// Writes the faults of a case. Every node stays down for an explicit time, so a supervisor cannot shorten its loss.
+#include "sim/assess/schedule.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "sim/cluster/fault_words.hpp"
+#include "sim/cluster/recovery_spec.hpp"
+#include "sim/support/document.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+using scenario::Document;
+using scenario::duration_value;
+
+/// The first node of a pair returns first, which exposes an election of its stale replicas.
+constexpr Duration kSecondReturnsLater = std::chrono::seconds(30);
+constexpr Duration kLongestCacheFill = std::chrono::seconds(30);
+constexpr int kWaitsPerRestart = 3;  // for the gate before it, the shutdown, and the gate after it
+
+Document target_list(const Subject& subject, const std::vector<NodeId>& nodes) {
+  Document targets = Document::array();
+  for (const NodeId node : nodes) targets.push_back(subject.target(node));
+  return targets.size() == 1 ? targets.front() : targets;
+}
+
+void add_faults(const Subject& subject, const Case::Part& part, Duration from, Duration to, Document& faults) {
+  const std::string length = duration_value(to - from);
+  const Document nodes = part.domain->role == Role::kRack ? Document(part.domain->targets.front())
+                                                          : target_list(subject, part.domain->nodes);
+  const auto add = [&](const char* name, Document keys) {
+    faults.push_back({{"at", duration_value(from)}, {name, std::move(keys)}});
+  };
+  switch (part.kind) {
+    case FailureKind::kCrash: return add("crash", {{"node", nodes}, {"restart_after", length}});
+    case FailureKind::kPause: return add("pause", {{"node", nodes}, {"for", length}});
+    case FailureKind::kIsolation: return add("partition", {{"isolate", nodes}, {"for", length}});
+    case FailureKind::kDiskStall: return add("stall_disk", {{"node", nodes}, {"for", length}});
+    case FailureKind::kRollingRestart: return;
+    case FailureKind::kPowerLoss:
+    case FailureKind::kDiskLoss:
+    case FailureKind::kRackLoss: break;
+  }
+  std::vector<NodeId> erased = part.domain->nodes;
+  std::erase_if(
+      erased, [&](NodeId node) { return part.kind == FailureKind::kPowerLoss || !subject.ephemeral().contains(node); });
+  if (!erased.empty()) {
+    add("crash",
+        {{"node", target_list(subject, erased)}, {"machine", true}, {"wipe", true}, {"restart_after", length}});
+  }
+  if (erased.empty() || (part.kind == FailureKind::kRackLoss && erased != part.domain->nodes)) {
+    add("crash", {{"node", nodes}, {"machine", true}, {"restart_after", length}});
+  }
+}
+
+/// Nothing happens while the page cache of a stalled broker fills, which can take hours, so the run shrinks the cache.
+/// Returns the time that it then takes.
+Duration shorten_cache_fill(const Subject& subject, const Layout& layout, const Case& of, Schedule& schedule) {
+  const cluster::RecoverySpec& recovery = *subject.spec().recovery;
+  std::int64_t slowest = 0;
+  for (const Case::Part& part : of.parts) {
+    if (part.kind != FailureKind::kDiskStall) continue;
+    for (const NodeId node : part.domain->nodes) {
+      const std::int64_t rate = layout.replicas_on(node) * recovery.partition_rate();
+      if (rate > 0 && (slowest == 0 || rate < slowest)) slowest = rate;
+    }
+  }
+  if (slowest == 0) return {};
+  const std::int64_t fill_seconds = recovery.page_cache / slowest;
+  const std::int64_t limit_seconds = kLongestCacheFill / std::chrono::seconds(1);
+  if (fill_seconds < limit_seconds) return kLongestCacheFill;
+  constexpr std::int64_t kYearSeconds = std::int64_t{365} * 86'400;
+  schedule.overrides.push_back({"/recovery/page_cache", fmt::format("{}B", slowest * limit_seconds)});
+  schedule.notes.push_back(fmt::format(
+      "The page cache of {} (recovery.page_cache) hides a stall for {}. The run uses a smaller one that fills in {}.",
+      cluster::about_bytes(recovery.page_cache),
+      fill_seconds > kYearSeconds ? "more than a year" : cluster::about(std::chrono::seconds(fill_seconds)),
+      cluster::about(kLongestCacheFill)));
+  return kLongestCacheFill;
+}
+
+Schedule schedule_roll(const Subject& subject, const Timing& timing, const Layout& layout) {
+  Document roll{{"node", "*"}, {"timeout", duration_value(timing.recovery)}};
+  const Duration downtime = kShortestRestart - subject.spec().recovery->process_start;
+  if (downtime > Duration::zero()) roll["downtime"] = duration_value(downtime);
+  const Document faults = Document::array({{{"at", duration_value(kFailureStart)}, {"rolling_restart", roll}}});
+  const Duration restart = kWaitsPerRestart * timing.recovery + kShortestRestart;
+  return {
+      .overrides = {{"/faults", faults.dump()}},
+      .last_end = kFailureStart + std::min<Duration>(restart * std::ssize(layout.processes), std::chrono::days(30))};
+}
+
+}  // namespace
+
+Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout, const Case& of) {
+  if (of.has(FailureKind::kRollingRestart)) return schedule_roll(subject, timing, layout);
+  Schedule schedule;
+  const bool is_pair = of.parts.size() > 1;
+  const Duration last_start = kFailureStart + (is_pair ? timing.detection : Duration{});
+  schedule.first_end = last_start + shorten_cache_fill(subject, layout, of, schedule) + timing.failure;
+  schedule.last_end = schedule.first_end + (is_pair ? kSecondReturnsLater : Duration{});
+  Document faults = Document::array();
+  if (!of.parts.empty()) add_faults(subject, of.parts.front(), kFailureStart, schedule.first_end, faults);
+  if (is_pair) add_faults(subject, of.parts.back(), last_start, schedule.last_end, faults);
+  schedule.overrides.push_back({"/faults", faults.dump()});
+  return schedule;
+}
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,23 @@
+// Schedule: a case as the faults of a scenario, with the times at which its outcome is judged.
+// It depends only on the case and its seed's layout, so a case is the same run in every assessment.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/assess/cases.hpp"
+#include "sim/assess/timing.hpp"
+
+namespace kraftsim::assess {
+
+struct Schedule {
+  Overrides overrides{};  // the faults, and any setting that they need
+  Duration first_end{};   // since time 0: the first failure ends. Zero for a rolling restart
+  Duration last_end{};    // the last one ends, or a rolling restart has exhausted all its timeouts
+  std::vector<std::string> notes{};
+};
+
+[[nodiscard]] Schedule schedule_case(const Subject& subject, const Timing& timing, const Layout& layout,
+                                     const Case& of);
+
+}  // namespace kraftsim::assess

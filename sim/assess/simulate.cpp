@@ -1,0 +1,135 @@
+// Steps a run and follows its observations. Under-replicated partitions are tracked from changes, because listing all
+// partitions at every poll would cost more than the run.
+#include "sim/assess/simulate.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "sim/run/runner.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+constexpr Duration kRecoveryPoll = std::chrono::milliseconds(250);
+/// A recovered cluster runs on for this long, so that elections and lost records show.
+constexpr Duration kSettlingTime = std::chrono::seconds(10);
+constexpr std::uint64_t kStepsPerCancellationCheck = 4096;
+
+bool has_open_outage(const measure::Measures& measures) {
+  return std::ranges::any_of(measures.missed, [](const measure::Missed& missed) { return !missed.to; }) ||
+         (measures.availability && measures.availability->is_open());
+}
+
+class WatchedRun {
+ public:
+  WatchedRun(const scenario::Scenario& scenario, std::uint64_t seed, const SimulationHooks& hooks)
+      : spec_(scenario.clusters.front()), run_(scenario, spec_.coordination, seed, {}), hooks_(hooks) {
+    while (!run_.began() && step(kraft::kNever)) {
+    }
+  }
+
+  [[nodiscard]] const scenario::Run& run() const { return run_; }
+  [[nodiscard]] bool is_cancelled() const { return cancelled_; }
+  [[nodiscard]] bool is_running() const { return !cancelled_ && !run_.is_over(); }
+  [[nodiscard]] const Witnessed& witnessed() const { return witnessed_; }
+  /// Since time 0.
+  [[nodiscard]] Duration now() const { return now_; }
+
+  void advance_to(Duration time) {
+    if (!is_running()) return;
+    while (step(*run_.began() + time)) {
+    }
+    now_ = time;
+  }
+
+  void await_recovery(Duration limit) {
+    std::optional<Time>& since = witnessed_.recovered_at;
+    for (Duration next_check{}; is_running(); advance_to(now_ + kRecoveryPoll)) {
+      if (!is_recovered()) {
+        since.reset();
+      } else if (!since) {
+        since = Time(now_);
+        next_check = now_ + kSettlingTime;
+      } else if (now_ >= next_check) {
+        if (!has_open_outage(run_.result().measures)) return;
+        next_check = now_ + (now_ - since->time_since_epoch());
+      }
+      if (now_ >= limit) return;
+    }
+    since.reset();
+  }
+
+ private:
+  bool step(Time until) {
+    if (++steps_ % kStepsPerCancellationCheck == 0 && !hooks_.keep_going()) cancelled_ = true;
+    if (cancelled_ || !run_.step_until(until)) return false;
+    for (const cluster::Observation& observation : run_.observations()) witness(observation.fact);
+    return true;
+  }
+
+  void witness(const cluster::Fact& fact) {
+    if (const auto* changed = get_if<cluster::PartitionsChanged>(&fact)) {
+      for (const cluster::PartitionStatus& status : changed->partitions) {
+        if (!status.replicas.empty() && (!status.leader || status.isr.size() < status.replicas.size())) {
+          degraded_.emplace(status.topic, status.index);
+        } else if (!degraded_.empty()) {
+          degraded_.erase({status.topic, status.index});
+        }
+      }
+    } else if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) {
+      if (lost->acks == cluster::Acks::kAll) witnessed_.lost_records += lost->records;
+    } else if (const auto* appends = get_if<cluster::AppendsBlocked>(&fact)) {
+      witnessed_.appends_blocked = witnessed_.appends_blocked || appends->blocked;
+    } else if (const auto* loading = get_if<cluster::LogLoading>(&fact)) {
+      if (loading->unclean) witnessed_.log_recovery = std::max(witnessed_.log_recovery, loading->expected);
+    }
+  }
+
+  [[nodiscard]] bool is_recovered() const {
+    const auto listens = [&](const cluster::NodeSpec& node) {
+      return run_.plane().startup_phase(node.id) == cluster::StartupPhase::kListening;
+    };
+    return degraded_.empty() && std::ranges::all_of(spec_.coordinators, listens) &&
+           std::ranges::all_of(spec_.brokers, listens);
+  }
+
+  const cluster::ClusterSpec& spec_;
+  scenario::Run run_;
+  const SimulationHooks& hooks_;
+  Duration now_{};
+  std::uint64_t steps_ = 0;
+  bool cancelled_ = false;
+  std::set<std::pair<std::string, std::int32_t>> degraded_;  // partitions without a leader or a full ISR
+  Witnessed witnessed_;
+};
+
+}  // namespace
+
+std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, const Schedule& schedule,
+                                  std::uint64_t seed, const SimulationHooks& hooks) {
+  const Duration longest = schedule.last_end + timing.recovery + kSettlingTime;
+  const scenario::Scenario scenario = subject.read(subject.run_overrides(schedule.overrides, longest));
+  WatchedRun watched(scenario, seed, hooks);
+  watched.advance_to(kFailureStart);
+  if (hooks.at_failure_start && watched.is_running()) hooks.at_failure_start(watched.run().plane());
+
+  const bool is_roll = schedule.first_end == Duration::zero();
+  while (is_roll && watched.is_running() && !watched.run().faults_are_over() && watched.now() < schedule.last_end) {
+    watched.advance_to(watched.now() + kRecoveryPoll);
+  }
+  if (!is_roll) watched.advance_to(schedule.last_end);
+  const Duration faults_end = is_roll ? watched.now() : schedule.last_end;
+  watched.await_recovery(faults_end + timing.recovery);
+  if (watched.is_cancelled()) return std::nullopt;
+
+  // A run that ended by itself does so again, however long it may take.
+  const Duration duration = watched.run().is_over() ? longest : watched.now();
+  return Simulated{.result = watched.run().result(),
+                   .overrides = subject.run_overrides(schedule.overrides, duration),
+                   .faults_end = faults_end,
+                   .witnessed = watched.witnessed()};
+}
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,39 @@
+// Simulates one schedule under one seed, until the cluster has recovered or a limit is reached.
+// The run's length is known only afterwards; the overrides of the result state it, so they repeat the run exactly.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "sim/assess/schedule.hpp"
+#include "sim/run/run.hpp"
+
+namespace kraftsim::assess {
+
+/// Facts that a RunResult does not have as numbers.
+struct Witnessed {
+  std::int64_t lost_records = 0;       // acknowledged with acks=all
+  bool appends_blocked = false;        // a broker's page cache filled
+  Duration log_recovery{};             // the longest that a broker needed after an unclean shutdown
+  std::optional<Time> recovered_at{};  // since time 0: every node listens and every ISR is full, from then on
+};
+
+struct Simulated {
+  scenario::RunResult result{};
+  Overrides overrides{};
+  Duration faults_end{};  // since time 0
+  Witnessed witnessed{};
+};
+
+struct SimulationHooks {
+  std::function<bool()> keep_going{};
+  /// Called at kFailureStart, unless the run ends earlier. Meant for the run without failures.
+  std::function<void(const cluster::ControlPlane&)> at_failure_start{};
+};
+
+/// None if `keep_going` returned false.
+[[nodiscard]] std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, const Schedule& schedule,
+                                                std::uint64_t seed, const SimulationHooks& hooks);
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,201 @@
+// Prepares a scenario for assessment: removes everything scheduled, and adds the sizes, topics and clients it lacks.
+#include "sim/assess/subject.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "sim/assess/assessment.hpp"
+#include "sim/cluster/recovery_spec.hpp"
+#include "sim/cluster/target.hpp"
+#include "sim/scenario/overrides.hpp"
+#include "sim/support/document.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+using scenario::ObjectView;
+
+constexpr const char* kSamplingClients = R"({"clients":{"producers":1,"consumers":1}})";
+
+scenario::Value tree_with_overrides(const Input& input) {
+  scenario::Problems problems;
+  const std::uint32_t source = problems.add_source({.path = input.path, .text = {}});
+  scenario::Value root = scenario::parse_json(input.text, source).root.value_or(scenario::Value{});
+  scenario::apply(input.read.overrides, root, problems);
+  if (problems.any()) throw scenario::ScenarioError(problems.diagnostics());
+  return root;
+}
+
+bool has_acks_all_producers(const cluster::ClusterSpec& spec) {
+  return std::ranges::any_of(spec.workload.data_clients, [](const cluster::DataClients& clients) {
+    return !clients.reads && clients.acks == cluster::Acks::kAll;
+  });
+}
+
+}  // namespace
+
+Subject::Subject(Input input) : input_(std::move(input)), root_(tree_with_overrides(input_)) {
+  input_.read.simulation_warnings = false;
+  remove_schedule();
+  reread();
+  if (spec().raft_paper) {
+    throw NotAssessable("a scenario with \"raft_paper\" is an election study, not a cluster; remove that key");
+  }
+  if (cluster::uses_external_engine(spec())) {
+    throw NotAssessable("an assessment runs on the native engine only; add --set /engine=native");
+  }
+  assume_topics();
+  choose_workload();
+  if (!spec().recovery) setup_.push_back({"/recovery", "{}"});
+  if (!stated().boolean("availability")) setup_.push_back({"/availability", "true"});
+  if (const auto start = scenario::random_start(prepared_)) setup_.push_back(*start);
+  reread();
+  for (std::string& sentence : cluster::describe_assumptions(spec())) assumptions_.push_back(std::move(sentence));
+  read_ephemeral();
+}
+
+Subject Subject::changed(const Overrides& change) const {
+  Input input = input_;
+  input.read.overrides.insert(input.read.overrides.end(), change.begin(), change.end());
+  return Subject(std::move(input));
+}
+
+ObjectView Subject::stated() const { return {scenario::object_type("scenario"), &root_, {}, root_.place}; }
+
+void Subject::reread() { prepared_ = read(run_overrides({{"/faults", "[]"}}, std::chrono::hours(24))); }
+
+void Subject::remove_schedule() {
+  std::vector<std::string> replaced{"duration"};
+  if (!stated().items("faults").empty()) replaced.emplace_back("faults");
+  for (const std::string key : {"expect", "liveness", "stop_at_first_failover", "jmx"}) {
+    if (!stated().has(key)) continue;
+    setup_.push_back({"/" + key, "null"});
+    replaced.push_back(key);
+  }
+  const std::vector<ObjectView> workload = stated().objects("workload");
+  bool has_operations = false;
+  for (auto item = workload.rbegin(); item != workload.rend(); ++item) {
+    if (item->has("clients")) continue;
+    setup_.push_back({item->pointer(), "null"});
+    has_operations = true;
+  }
+  notes_.push_back(fmt::format("The assessment replaces these keys of the scenario: {}.", fmt::join(replaced, ", ")));
+  if (has_operations) {
+    notes_.emplace_back("Only the clients of the workload run. Topic creation and administrative changes are omitted.");
+  }
+}
+
+/// An imported cluster without topics describes the brokers' defaults for new ones in its workload.
+void Subject::assume_topics() {
+  if (!spec().topics.empty() || spec().brokers.empty()) return;
+  const auto brokers = std::ssize(spec().brokers);
+  std::int64_t replication = std::min<std::int64_t>(3, brokers);
+  for (const ObjectView& item : stated().objects("workload")) {
+    if (item.has("create_topics")) replication = item.object("create_topics").count("replication");
+  }
+  const std::int64_t partitions = std::min<std::int64_t>(4 * brokers, 9999);
+  setup_.push_back(
+      {"/cluster/topics", fmt::format(R"([{{"partitions":{},"replication":{}}}])", partitions, replication)});
+  caveats_.push_back(
+      fmt::format("The scenario has no topics, so one topic with {} partitions and replication "
+                  "factor {} is assumed (cluster.topics). Real topics may be less safe.",
+                  partitions, replication));
+  reread();
+}
+
+void Subject::choose_workload() {
+  if (spec().topics.empty() || has_acks_all_producers(spec())) return;
+  const auto kept =
+      std::ranges::count_if(stated().objects("workload"), [](const ObjectView& item) { return item.has("clients"); });
+  setup_.push_back(append("/workload", static_cast<std::size_t>(kept), kSamplingClients));
+  assumptions_.emplace_back(
+      "The scenario has no acks=all producers, so a producer and a consumer with Kafka's default "
+      "settings sample the first partitions (workload[].clients).");
+}
+
+void Subject::read_ephemeral() {
+  for (const ObjectView::Item& item : stated().object("cluster").items("ephemeral")) {
+    const auto named = cluster::parse_target(item.value->text);
+    const auto nodes = named ? cluster::fixed_nodes(*named, spec()) : std::nullopt;
+    const bool is_of_other_mode =
+        named && named->kind == (mode() == cluster::Coordination::kKraft ? cluster::Target::Kind::kZookeeper
+                                                                         : cluster::Target::Kind::kController);
+    if (!nodes || (nodes->empty() && !is_of_other_mode)) {
+      throw NotAssessable(fmt::format("{}: expected existing nodes such as \"broker:1\" or \"brokers\", got '{}'",
+                                      item.pointer, item.value->text));
+    }
+    ephemeral_.insert(nodes->begin(), nodes->end());
+  }
+  if (ephemeral_.empty()) return;
+  if (mode() == cluster::Coordination::kKraft) {
+    caveats_.emplace_back(
+        "Not modelled: a rolling restart that replaces pods also erases their ephemeral storage. The "
+        "disk loss rows show the effect of one such restart.");
+    return;
+  }
+  ephemeral_.clear();
+  caveats_.emplace_back("Not modelled: the loss of ephemeral storage in ZooKeeper mode. Every node keeps its disk.");
+}
+
+std::int32_t Subject::voters() const {
+  return static_cast<std::int32_t>(spec().coordinators.size()) - spec().observers;
+}
+
+bool Subject::is_voter(NodeId node) const {
+  return cluster::is_coordinator(node) && node <= cluster::coordinator_id(voters());
+}
+
+const cluster::NodeSpec& Subject::node(NodeId id) const {
+  if (cluster::is_broker(id)) return spec().brokers.at(static_cast<std::size_t>(id.value() - cluster::kFirstBroker));
+  return spec().coordinators.at(static_cast<std::size_t>(id.value() - cluster::kFirstCoordinator));
+}
+
+std::string Subject::target(NodeId node) const {
+  using Kind = cluster::Target::Kind;
+  if (cluster::is_broker(node)) return line(cluster::Target{Kind::kBroker, node.value() - cluster::kFirstBroker + 1});
+  const Kind kind = mode() == cluster::Coordination::kKraft ? Kind::kController : Kind::kZookeeper;
+  return line(cluster::Target{kind, node.value() - cluster::kFirstCoordinator + 1});
+}
+
+std::vector<const scenario::Member*> Subject::node_entries(NodeId node) const {
+  std::vector<const scenario::Member*> entries;
+  const scenario::Value* const nodes = stated().object("cluster").find("nodes");
+  if (nodes == nullptr) return entries;
+  const std::string own = target(node);
+  const std::string generic =
+      cluster::is_broker(node) ? own : fmt::format("coordinator:{}", node.value() - cluster::kFirstCoordinator + 1);
+  for (const scenario::Member& member : nodes->members) {
+    if (member.name == own || member.name == generic) entries.push_back(&member);
+  }
+  return entries;
+}
+
+Overrides Subject::run_overrides(const Overrides& faults, Duration duration) const {
+  Overrides all = setup_;
+  all.insert(all.end(), faults.begin(), faults.end());
+  all.push_back({"/duration", scenario::duration_value(duration)});
+  return all;
+}
+
+scenario::Scenario Subject::read(const Overrides& overrides) const {
+  scenario::ReadOptions options = input_.read;
+  options.overrides.insert(options.overrides.end(), overrides.begin(), overrides.end());
+  return scenario::read_text(input_.text, input_.path, options);
+}
+
+std::string Subject::command(const Overrides& overrides, std::uint64_t seed) const {
+  return fmt::format("kraftsim run {} --coordination {} --seed {}{}", scenario::shell_word(input_.path), line(mode()),
+                     seed, read(overrides).arguments);
+}
+
+scenario::Override Subject::append(const std::string& pointer, std::size_t size, const std::string& item) {
+  if (size == 0) return {pointer, "[" + item + "]"};
+  return {scenario::pointer_to(pointer, size), item};
+}
+
+}  // namespace kraftsim::assess

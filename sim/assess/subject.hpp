@@ -1,0 +1,81 @@
+// Subject: the cluster under assessment, in one metadata mode.
+// It adapts the user's scenario through overrides only, so that `kraftsim run` can repeat every run from the file.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/support/json_text.hpp"
+
+namespace kraftsim::assess {
+
+using kraft::Duration;
+using kraft::NodeId;
+using kraft::Time;
+using Overrides = std::vector<scenario::Override>;
+
+/// A scenario as the user gave it. `read.only` is the mode.
+struct Input {
+  std::string_view text{};
+  std::string path{};
+  scenario::ReadOptions read{};
+};
+
+class Subject {
+ public:
+  /// Throws ScenarioError and NotAssessable.
+  explicit Subject(Input input);
+
+  /// The same cluster with a change. Throws like the constructor.
+  [[nodiscard]] Subject changed(const Overrides& change) const;
+
+  [[nodiscard]] cluster::Coordination mode() const { return *input_.read.only; }
+  [[nodiscard]] const cluster::ClusterSpec& spec() const { return prepared_.clusters.front(); }
+  /// The scenario with the user's overrides, and without the assessment's.
+  [[nodiscard]] scenario::ObjectView stated() const;
+  [[nodiscard]] std::int32_t voters() const;
+  [[nodiscard]] bool is_voter(NodeId node) const;
+  [[nodiscard]] const cluster::NodeSpec& node(NodeId id) const;
+  /// Nodes that lose their disk when they are replaced. Empty in ZooKeeper mode, which has no disk contents.
+  [[nodiscard]] const std::set<NodeId>& ephemeral() const { return ephemeral_; }
+  /// "controller:1", "zookeeper:1" or "broker:1".
+  [[nodiscard]] std::string target(NodeId node) const;
+  /// The keys of `cluster.nodes` that refer to this node.
+  [[nodiscard]] std::vector<const scenario::Member*> node_entries(NodeId node) const;
+
+  [[nodiscard]] const std::vector<std::string>& assumptions() const { return assumptions_; }
+  [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
+  [[nodiscard]] const std::vector<std::string>& caveats() const { return caveats_; }
+
+  /// All overrides of a run, given those that set its faults.
+  [[nodiscard]] Overrides run_overrides(const Overrides& faults, Duration duration) const;
+  /// The scenario of a run, from the result of run_overrides.
+  [[nodiscard]] scenario::Scenario read(const Overrides& overrides) const;
+  [[nodiscard]] std::string command(const Overrides& overrides, std::uint64_t seed) const;
+
+  /// The override that appends `item` to the list at `pointer`, which has `size` items.
+  [[nodiscard]] static scenario::Override append(const std::string& pointer, std::size_t size, const std::string& item);
+
+ private:
+  void remove_schedule();
+  void assume_topics();
+  void choose_workload();
+  void read_ephemeral();
+  void reread();
+
+  Input input_;
+  scenario::Value root_;
+  Overrides setup_;
+  scenario::Scenario prepared_;
+  std::set<NodeId> ephemeral_;
+  std::vector<std::string> assumptions_;
+  std::vector<std::string> notes_;
+  std::vector<std::string> caveats_;
+};
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,154 @@
+// First a run without failures for each seed, which yields its layout; then one run for each class of each layout.
+#include "sim/assess/survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <mutex>
+#include <set>
+#include <utility>
+
+#include "sim/assess/rows.hpp"
+#include "sim/support/text.hpp"
+#include "sim/support/workers.hpp"
+
+namespace kraftsim::assess {
+namespace {
+
+struct Baseline {
+  std::optional<Layout> layout{};
+  std::optional<Outcome> outcome{};
+};
+
+std::optional<Outcome> run_class(const Subject& subject, const Timing& timing, const Layout& layout,
+                                 const CaseClass& of, std::uint64_t seed, const SimulationHooks& hooks) {
+  const Schedule schedule = schedule_case(subject, timing, layout, of.representative);
+  const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, hooks);
+  if (!run) return std::nullopt;
+  return evaluate({.subject = subject, .timing = timing, .of = of, .schedule = schedule, .run = *run});
+}
+
+std::vector<Baseline> run_baselines(const Subject& subject, const Timing& timing, Batches& batches) {
+  const std::vector<std::uint64_t>& seeds = batches.options().seeds;
+  std::vector<Baseline> baselines(seeds.size());
+  batches.run(Progress::Phase::kBaseline, seeds.size(),
+              [&](std::size_t index, const std::function<bool()>& keep_going) {
+                Baseline& baseline = baselines[index];
+                const auto take_layout = [&](const cluster::ControlPlane& plane) {
+                  baseline.layout = read_layout(subject, plane);
+                };
+                baseline.outcome = run_class(subject, timing, {}, {}, seeds[index], {keep_going, take_layout});
+                return baseline.outcome.has_value();
+              });
+  return baselines;
+}
+
+/// Empty if the run without failures is healthy.
+std::string baseline_defect(const Outcome& baseline) {
+  const Figures& figures = baseline.trial.figures;
+  std::string defect;
+  if (!baseline.problem.empty()) return baseline.problem;
+  if (figures.loses_data()) {
+    defect = "acknowledged data is lost";
+  } else if (figures.quorum_lasting) {
+    defect = "the cluster has no active controller";
+  } else if (figures.partitions_lasting > 0) {
+    defect = support::plural(figures.partitions_lasting, "partition is", "partitions are") + " unavailable";
+  } else if (!figures.recovery) {
+    defect = "a node is not running, or partitions stay under-replicated";
+  } else {
+    return {};
+  }
+  return baseline.causes.empty() ? defect : defect + ": " + baseline.causes.front().text;
+}
+
+struct Job {
+  std::size_t seed_index = 0;
+  CaseClass of{};
+};
+
+/// Only the outcomes of rows whose runs all finished.
+std::vector<Outcome> run_jobs(const Subject& subject, const Timing& timing, const std::vector<Baseline>& baselines,
+                              const std::vector<Job>& jobs, Batches& batches) {
+  std::vector<std::optional<Outcome>> results(jobs.size());
+  batches.run(Progress::Phase::kFailures, jobs.size(),
+              [&](std::size_t number, const std::function<bool()>& keep_going) {
+                // The rolling restarts come last and take longest, so they begin first.
+                const std::size_t index = jobs.size() - 1 - number;
+                const Job& job = jobs[index];
+                results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
+                                           batches.options().seeds[job.seed_index], {.keep_going = keep_going});
+                return results[index].has_value();
+              });
+  std::set<std::string> incomplete;
+  for (std::size_t index = 0; index < jobs.size(); ++index) {
+    if (!results[index]) incomplete.insert(jobs[index].of.row_key);
+  }
+  std::vector<Outcome> outcomes;
+  for (std::optional<Outcome>& result : results) {
+    if (result && !incomplete.contains(result->row_key)) outcomes.push_back(*std::move(result));
+  }
+  return outcomes;
+}
+
+}  // namespace
+
+void Batches::run(Progress::Phase phase, std::size_t count,
+                  const std::function<bool(std::size_t, const std::function<bool()>&)>& perform) {
+  if (interrupted_) return;
+  if (progress_.phase != Progress::Phase::kSuggestions) progress_ = {.phase = phase, .mode = progress_.mode};
+  progress_.planned += count;
+  if (options_.on_progress) options_.on_progress(progress_);
+  scenario::Mutex mutex;
+  scenario::Workers workers(count, options_.keep_going);
+  workers.work(options_.jobs, [&](std::uint64_t number) {
+    if (!perform(static_cast<std::size_t>(number), [&] { return workers.keep_going(); })) return;
+    const std::lock_guard lock(mutex);
+    ++runs_;
+    ++progress_.done;
+    if (options_.on_progress) options_.on_progress(progress_);
+  });
+  interrupted_ = workers.interrupted();
+}
+
+void Batches::begin_suggestions() { progress_ = {.phase = Progress::Phase::kSuggestions, .mode = progress_.mode}; }
+
+Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
+  Survey result{.assessment = {.mode = subject.mode(), .verdict = Verdict::kInconclusive}};
+  ModeAssessment& assessment = result.assessment;
+  const Timing timing = derive_timing(subject.spec());
+  std::vector<Baseline> baselines = run_baselines(subject, timing, batches);
+  if (batches.interrupted()) return result;
+
+  std::vector<Figures> baseline_figures;
+  for (const Baseline& baseline : baselines) {
+    const Outcome& outcome = *baseline.outcome;
+    baseline_figures.push_back(outcome.trial.figures);
+    const std::string defect = baseline_defect(outcome);
+    if (!defect.empty() || assessment.baseline_command.empty()) {
+      assessment.baseline_command = subject.command(outcome.overrides, outcome.trial.seed);
+    }
+    if (defect.empty()) continue;
+    assessment.verdict = Verdict::kUnhealthy;
+    assessment.reasons = {fmt::format("without any failure (seed {}): {}", outcome.trial.seed, defect)};
+    return result;
+  }
+  result.baseline = worst_figures(baseline_figures);
+
+  std::vector<Job> jobs;
+  for (std::size_t index = 0; index < baselines.size(); ++index) {
+    const Layout& layout = *baselines[index].layout;
+    const std::vector<Case> cases = enumerate_cases(subject, layout, scope);
+    assessment.cases = std::ssize(cases);
+    for (CaseClass& each : classify(subject, layout, cases)) jobs.push_back({index, std::move(each)});
+  }
+  std::ranges::stable_sort(jobs, {}, [](const Job& job) { return job.of.representative.parts.front().kind; });
+  const std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, batches);
+  assessment.rows = build_rows(outcomes, batches.options().thresholds);
+  decide_verdict(assessment);
+  result.kills_during_roll = std::ranges::any_of(outcomes, &Outcome::killed_during_roll);
+  result.layout = std::move(baselines.front().layout);
+  return result;
+}
+
+}  // namespace kraftsim::assess

@@ -1,0 +1,36 @@
+// The schedule of a failure, derived from the cluster's timeouts.
+// A failure lasts until Kafka has had time for every reaction, so an outage that is still open then is not a timeout.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "sim/cluster/spec.hpp"
+
+namespace kraftsim::assess {
+
+using kraft::Duration;
+
+/// Clients have written and read by then.
+inline constexpr Duration kFailureStart = std::chrono::seconds(5);
+inline constexpr Duration kLongestFailure = std::chrono::hours(1);
+/// In a shorter absence, an outage that needs the node's return could not be told from a leader election.
+inline constexpr Duration kShortestRestart = std::chrono::seconds(5);
+inline constexpr Duration kLongestRecovery = std::chrono::hours(6);
+
+struct Timing {
+  Duration detection{};    // until a controller has been elected and has fenced a silent broker
+  Duration failure{};      // the length of each failure
+  bool is_capped = false;  // the timeouts ask for more than kLongestFailure
+  Duration recovery{};     // the limit of the wait for recovery, and of each wait of a rolling restart
+  Duration noise{};        // the longest outage that the scenario's background GC pauses can cause
+};
+[[nodiscard]] Timing derive_timing(const cluster::ClusterSpec& spec);
+
+/// The largest value of a configuration key among the nodes that have `role`, including Kafka's default.
+[[nodiscard]] std::int64_t largest_setting(const cluster::ClusterSpec& spec, cluster::KeyRole role,
+                                           std::string_view key);
+
+}  // namespace kraftsim::assess
