@@ -113,6 +113,7 @@ std::string line(const Fact& fact) {
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
           [](const PartitionsChanged& f) { return fmt::format("{} partitions changed", f.partitions.size()); },
           [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
+          [](const UpgradeObserved&) { return std::string("upgrade event"); },
           [](const PartitionLed& f) {
             return fmt::format("n{} leads partition {} e{}", f.broker.value(), f.partition, f.epoch);
           },

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -260,6 +261,11 @@ struct DiskFilled {
   std::int64_t active_segment_bytes = 0;
   std::int64_t segment_bytes = 0;  // metadata.log.segment.bytes
 };
+struct UpgradeEvent;  // upgrade_event.hpp
+/// Releases, feature levels or voter lists do not fit together.
+struct UpgradeObserved {
+  std::shared_ptr<const UpgradeEvent> event;
+};
 
 using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, BrokerServed, BrokerFenceChanged,
                             BatchCommitted, OperationDone, LeaderlessPartitions, PartitionsLed, VotersChanged,
@@ -269,7 +275,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
                             DiskOverloaded, AppendsBlocked, DiskFilled,
-                            PartitionsChanged>;
+                            PartitionsChanged,
+                            UpgradeObserved>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -127,6 +127,19 @@ RemedyText remedy_text(Remedy remedy) {
               "the migration is not finalised (ZkMigrationState is 1), ZooKeeper has a leader, and the brokers "
               "still run Kafka 3.9",
               "follow these steps in order"};
+    case Remedy::kUnregisterBroker:
+      return {"unregister-broker", "the broker has been removed permanently and holds no needed replicas",
+              "run kafka-cluster.sh unregister --id ID, and repeat the upgrade"};
+    case Remedy::kReregisterController:
+      return {"reregister-controller", "the controller can be started with its node.id",
+              "start it once with the new release, and repeat the upgrade"};
+    case Remedy::kRestoreRelease:
+      return {"restore-release", "the node's log directories are unchanged",
+              "start the node with the release that it ran before"};
+    case Remedy::kFinalizeBeforeUpgrade:
+      return {"finalize-before-upgrade", "all other nodes still run Kafka 3.3 to 3.9",
+              "start the node with its previous release, run kafka-features.sh upgrade --metadata {0} or later, and "
+              "repeat the upgrade"};
   }
   return {};
 }

@@ -39,6 +39,10 @@ enum class Remedy : std::uint8_t {
   kRollBackBeforeCopy,
   kRollBackDualWrite,
   kRollBackKraftBrokers,
+  kUnregisterBroker,
+  kReregisterController,
+  kRestoreRelease,
+  kFinalizeBeforeUpgrade,  // the oldest supported metadata.version
 };
 
 /// Sections of Kafka's documentation, for diagnoses without a tested remedy.

@@ -270,6 +270,7 @@ struct ClusterSpec {
   std::optional<RaftPaperPolicy> raft_paper;
   bool availability = false;  // the availability of every partition is computed
   std::string release{};  // the scenario's "kafka"; empty if it names none
+  std::string metadata_version{};  // KRaft: finalized at the start; empty: the newest that all nodes support
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
 };
 

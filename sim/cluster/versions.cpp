@@ -193,6 +193,11 @@ ConfigValues settings_of(std::string_view version, Coordination coordination, Ke
   return values;
 }
 
+bool tracks_releases(const ClusterSpec& spec) {
+  return spec.coordination == Coordination::kKraft && !spec.release.empty() && has(spec.release, spec.coordination) &&
+         !uses_external_engine(spec);
+}
+
 void set_release(NodeSpec& node, std::string_view version, Coordination coordination, KeyRole role) {
   for (const std::string& key : std::exchange(node.release_keys, {})) node.config.erase(key);
   node.release = version;

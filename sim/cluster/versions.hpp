@@ -51,6 +51,9 @@ struct VersionChange {
 /// The configuration of a node with that role in that release, as far as it is other than the default. A cluster that
 /// moves to KRaft has that of 3.9, unless a patch release of 3.9 is given.
 [[nodiscard]] ConfigValues settings_of(std::string_view version, Coordination coordination, KeyRole role);
+/// Whether feature levels follow the nodes' releases: in KRaft mode on the native engine, if a release is named.
+/// Other clusters have fixed levels.
+[[nodiscard]] bool tracks_releases(const ClusterSpec& spec);
 /// Gives the node that release, and its defaults for every key that is not set explicitly.
 void set_release(NodeSpec& node, std::string_view version, Coordination coordination, KeyRole role);
 /// Sets these keys explicitly, so that they keep their values in any release.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "core/metadata/feature_control.hpp"
 #include "core/metadata/topic_control.hpp"
 #include "sim/kraft/administrator.hpp"
 #include "sim/kraft/reasons.hpp"
@@ -61,16 +62,28 @@ std::vector<node::CreateTopicsRequest> initial_topics(const cluster::ClusterSpec
 
 bool changes_quorum(const Operation& operation) { return operation.kind == Operation::Kind::kChangeQuorum; }
 
+/// Of a change that the active controller decides.
+node::Body controller_request(const cluster::QuorumChange& change) {
+  if (change.kind == cluster::QuorumChange::Kind::kUnregisterBroker) {
+    return metadata::UnregisterBrokerRequest{.broker_id = change.broker};
+  }
+  return metadata::UpdateFeaturesRequest{
+      .feature_updates = {{.feature = metadata::kMetadataVersionFeature,
+                           .max_version_level = metadata::metadata_version_level(change.metadata_version)}}};
+}
+
 /// Kafka's client asks again by itself after these (RetriableException).
 bool is_retriable(Error error) {
   return error == Error::kRequestTimedOut || error == Error::kNotController || error == Error::kNotLeaderOrFollower;
 }
 
 /// The error with which the call has ended, empty for success; none if it is to be tried again.
-std::optional<std::string> outcome_of(const node::Rpc& answer) {
+std::optional<std::string> outcome_of(const node::Rpc& answer, int attempts) {
   const Error error = node::error_of(answer.body);
   if (is_retriable(error)) return std::nullopt;
-  return error == Error::kNone ? std::string() : line(error);
+  const bool was_done = attempts > 1 && error == Error::kBrokerIdNotRegistered &&
+                        holds_alternative<metadata::UnregisterBrokerResponse>(answer.body);
+  return error == Error::kNone || was_done ? std::string() : line(error);
 }
 std::optional<std::string> outcome_of(const raft::Message& answer, int attempts) {
   const Error error = visit(kraft::overloaded{[](const raft::AddRaftVoterResponse& r) { return r.error; },
@@ -96,14 +109,22 @@ std::string Clients::Open::api() const {
   switch (operation.change.kind) {
     case cluster::QuorumChange::Kind::kAddVoter: return raft::AddRaftVoterRequest::kName;
     case cluster::QuorumChange::Kind::kRemoveVoter: return raft::RemoveRaftVoterRequest::kName;
-    case cluster::QuorumChange::Kind::kFinalizeVersion: break;
+    case cluster::QuorumChange::Kind::kFinalizeVersion:
+    case cluster::QuorumChange::Kind::kFinalizeMetadataVersion:
+    case cluster::QuorumChange::Kind::kUnregisterBroker: break;
   }
   return raft::UpdateFeaturesRequest::kName;
 }
 
 void Clients::submit(Time now, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
   open_[operation.id] = {.operation = operation};
-  admin_.submit(now, operation.id, operation.via);
+  NodeId via = operation.via;
+  if (changes_quorum(operation) && !operation.change.is_for_raft()) {
+    open_[operation.id].request = controller_request(operation.change);
+    const auto serving = std::ranges::find_if(hosts, [](const Host& host) { return runs(host); });
+    via = serving == hosts.end() ? hosts.back().id : serving->id;
+  }
+  admin_.submit(now, operation.id, via);
   timer(now, hosts, effects);
 }
 
@@ -122,7 +143,7 @@ void Clients::timer(Time now, const std::vector<Host>& hosts, Effects& effects) 
 void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<Host>& hosts, Effects& effects) {
   Open& open = open_.at(id);
   const kraft::CorrelationId correlation_id(static_cast<std::int64_t>(id));
-  if (!changes_quorum(open.operation)) {
+  if (!changes_quorum(open.operation) || !open.operation.change.is_for_raft()) {
     ++open.attempts;
     if (!open.request) open.request = request_for(open.operation, hosts);
     effects.requests.emplace_back(kClientChannel, node::Rpc{.from = cluster::kClientNode,
@@ -172,7 +193,9 @@ raft::Body Clients::quorum_request(const cluster::QuorumChange& change, const st
       const raft::ReplicaKey* voter = leader_of(hosts)->voters().find(change.controller);
       return raft::RemoveRaftVoterRequest{.voter = voter != nullptr ? *voter : host->key()};
     }
-    case cluster::QuorumChange::Kind::kFinalizeVersion: break;
+    case cluster::QuorumChange::Kind::kFinalizeVersion:
+    case cluster::QuorumChange::Kind::kFinalizeMetadataVersion:
+    case cluster::QuorumChange::Kind::kUnregisterBroker: break;
   }
   return raft::UpdateFeaturesRequest{.kraft_version = change.kraft_version};
 }
@@ -184,7 +207,7 @@ void Clients::receive(Time now, const node::Message& answer, const std::vector<H
   if (open == open_.end()) return;
   const std::optional<std::string> outcome =
       visit(kraft::overloaded{[&](const raft::Message& m) { return outcome_of(m, open->second.attempts); },
-                                   [](const node::Rpc& rpc) { return outcome_of(rpc); }},
+                                   [&](const node::Rpc& rpc) { return outcome_of(rpc, open->second.attempts); }},
                  answer);
   if (outcome) {
     finish(id, *outcome, effects);

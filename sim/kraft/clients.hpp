@@ -48,6 +48,8 @@ class Clients {
   [[nodiscard]] bool initial_topics_exist() const { return initial_done_ == initial_.size(); }
   /// Administrators no longer try to change who coordinates.
   void give_up_quorum_changes(Effects& effects);
+  /// Ends the operation, if it is still open; `error` is empty for success.
+  void finish(std::uint64_t id, const std::string& error, Effects& effects);
 
  private:
   void ask(Time now, std::uint64_t id, NodeId broker, const std::vector<Host>& hosts, Effects& effects);
@@ -55,7 +57,6 @@ class Clients {
                                               const std::vector<Host>& hosts) const;
   [[nodiscard]] static kraft::raft::Body quorum_request(const cluster::QuorumChange& change,
                                                         const std::vector<Host>& hosts);
-  void finish(std::uint64_t id, const std::string& error, Effects& effects);
 
   struct Open {
     cluster::Operation operation;

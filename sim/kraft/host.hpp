@@ -24,6 +24,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/kraft/hosted_controller.hpp"
 #include "sim/kraft/hosted_replica.hpp"
+#include "sim/kraft/installation.hpp"
 #include "sim/kraft/service.hpp"
 #include "sim/kraft/stored_replica.hpp"
 #include "sim/world/happening.hpp"
@@ -81,6 +82,7 @@ struct Host {
   /// by ZooKeeper's side.
   bool beside_zookeeper = false;
   bool names_log_dir = false;  // also if it has one only
+  Installation installation{};
 
   /// What goes with the process.
   struct Process {

@@ -249,6 +249,7 @@ void KraftCluster::handle(const world::Happening& happening) {
 }
 
 void KraftCluster::start_process(Host& host) {
+  if (upgrades_.active && !install(host)) return;
   if (host.spec->voters && host.spec->voters->empty()) {
     world_->note(host.id, "its settings name no controller");
     report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
@@ -291,6 +292,7 @@ void KraftCluster::start_process(Host& host) {
       host.disk = {};  // KafkaServer deletes the metadata log as it starts
       host.space_is_replaced = true;
     }
+    config.supported = stated_levels(host);
     config.log_dirs = host.log_dirs();
     config.lacks_log_dirs = !host.failed_log_dirs.empty();
     host.process.lost_log_dirs = host.failed_log_dirs;
@@ -309,6 +311,7 @@ void KraftCluster::start_process(Host& host) {
       const auto enabled = host.spec->config.find(cluster::kMigrationEnable);
       config.migration = enabled != host.spec->config.end() && enabled->second != 0;
     }
+    set_feature_support(host, config);
     if (host.spec->engine == cluster::Engine::kNative) {
       start_raft(config.raft);
     } else {
@@ -321,6 +324,7 @@ void KraftCluster::start_process(Host& host) {
     emit(host.id, cluster::RoleChanged{line(host.replica()->role()), host.replica()->epoch().value()});
   }
   if (host.spec->disk_size > 0) open_metadata_disk(host);
+  record_voters(host);
   world_->occupy(host.id, host.service.sample(Service::kTimer));
   step_raft(host, raft::Tick{});
   if (host.broker() != nullptr) step_main(host, node::Tick{});
@@ -631,19 +635,6 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
     }
   }
   return states;
-}
-
-void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
-  auto changed = std::make_shared<ClusterSpec>(*spec_);
-  for (auto* nodes : {&changed->coordinators, &changed->brokers}) {
-    for (cluster::NodeSpec& node : *nodes) {
-      if (node.id == id) {
-        for (const auto& [key, value] : settings) node.config[key] = value;
-      }
-      find(node.id)->spec = &node;
-    }
-  }
-  spec_ = std::move(changed);
 }
 
 void KraftCluster::give_up_quorum_changes() {

@@ -30,6 +30,11 @@
 #include "sim/kraft/reasons.hpp"
 #include "sim/world/world.hpp"
 
+namespace kraftsim::cluster {
+struct LevelUnsupported;
+struct QuorumStateMismatch;
+}  // namespace kraftsim::cluster
+
 namespace kraftsim::kraft_host {
 
 using cluster::ClusterSpec;
@@ -77,6 +82,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeState> states() const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
+  void reinstall(NodeId node, const cluster::NodeChange& change) override;
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;
   void take_observations(std::vector<cluster::Observation>& out) override;
@@ -130,6 +136,10 @@ class KraftCluster final : public cluster::ControlPlane {
     return !host.disk.is_damaged() && !lacks_metadata_log(host) && !is_disk_full(host);
   }
 
+  /// True if the node's next process will exit, or stay unregistered, because of its release or its voters.
+  [[nodiscard]] bool refuses_to_start(const Host& host) const;
+  [[nodiscard]] const Upgrades& upgrades() const { return upgrades_; }
+
   /// Raft messages that left a node in the last `handle`, in order.
   [[nodiscard]] const std::vector<const kraft::raft::Message*>& sent() const { return sent_; }
   /// True if the node dropped connections in the last `handle`, because requests on them timed out.
@@ -176,6 +186,29 @@ class KraftCluster final : public cluster::ControlPlane {
   void use_disk_space(Host& host, const kraft::raft::Persist& persist);
   [[nodiscard]] bool is_disk_full(const Host& host) const;
   [[nodiscard]] static std::int64_t disk_bytes(const Host& host);
+
+  // ---- new releases and voters (node_changes.cpp) ----
+  [[nodiscard]] cluster::NodeSpec next_spec(const Host& host) const;
+  void replace_spec(const cluster::NodeSpec& replacement);
+  [[nodiscard]] std::optional<cluster::QuorumStateMismatch> quorum_state_mismatch(const Host& node) const;
+  /// False if the process has refused to start.
+  [[nodiscard]] bool install(Host& host);
+  void record_voters(Host& host);
+  void note_uncounted_voter(const Host& host, NodeId leader);
+  void emit_upgrade(NodeId node, cluster::UpgradeEvent&& event);
+
+  // ---- nodes of different releases (mixed_releases.cpp) ----
+  [[nodiscard]] std::optional<kraft::metadata::SupportedLevels> stated_levels(const Host& host) const;
+  void set_feature_support(const Host& host, kraft::node::ControllerConfig& config) const;
+  [[nodiscard]] std::optional<cluster::LevelUnsupported> unsupported_level(const cluster::NodeSpec& node,
+                                                                           std::int16_t metadata_version,
+                                                                           std::int16_t kraft_version) const;
+  void check_levels(Host& host);
+  void note_refusal(const Host& host, const kraft::node::MetadataVersionRefused& refused);
+  [[nodiscard]] bool refuses_kraft_version(const Host& host, std::int16_t level);
+  /// True if the request was refused before it reached the replica.
+  [[nodiscard]] bool refuses(Host& host, const kraft::raft::Message& request);
+  void fit_to_receiver(kraft::raft::Message& message);
 
   // ---- log directories of brokers ----
   [[nodiscard]] bool lacks_metadata_log(const Host& host) const;
@@ -231,6 +264,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void settle_data();
 
   std::shared_ptr<const ClusterSpec> spec_;
+  Upgrades upgrades_{*spec_};
   cluster::Common<world::World> world_;
   std::uint64_t seed_;
   external::Unforkable<external::Session> engine_;  // empty if every node is native

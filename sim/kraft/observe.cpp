@@ -124,6 +124,7 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
             if (active_ == found.controller_id) host.process.served_epoch = active_epoch_;
             note_served();
           },
+          [&](const node::MetadataVersionRefused& refused) { note_refusal(host, refused); },
           [&](const node::RequestFailed& failed) { report(host.id, reason_for(failed)); },
           [&](const node::LifecycleTimedOut& expired) { report(host.id, reason_for(expired)); },
           [&](const node::BrokerStateChanged&) {
@@ -158,6 +159,7 @@ void KraftCluster::observe_transition(Host& host, const raft::Transitioned& tran
       host.process.when_durable.push_back(PhaseReached{Phase::kElected, epoch, cause});
       break;
     case raft::Role::kFollower:
+      if (transition.leader_id) note_uncounted_voter(host, *transition.leader_id);
       note_established(transition);
       break;
     case raft::Role::kUnattached:

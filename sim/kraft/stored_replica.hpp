@@ -46,6 +46,11 @@ class StoredReplica {
   std::optional<Recovery> recover();
   /// A new, empty disk.
   void wipe();
+  /// While no process runs.
+  void delete_quorum_state() {
+    stored_.quorum_state = {};
+    damaged_quorum_state_.reset();
+  }
   /// Disks that were here before this one.
   [[nodiscard]] std::uint64_t generation() const { return generation_; }
 

@@ -50,6 +50,7 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
   if (const auto* m = get_if<raft::Message>(&message)) {
     if (raft::is_request(*m)) note_request(host, kRaftThread, arrived, m->correlation_id);
     world_->occupy({host.id, kRaftThread}, host.service.sample(kind));
+    if (upgrades_.active && refuses(host, *m)) return;
     step_raft(host, raft::Receive{*m});
   } else {
     const auto& rpc = get<node::Rpc>(message);
@@ -229,6 +230,7 @@ void KraftCluster::go_on_after_write(Host& host, raft::Persist&& done) {
 }
 
 void KraftCluster::send(Host& host, raft::Message&& said) {
+  if (upgrades_.active) fit_to_receiver(said);
   const auto* shared = new KraftPayload(std::move(said));
   const world::PayloadRef payload(shared);
   const auto& message = get<raft::Message>(shared->message());
@@ -313,6 +315,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
                         effects_);
   }
   settle(host, kMainThread);
+  if (upgrades_.active && !is_gone(host)) check_levels(host);
   if (is_gone(host)) return;
   if (starts && host.broker() != nullptr && host.broker()->state() != node::BrokerState::kStarting) {
     lose_replicas(host);
@@ -377,6 +380,7 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   // Where there are data, a replica is in sync when it has them.
   std::erase_if(effects_.returned, [&](const auto& partition) { return in_use_.find(partition).has_value(); });
   settle(host, kLoaderThread);
+  if (upgrades_.active && !is_gone(host)) check_levels(host);
   if (is_gone(host)) return;  // Raft's answer ended the process, or its disk did
   if (host.broker()->state() != node::BrokerState::kStarting) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));

@@ -1,0 +1,44 @@
+// Installation: the changes that an operator has made to a node for its next start, and what its earlier starts have
+// left behind that the next one checks. node_changes.cpp applies and checks them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/spec.hpp"
+
+namespace kraftsim::kraft_host {
+
+struct Installation {
+  struct Pending {
+    std::string release{};  // empty: unchanged
+    std::optional<std::vector<cluster::VoterAddress>> voters{};
+    bool deletes_quorum_state = false;
+  };
+  std::optional<Pending> pending{};
+  std::vector<kraft::NodeId> recorded_voters{};  // currentVoters in its quorum-state file; empty: there is no file
+  std::uint64_t recorded_on_disk = 0;            // the generation of the disk with that file
+  std::uint32_t deleted_quorum_states = 0;
+  std::uint64_t level_reported_by = 0;  // the last incarnation that reported an unsupported feature level
+};
+
+/// What a cluster knows of its releases and voter lists as a whole.
+struct Upgrades {
+  /// Nodes may differ from the scenario's release or from their first voters. From then on, nodes that start state
+  /// their feature levels and requests are checked against the receiver's release.
+  bool active = false;
+  std::int16_t initial_metadata_version = 0;
+  std::int16_t metadata_version = 0;  // the newest that any node has applied
+  std::int16_t kraft_version = 0;
+  std::vector<kraft::NodeId> other_voters{};  // controllers that have run with another voter set than the first
+
+  explicit Upgrades(const cluster::ClusterSpec& spec);
+};
+
+/// The metadata.version that the cluster was formatted with: as the scenario says, or else the newest that all of its
+/// nodes support.
+[[nodiscard]] std::int16_t initial_metadata_version(const cluster::ClusterSpec& spec);
+
+}  // namespace kraftsim::kraft_host

@@ -1,0 +1,127 @@
+// A node's new release and voters: how they take effect at its next start, and when it refuses to start with them.
+#include <algorithm>
+#include <utility>
+
+#include "core/metadata/supported_levels.hpp"
+#include "sim/cluster/node_change.hpp"
+#include "sim/cluster/upgrade_event.hpp"
+#include "sim/cluster/versions.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::kraft_host {
+
+void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
+  upgrades_.active = true;
+  for (const NodeId each : world_->sharing(id)) {
+    std::optional<Installation::Pending>& pending = find(each)->installation.pending;
+    if (!pending) pending.emplace();
+    if (!change.kafka.empty()) pending->release = change.kafka;
+    if (change.voters) pending->voters = cluster::parse_voters(*change.voters);
+    pending->deletes_quorum_state = pending->deletes_quorum_state || change.delete_quorum_state;
+  }
+}
+
+cluster::NodeSpec KraftCluster::next_spec(const Host& host) const {
+  cluster::NodeSpec next = *host.spec;
+  const std::optional<Installation::Pending>& pending = host.installation.pending;
+  if (!pending) return next;
+  if (!pending->release.empty()) {
+    const auto role = cluster::is_broker(host.id) ? cluster::KeyRole::kBroker : cluster::KeyRole::kController;
+    cluster::set_release(next, pending->release, spec_->coordination, role);
+  }
+  if (pending->voters) next.voters = pending->voters;
+  return next;
+}
+
+void KraftCluster::replace_spec(const cluster::NodeSpec& replacement) {
+  auto changed = std::make_shared<ClusterSpec>(*spec_);
+  for (auto* nodes : {&changed->coordinators, &changed->brokers}) {
+    for (cluster::NodeSpec& node : *nodes) {
+      if (node.id == replacement.id) node = replacement;
+      find(node.id)->spec = &node;
+    }
+  }
+  spec_ = std::move(changed);
+}
+
+void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
+  const Host* const host = find(id);
+  if (host == nullptr) return;
+  cluster::NodeSpec node = *host->spec;
+  cluster::set_explicitly(node, settings);
+  replace_spec(node);
+}
+
+/// QuorumState.initialize. A combined process has one file, its controller's.
+std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(const Host& node) const {
+  const auto partner = cluster::partner_of(*spec_, node.id);
+  const Host& host = partner && cluster::is_broker(node.id) ? hosts_[index_of(*partner)] : node;
+  const Installation& installed = host.installation;
+  const bool has_file = !installed.recorded_voters.empty() && installed.recorded_on_disk == host.disk.generation() &&
+                        !(installed.pending && installed.pending->deletes_quorum_state);
+  const cluster::NodeSpec next = next_spec(host);
+  if (!has_file || next.release.empty()) return std::nullopt;
+  cluster::QuorumStateMismatch mismatch{
+      .release = next.release, .configured = configured_voters(next).ids(), .recorded = installed.recorded_voters};
+  if (mismatch.configured.empty() || mismatch.configured == mismatch.recorded) return std::nullopt;
+  const std::int32_t series = cluster::version_number(next.release);
+  if (series <= cluster::version_number(cluster::kLastReleaseToCheckVoters)) return mismatch;
+  mismatch.leader = host.disk.contents().quorum_state.leader_id;
+  const bool lacks_leader =
+      mismatch.leader && *mismatch.leader != host.id && std::ranges::count(mismatch.configured, *mismatch.leader) == 0;
+  if (series == cluster::version_number(cluster::kReleaseThatChecksLeader) && lacks_leader) return mismatch;
+  return std::nullopt;
+}
+
+bool KraftCluster::install(Host& host) {
+  if (host.installation.pending) {
+    replace_spec(next_spec(host));
+    const Installation::Pending done = *std::exchange(host.installation.pending, std::nullopt);
+    if (done.deletes_quorum_state) {
+      host.disk.delete_quorum_state();
+      host.installation.recorded_voters.clear();
+      ++host.installation.deleted_quorum_states;
+    }
+    if (done.voters) emit_upgrade(host.id, {cluster::VotersRewritten{spec_}});
+  }
+  auto mismatch = quorum_state_mismatch(host);
+  if (!mismatch) return true;
+  world_->note(host.id, "its quorum-state file does not fit controller.quorum.voters");
+  emit_upgrade(host.id, {*std::move(mismatch)});
+  report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
+  world_->stop(host.id);
+  return false;
+}
+
+/// Every start writes the quorum-state file.
+void KraftCluster::record_voters(Host& host) {
+  host.installation.recorded_voters = configured_voters(*host.spec).ids();
+  host.installation.recorded_on_disk = host.disk.generation();
+  // The log takes precedence once it has a voter set.
+  if (!upgrades_.active || cluster::is_broker(host.id) || host.replica()->voter_history().latest().kraft_version > 0 ||
+      host.installation.recorded_voters == configured_voters().ids()) {
+    return;
+  }
+  if (std::ranges::count(upgrades_.other_voters, host.id) == 0) upgrades_.other_voters.push_back(host.id);
+}
+
+bool KraftCluster::refuses_to_start(const Host& host) const {
+  if (!upgrades_.active) return false;
+  const cluster::NodeSpec next = next_spec(host);
+  return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) ||
+         unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version);
+}
+
+void KraftCluster::note_uncounted_voter(const Host& host, NodeId leader) {
+  const Host* const led_by = find(leader);
+  if (!host.replica()->is_voter() || led_by == nullptr || led_by->replica() == nullptr) return;
+  const HostedReplica& other = *led_by->replica();
+  if (other.voter_history().latest().kraft_version > 0 || other.voters().contains(host.id)) return;
+  emit_upgrade(host.id, {cluster::NotCountedAsVoter{.leader = leader, .voters = other.voters().ids()}});
+}
+
+void KraftCluster::emit_upgrade(NodeId id, cluster::UpgradeEvent&& event) {
+  emit(id, cluster::UpgradeObserved{std::make_shared<const cluster::UpgradeEvent>(std::move(event))});
+}
+
+}  // namespace kraftsim::kraft_host
