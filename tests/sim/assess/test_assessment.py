@@ -1,0 +1,206 @@
+"""The assessment's method: cases, symmetry, verdict, causes and suggestions."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import subprocess
+
+import pytest
+from scenario_cli import BIN, kraftsim
+
+ZONES = ["a", "b", "c"]
+both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+
+
+def zoned(replication=3, min_isr=2, brokers=3, voter_racks=ZONES, cluster=None, **more):
+    quorum = {"count": 3, "racks": voter_racks}
+    topics = [{"partitions": 2 * brokers, "replication": replication, "min_insync_replicas": min_isr}]
+    nodes = {"controllers": quorum, "zookeeper": quorum, "brokers": {"count": brokers, "racks": ZONES}}
+    return {"cluster": nodes | {"topics": topics} | (cluster or {})} | more
+
+
+@pytest.fixture
+def write(tmp_path):
+    def written(scenario):
+        path = tmp_path / "cluster.json"
+        path.write_text(json.dumps({"version": 1, "description": "test", "duration": "10s"} | scenario))
+        return str(path)
+
+    return written
+
+
+@pytest.fixture
+def assess(write):
+    def assessed(scenario, *kinds, options=(), seeds="1", suggest=False, jobs=1):
+        arguments = ["--format", "json", "--seeds", seeds, "--jobs", str(jobs), *options]
+        arguments += [word for kind in kinds for word in ("--only", kind)] + ([] if suggest else ["--no-suggestions"])
+        [mode] = json.loads(kraftsim("assess", write(scenario), *arguments))["modes"]
+        return mode
+
+    return assessed
+
+
+def failing(mode):
+    return [row for row in mode["rows"] if row["breaches"]]
+
+
+def classes(mode):
+    return {tuple(trial["stands_for"]) for row in mode["rows"] for trial in row["trials"]}
+
+
+def causes(row):
+    return {cause["kind"]: cause["text"] for cause in row["causes"]}
+
+
+def row_of(mode, kind, role):
+    return next(row for row in mode["rows"] if (row["failures"][0]["kind"], row["failures"][0]["role"]) == (kind, role))
+
+
+@both_modes
+def test_a_healthy_cluster_passes_and_its_hung_disk_ranks_first(assess, mode):
+    result = assess(zoned(coordination=mode))
+    assert result["verdict"] == "pass"
+    first = result["rows"][0]
+    assert (first["severity"], first["gates"], first["causes"][0]["kind"]) == ("lasting_outage", False, "hung_disk")
+    assert all(row["worst"]["recovery_ns"] is not None for row in result["rows"])
+    assert {row["severity"] for row in result["rows"] if row["gates"]} <= {"none", "transient"}
+
+
+@both_modes
+def test_every_command_repeats_its_run(assess, mode):
+    replaced = {"faults": [{"at": "1s", "crash": {"node": "brokers"}}], "stop_at_first_failover": True}
+    replaced |= {"expect": [{"verdict": "live"}], "workload": [{"create_topics": {"every": "1s"}}]}
+    if mode == "kraft":
+        replaced["liveness"] = {}
+    result = assess(zoned(coordination=mode, **replaced), "isolation", "rolling_restart", seeds="2")
+    assert result["verdict"] == "pass"
+    for row in result["rows"]:
+        [run] = json.loads(kraftsim(*shlex.split(row["run_command"])[1:], "--format", "json"))["runs"]
+        assert run["digest"] == next(trial["digest"] for trial in row["trials"] if trial["case"] == row["case"])
+
+
+def test_the_number_of_jobs_does_not_matter(assess):
+    assert assess(zoned(), "crash", seeds="1-2") == assess(zoned(), "crash", seeds="1-2", jobs=3)
+
+
+@both_modes
+def test_a_rack_with_the_majority_fails(assess, mode):
+    [row] = failing(assess(zoned(voter_racks=["a", "a", "b"], coordination=mode), "rack_loss"))
+    voters = "voters" if mode == "kraft" else "ZooKeeper servers"
+    assert row["stands_for"] == ["rack:a"]
+    assert causes(row)["quorum_majority"] == f"2 of 3 {voters} are in rack a"
+
+
+def test_a_single_replica_is_found_wherever_a_seed_places_it(assess):
+    scenario = zoned(brokers=6)
+    scenario["cluster"]["topics"].append({"partitions": 1, "replication": 1})
+    [row] = failing(assess(scenario, "crash", seeds="1-3"))
+    assert [len(trial["stands_for"]) for trial in row["trials"]] == [1, 1, 1]
+    assert [topic["topic"] for topic in row["topics"] if topic["lasting"]] == ["t1-0"]
+    assert "single_replica" in causes(row)
+
+
+@pytest.mark.parametrize(
+    "difference",
+    [
+        {"cluster": {"nodes": {"broker:2": {"config": {"replica.lag.time.max.ms": 20000}}}}},
+        {"cluster": {"nodes": {"broker:2": {"supervision": {}}}}},
+        {"network": {"links": [{"from": "broker:2", "to": "coordinators", "latency": "20ms"}]}},
+    ],
+)
+def test_only_equivalent_nodes_are_merged(assess, difference):
+    assert {("broker:1", "broker:3"), ("broker:2",)} <= classes(assess(zoned(**difference), "crash"))
+
+
+def test_a_shared_machine_fails_as_a_whole(assess):
+    machines = [{"nodes": ["controller:1", "controller:2"], "cores": 4}]
+    [row] = failing(assess(zoned(cluster={"machines": machines}), "crash", "power_loss"))
+    assert (row["failures"][0]["kind"], row["stands_for"]) == ("power_loss", ["controller:1+controller:2"])
+
+
+def test_pairs_fail_the_verdict_only_on_request(assess):
+    result = assess(zoned(brokers=6), "power_loss", options=["--depth", "2"])
+    lasting = {pair for row in result["rows"] if row["worst"]["partitions_lasting"] for pair in row["stands_for"]}
+    assert result["verdict"] == "pass"
+    assert "broker:1 & broker:2" in lasting
+    assert "broker:1 & broker:4" not in lasting  # in one rack, so they share no partition
+    assert assess(zoned(), "crash", options=["--depth", "2", "--fail-on-pairs"])["verdict"] == "fail"
+
+
+@pytest.mark.parametrize(
+    ("scenario", "cause"),
+    [(zoned(replication=2), "min_isr"), (zoned(cluster={"controllers": {"count": 2}}), "quorum_majority")],
+)
+def test_a_rolling_restart_without_spare_replicas_or_voters_fails(assess, scenario, cause):
+    [row] = failing(assess(scenario, "rolling_restart"))
+    assert cause in causes(row)
+
+
+def test_a_failure_outlasts_long_timeouts(assess):
+    controllers = {"racks": ZONES, "config": {"broker.session.timeout.ms": 200_000}}
+    result = assess(zoned(cluster={"controllers": controllers}), "power_loss")
+    assert result["verdict"] == "pass"
+    assert row_of(result, "power_loss", "broker")["worst"]["partition_outage_ns"] > 190e9
+
+
+def test_a_threshold_tightens_the_verdict(assess):
+    [row] = failing(assess(zoned(), "power_loss", options=["--max-partition-outage", "5s"]))
+    assert row["failures"][0]["role"] == "broker"
+    assert "session_timeout" in causes(row)
+
+
+def test_a_supervisor_does_not_shorten_a_loss(assess):
+    [row] = failing(assess(zoned(replication=2, cluster={"supervision": {}}), "crash"))
+    assert row["worst"]["partition_outage_ns"] >= row["fault_duration_ns"]
+
+
+def test_ephemeral_storage_is_erased(assess):
+    [row] = failing(assess(zoned(replication=1, min_isr=1, cluster={"ephemeral": "broker:2"}), "disk_loss"))
+    assert (row["severity"], row["stands_for"]) == ("data_loss", ["broker:2"])
+
+
+def test_a_cluster_that_is_broken_without_failures_has_no_rows(assess):
+    result = assess(zoned(cluster={"nodes": {"broker:1": {"voters": ""}}}))
+    assert (result["verdict"], result["rows"]) == ("unhealthy", [])
+
+
+def test_one_rack_is_a_caveat(assess):
+    result = assess(zoned(voter_racks=["a"], cluster={"brokers": {"racks": ["a"]}}), "crash", "rack_loss")
+    assert result["verdict"] == "pass"
+    assert any("All nodes are in rack a" in caveat for caveat in result["caveats"])
+
+
+def test_two_weaknesses_need_a_combined_suggestion(assess):
+    scenario = zoned(replication=2, voter_racks=["a", "a", "b"])
+    best = assess(scenario, "rack_loss", suggest=True)["suggestions"][0]
+    assert best["passes"]
+    assert {each["pointer"] for each in best["overrides"]} == {
+        "/cluster/topics/0/replication",
+        "/cluster/controllers/racks",
+    }
+    assert assess(scenario, "rack_loss", options=shlex.split(best["arguments"]))["verdict"] == "pass"
+
+
+def test_a_change_that_does_not_help_is_not_suggested(assess):
+    """Logs are recovered in full either way, because the disk is the limit."""
+    scenario = zoned(recovery={"partition_size": "1GB", "disk_bandwidth": "50MB/s"})
+    result = assess(scenario, "crash", suggest=True)
+    assert "slow_recovery" in causes(row_of(result, "crash", "broker"))
+    assert not [each for each in result["suggestions"] if "num.recovery.threads" in each["title"]]
+    faster_disk = ["--set", "/recovery/disk_bandwidth=2GB/s", "--set", "/recovery/recovery_rate=20MB/s"]
+    result = assess(scenario, "crash", suggest=True, options=faster_disk)
+    assert [each for each in result["suggestions"] if "num.recovery.threads" in each["title"]]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "message"),
+    [
+        ({"coordination": "migration"}, "a migration cannot be assessed"),
+        ({"cluster": {"ephemeral": "broker:any"}}, "/cluster/ephemeral: expected existing nodes"),
+    ],
+)
+def test_unsupported_scenarios_are_refused(write, scenario, message):
+    done = subprocess.run([BIN, "assess", write(scenario)], capture_output=True, check=False, text=True, timeout=60)
+    assert done.returncode not in (0, 1)
+    assert message in done.stderr
