@@ -150,6 +150,9 @@ class ControlPlane {
     std::optional<MoveCounts> move{};         // KRaft: of a controller whose cluster comes from ZooKeeper
     bool has_raft = false;                    // KRaft: it votes or listens
     std::optional<std::int64_t> disk_bytes{};  // used on its metadata disk, if that has a capacity
+    // ---- of a controller or ZooKeeper server ----
+    bool in_quorum = false;            // it leads or follows a leader, and knows what is committed
+    std::vector<NodeId> led_voters{};  // the voter set, if it considers itself the leader
     // ---- of a broker ----
     std::optional<NodeId> controller{};      // whom it takes for the active one
     std::optional<std::int64_t> metadata{};  // the offset up to which it has applied them
@@ -157,7 +160,10 @@ class ControlPlane {
     std::optional<LedCounts> led{};
   };
   /// Every node, in order of id; not the clients.
-  [[nodiscard]] virtual std::vector<NodeState> states() const = 0;
+  [[nodiscard]] std::vector<NodeState> states() const { return node_states(Counts::kInclude); }
+  /// kSkip leaves out `counts`, `move` and `led`, which take time in proportion to the number of partitions.
+  enum class Counts : std::uint8_t { kInclude, kSkip };
+  [[nodiscard]] virtual std::vector<NodeState> node_states(Counts detail) const = 0;
   /// Every partition, according to the committed metadata. Takes time in proportion to their number.
   [[nodiscard]] virtual std::vector<PartitionStatus> partitions() const { return {}; }
   /// Takes constant time. Controllers and ZooKeeper servers listen as soon as they run.

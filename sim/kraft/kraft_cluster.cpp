@@ -601,7 +601,7 @@ std::map<NodeId, cluster::ControlPlane::LedCounts> counts_by_leader(const kraft:
 
 }  // namespace
 
-std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
+std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts detail) const {
   std::vector<NodeState> states;
   std::map<std::uint64_t, std::map<NodeId, LedCounts>> led;  // by the image's history, which most brokers share
   for (const Host& host : hosts_) {
@@ -622,6 +622,7 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
       state.controller = replica->leader_id();
       state.metadata = host.image()->end_offset.value();
       state.fenced = broker->is_fenced();
+      if (detail == Counts::kSkip) continue;
       const kraft::metadata::Image& image = *host.image();
       if (!led.contains(image.history)) {
         const std::int64_t min_isr = data::replica_config(host.spec->config).min_insync;
@@ -631,7 +632,9 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::states() const {
     } else {
       state.role = replica->is_voter() ? line(replica->role()) : "observer";
       state.can_control = true;
-      state.counts = counts(*host.image());
+      state.in_quorum = state.leader && state.committed;
+      if (replica->role() == raft::Role::kLeader) state.led_voters = replica->voters().ids();
+      if (detail == Counts::kInclude) state.counts = counts(*host.image());
     }
   }
   return states;

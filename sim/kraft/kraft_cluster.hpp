@@ -79,7 +79,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeId> forgetful() const override;
   [[nodiscard]] std::vector<NodeId> misled() const override;
   [[nodiscard]] Progress progress() const override;
-  [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId node, const cluster::NodeChange& change) override;

@@ -14,13 +14,33 @@
 
 namespace kraftsim::measure {
 
+/// The component that reports a metric.
+enum class JmxSource : std::uint8_t {
+  kRaft,
+  kKraftBroker,
+  kLedPartitions,       // a broker's replica manager
+  kControllerRole,      // every node that can become the active controller
+  kControllerMetadata,  // KRaft controllers, or the active controller under ZooKeeper
+  kKraftController,
+  kMigration,
+  kMetadataDisk,
+};
+
 struct JmxMetric {
   std::string_view name;  // "kafka.controller:type=KafkaController,name=ActiveControllerCount"
   std::string_view what;
   /// None where the node has no such metric, or does not run.
   std::optional<std::int64_t> (*value)(const cluster::ControlPlane::NodeState& node);
-  bool is_summed = false;  // people look at the sum over all nodes
+  JmxSource source = JmxSource::kRaft;
+  bool is_summed = false;  // alert rules look at the sum over all nodes
 
+  /// The sum over the nodes describes the cluster.
+  [[nodiscard]] constexpr bool is_additive() const { return is_summed || source == JmxSource::kLedPartitions; }
+  /// Its value needs ControlPlane::Counts::kInclude.
+  [[nodiscard]] constexpr bool counts_partitions() const {
+    return source == JmxSource::kLedPartitions || source == JmxSource::kControllerMetadata ||
+           source == JmxSource::kKraftController || source == JmxSource::kMigration;
+  }
   /// "ActiveControllerCount", "current-leader": what people call it.
   [[nodiscard]] constexpr std::string_view short_name() const { return name.substr(name.find_last_of("= ") + 1); }
 };

@@ -89,7 +89,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void measure_disk_growth() override { kraft_.measure_disk_growth(); }
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
   [[nodiscard]] Progress progress() const override;
-  [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   [[nodiscard]] bool administers() const override { return kraft_commands_ && active_; }

@@ -80,13 +80,13 @@ cluster::ControlPlane::MoveCounts MigrationCluster::move_counts(NodeId controlle
   return counts;
 }
 
-std::vector<cluster::ControlPlane::NodeState> MigrationCluster::states() const {
+std::vector<cluster::ControlPlane::NodeState> MigrationCluster::node_states(Counts detail) const {
   std::vector<NodeState> states;
-  for (NodeState& state : kraft_.states()) {
+  for (NodeState& state : kraft_.node_states(detail)) {
     const bool here = !cluster::is_broker(state.node) || modes_.at(state.node) == Mode::kKraft;
     if (here) states.push_back(std::move(state));
   }
-  for (NodeState& state : zookeeper_.states()) {
+  for (NodeState& state : zookeeper_.node_states(detail)) {
     const bool here = !cluster::is_broker(state.node) || modes_.at(state.node) != Mode::kKraft;
     if (here) states.push_back(std::move(state));
   }

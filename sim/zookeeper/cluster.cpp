@@ -511,7 +511,7 @@ cluster::ControlPlane::Progress ZookeeperCluster::progress() const {
   return progress;
 }
 
-std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::states() const {
+std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Counts detail) const {
   std::vector<NodeState> states;
   const auto add = [&](NodeId node) -> NodeState& {
     NodeState& state = states.emplace_back();
@@ -527,16 +527,22 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::states() const {
     state.epoch = server.epoch();
     state.log_end = server.last_logged().value();
     state.committed = server.tree().last_zxid().value();
+    state.in_quorum = server.is_serving();
+    if (!server.is_leader()) continue;
+    for (const auto& voter : servers_) state.led_voters.push_back(voter.first);
   }
-  const std::map<NodeId, LedCounts> led = replica_metrics(truth_.tree(), replica_configs_);
+  std::map<NodeId, LedCounts> led;
+  if (detail == Counts::kInclude) led = replica_metrics(truth_.tree(), replica_configs_);
   for (const auto& [node, broker] : brokers_) {
     NodeState& state = add(node);
     if (state.process == world::ProcessState::kDown) continue;
     state.role = broker.life();
     state.can_control = true;
     state.fenced = !broker.is_registered();
-    if (broker.controller().is_ready()) state.counts = broker.controller().counts();
-    state.led = broker.replicas() ? led.at(node) : LedCounts{};  // it leads nothing before its first LeaderAndIsr
+    if (detail == Counts::kInclude) {
+      if (broker.controller().is_ready()) state.counts = broker.controller().counts();
+      state.led = broker.replicas() ? led.at(node) : LedCounts{};  // it leads nothing before its first LeaderAndIsr
+    }
     if (broker.known_controller() == NodeId(-1)) continue;
     state.controller = broker.known_controller();
     state.epoch = broker.known_epoch();

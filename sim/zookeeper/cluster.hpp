@@ -50,7 +50,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   [[nodiscard]] Progress progress() const override;
-  [[nodiscard]] std::vector<NodeState> states() const override;
+  [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   [[nodiscard]] bool ready() const override { return ready_; }

@@ -45,7 +45,7 @@ class FakePlane final : public ControlPlane {
   void handle(const kraftsim::world::Happening&) override {}
   void submit(const Operation&) override {}
   void stop_cleanly(NodeId node) override { stopping.push_back(node); }
-  [[nodiscard]] std::vector<NodeState> states() const override { return {}; }
+  [[nodiscard]] std::vector<NodeState> node_states(Counts) const override { return {}; }
   void configure(NodeId, const ConfigValues&) override {}
   [[nodiscard]] bool ready() const override { return true; }
   void take_observations(std::vector<Observation>&) override {}
