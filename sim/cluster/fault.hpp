@@ -33,11 +33,13 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
+#include "sim/cluster/condition.hpp"
 #include "sim/cluster/fault_disk.hpp"
 #include "sim/cluster/fault_dns.hpp"
 #include "sim/cluster/fault_keys.hpp"
 #include "sim/cluster/fault_network.hpp"
 #include "sim/cluster/fault_process.hpp"
+#include "sim/cluster/fault_roll.hpp"
 #include "sim/cluster/fault_words.hpp"
 
 namespace kraftsim::cluster {
@@ -46,7 +48,7 @@ using FaultAction =
     kraft::Variant<PauseFault, CrashFault, StopFault, RestartFault, StartFault, SlowCpuFault, ClockFault,
                    PartitionFault, CutFault, FlakyFault, BadLinkFault, SlowDiskFault, StallDiskFault, FailDiskFault,
                    LyingFsyncFault, BitRotFault, LostWriteFault, MisdirectedWriteFault, FailLogDirFault,
-                   DnsFailureFault>;
+                   DnsFailureFault, RollingRestartFault>;
 
 /// An act and its times. By default it strikes once, at `at`.
 struct Fault {
@@ -57,6 +59,7 @@ struct Fault {
   std::int32_t times = 0;     // strokes in all; 0: as many as there are until `until`
   std::string when{};         // strikes when the migration driver enters this state first, and `at` counts from there
   Time until = kraft::kNever; // by then it is over: nothing strikes any more, and what lasts is cut short
+  std::optional<Condition> condition{};  // each occurrence waits for it, from the time at which it is due
   friend bool operator==(const Fault&, const Fault&) = default;
 };
 

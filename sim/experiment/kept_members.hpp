@@ -26,6 +26,9 @@ KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, co
 KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
 KRAFTSIM_KEPT(cluster::DiskUsage, node, capacity, peak_bytes, filled, full_after, bounded_at, log_bytes_per_hour,
               snapshot_bytes, segment_bytes, held_by_segment);
+KRAFTSIM_KEPT(cluster::GateWait, node, before_restart, from, to, obstacle);
+KRAFTSIM_KEPT(cluster::Obstacle, kind, nodes, partitions, error);
+KRAFTSIM_KEPT(cluster::RollStep, node, stopped, killed, started, serving);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
 KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses);
@@ -43,6 +46,8 @@ KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
 KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
 KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
+KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, processes, restarted, steps, waits, node, before_restart,
+              obstacle, waited, reason, planned);
 KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
 KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);
 KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to, planned, controller);
@@ -54,13 +59,14 @@ KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
               ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
-              processes, faults, fencings, missed, disks,
+              processes, faults, rolls, fencings, missed, disks,
               jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
               supervisor_restarts, probe_kills,
               summary, story, availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
-KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults, digest,
+KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,
+              armed_faults, digest,
               events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs, engine_release, known_bugs,
               engine_log, engine_steps);
 

@@ -298,7 +298,8 @@ std::string why_not_tunable(const Scenario& scenario) {
   for (const cluster::Fault& fault : scenario.faults) {
     const bool kills = holds_alternative<cluster::CrashFault>(fault.action) ||
                        holds_alternative<cluster::StopFault>(fault.action) ||
-                       holds_alternative<cluster::RestartFault>(fault.action);
+                       holds_alternative<cluster::RestartFault>(fault.action) ||
+                       holds_alternative<cluster::RollingRestartFault>(fault.action);
     if (kills) {
       return fmt::format("'{}' terminates a process, so a failover after it is not a false failover; remove this fault",
                          line(fault.action));

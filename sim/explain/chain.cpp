@@ -241,6 +241,10 @@ class Chain {
         case measure::Kind::kChangesHung:
         case measure::Kind::kMoveStood:
         case measure::Kind::kNeverStruck:
+        case measure::Kind::kCondition:
+        case measure::Kind::kRoll:
+        case measure::Kind::kRollCompleted:
+        case measure::Kind::kRollIncomplete:
         case measure::Kind::kVoterBehind: continue;
       }
       add(entry.at, event_at(entry.at, entry.nodes), entry.nodes, entry.text);

@@ -28,6 +28,11 @@ struct FaultSeen {
   std::vector<cluster::DirectedLink> unreachable{};  // links that take no new connections as long as it lasts
   std::vector<NodeId> started{};         // who was down and started as it ended
   std::optional<std::size_t> planned{};  // index into Scenario::faults
+
+  /// It is the restart of one process by a rolling restart, and lasts until that process is started.
+  [[nodiscard]] bool is_of_roll() const {
+    return action && holds_alternative<cluster::RollingRestartFault>(*action) && !nodes.empty();
+  }
 };
 using FaultsSeen = std::vector<FaultSeen>;  // in order of time
 

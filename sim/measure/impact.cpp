@@ -17,6 +17,7 @@
 #include "sim/measure/narrative/waves.hpp"
 #include "sim/measure/storage_impact.hpp"
 #include "sim/measure/supervision_impact.hpp"
+#include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -253,6 +254,7 @@ std::string why_unknown(const Measures& measures, std::string_view metric) {
   const std::string so_far =
       metric == "records_lost" ? "unknown: no loss observed" : "unknown: no significant outage observed";
   if (measures.cut_short) return so_far + ", but the run ended early";
+  if (rolls_incomplete(measures, 0) > 0) return so_far + ", but the rolling restart did not complete";
   if (measures.unfinished.pending_fault) return so_far + ", but a fault was never injected";
   return so_far + ", but the run ended too soon to rule one out";
 }
@@ -264,6 +266,13 @@ ImpactRow availability_row(const Measures& measures, ImpactArea area, const Clau
   const Duration longest(find_metric(metric)->sample(measures, 0)->value);
   if (longest == Duration{}) return {area, ImpactStatus::kOk, "no impact" + remark};
   return {area, ImpactStatus::kOk, "no significant impact (longest interruption " + about(longest) + ")"};
+}
+
+ImpactRow rolling_restart_row(const Measures& measures) {
+  Clauses outcomes;
+  for (const RollResult& roll : measures.rolls) outcomes.push_back(outcome_text(roll, measures.coordination));
+  return {ImpactArea::kRollingRestart, rolls_incomplete(measures, 0) > 0 ? ImpactStatus::kAffected : ImpactStatus::kOk,
+          join_clauses(outcomes)};
 }
 
 ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& spec) {
@@ -407,6 +416,7 @@ std::string line(ImpactArea area) {
     case ImpactArea::kConsumers: return "consumers";
     case ImpactArea::kDataLoss: return "data_loss";
     case ImpactArea::kMigration: return "migration";
+    case ImpactArea::kRollingRestart: return "rolling_restart";
     case ImpactArea::kMetadataDisk: return "metadata_disk";
     case ImpactArea::kRestarts: return "restarts";
   }
@@ -423,6 +433,7 @@ std::string title(ImpactArea area) {
     case ImpactArea::kConsumers: return "Consumers";
     case ImpactArea::kDataLoss: return "Data loss";
     case ImpactArea::kMigration: return "Migration";
+    case ImpactArea::kRollingRestart: return "Rolling restart";
     case ImpactArea::kMetadataDisk: return "Metadata disk";
     case ImpactArea::kRestarts: return "Restarts";
   }
@@ -457,6 +468,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   if (auto row = migration_row(measures, spec.migration)) rows.push_back(*std::move(row));
   add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
   if (auto row = metadata_disk_row(measures)) rows.push_back(*std::move(row));
+  if (!measures.rolls.empty()) rows.push_back(rolling_restart_row(measures));
   return rows;
 }
 

@@ -17,6 +17,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability.hpp"
 #include "sim/measure/narrative/story.hpp"
+#include "sim/measure/roll_result.hpp"
 
 namespace kraftsim::measure {
 
@@ -202,7 +203,7 @@ struct Unfinished {
   std::vector<NodeId> brokers{};                // live brokers that have not found the controller of the last failover
   bool established = false;                     // a reachable voter does not yet follow the leader of the last failover
   bool recent_fault = false;                    // a fault began too recently for clients to have detected an outage
-  bool pending_fault = false;                   // a fault was still waiting for a state of the migration
+  bool pending_fault = false;                   // a fault was skipped or still waiting, or a roll is incomplete
   bool records_at_risk = false;                 // acknowledged records may be lost that `Data::lost` does not count
   bool silent_broker = false;                   // a broker has failed, and its session has not expired yet
   bool zookeeper_lags = false;                  // dual-write mode: ZooKeeper has been behind for more than a second
@@ -229,6 +230,7 @@ struct Measures {
   std::vector<Stretch> roles;      // of the voters: "leader"
   std::vector<Stretch> processes;  // that were "paused" or "down"
   std::vector<Struck> faults;
+  std::vector<RollResult> rolls;
   std::vector<Fenced> fencings;
   std::vector<Missed> missed;
   std::vector<cluster::DiskUsage> disks;  // metadata disks that have a capacity

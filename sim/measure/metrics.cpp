@@ -9,6 +9,7 @@
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/storage_impact.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -260,6 +261,11 @@ constexpr std::array kMetrics{
            "forecast of the time from the end of the run until a metadata disk is full; 0 if one filled, and no value "
            "if retention bounds the usage",
            "", metadata_disk_time_to_full, {}, true},
+    Metric{"rolling_restart_duration", Unit::kNanoseconds, "run",
+           "duration of the longest rolling restart; a lower bound if it did not complete", "", roll_duration}
+        .open_if(roll_duration_so_far),
+    Metric{"rolling_restarts_incomplete", Unit::kCount, "run",
+           "rolling restarts that gave up or were unfinished at the end of the run", "", rolls_incomplete},
     // While a cluster moves.
     Metric{"zookeeper_behind", Unit::kCount, "run",
            "peak number of records committed in KRaft but not yet written to ZooKeeper in dual-write mode; "

@@ -135,6 +135,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .ensemble_leader = ensemble_.leader(),
                                .struck_leader = hits(failovers_.leader()) || hits(command_.active()),
                                .planned = planned});
+  if (chronicle_.faults.back().is_of_roll()) chronicle_.faults.back().lasts = true;
   const cluster::FaultEffects effects = cluster::effects(fault.action);
   for (const NodeId node : fault.nodes) {
     if (effects.ends_processes && presence_.state(node) != ProcessState::kDown) told_to_end_.insert(node);
@@ -171,20 +172,21 @@ void Recorder::fault_ended(std::size_t fault, Time at) {
   const FaultSeen& over = chronicle_.faults[fault];
   const cluster::FaultEffects effects = over.action ? cluster::effects(*over.action) : cluster::FaultEffects{};
   if (effects.stalls_disks) stall(over.nodes, false, at);
-  if (effects.asks_first) {
-    // Whoever was told to stop and has not by then is killed.
-    for (CleanStop& stop : chronicle_.stops) {
-      if (stop.ended || std::ranges::count(over.nodes, stop.node) == 0) continue;
-      stop.ended = at;
-      stop.killed = true;
-      stop.back = true;
-    }
-  }
+  if (effects.asks_first) killed_while_stopping(over.nodes, at);
   chronicle_.faults[fault].ended = at;
   --standing_;
   if (over.unreachable.empty()) return;
   for (const cluster::DirectedLink& link : over.unreachable) presence_.set_unreachable(link, false);
   look_at_everybody(at);
+}
+
+void Recorder::killed_while_stopping(const std::vector<NodeId>& nodes, Time at) {
+  for (CleanStop& stop : chronicle_.stops) {
+    if (stop.ended || std::ranges::count(nodes, stop.node) == 0) continue;
+    stop.ended = at;
+    stop.killed = true;
+    stop.back = true;
+  }
 }
 
 void Recorder::planned(const std::vector<cluster::Fault>& faults) {
@@ -728,7 +730,7 @@ void measure_client_stalls(const std::vector<DataStandstill>& data_standstills, 
 
 }  // namespace
 
-Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) const {
+Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, WatchedFaults watched) const {
   Measures measures = measures_;
   measures.coordination = chronicle_.coordination;
   measures.end = end - began_.time_since_epoch();
@@ -778,8 +780,10 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short) 
   count_supervisor_events(measures);
   measures.unfinished = unfinished(measures, end);
   measures.not_modelled = model_gaps(chronicle_, end);
+  add_to_measures(watched, began_, measures);
 
   Chronicle chronicle = chronicle_;
+  chronicle.watched = std::move(watched);
   chronicle.behind = std::move(behind);
   chronicle.cut_short = cut_short;
   tell(chronicle,

@@ -41,6 +41,8 @@ class Recorder {
   /// A fault strikes, and has not yet had any effect. Returns a number for `fault_ended`.
   std::size_t fault_started(const cluster::Injected& fault, Time at, std::optional<std::size_t> planned = {});
   void fault_ended(std::size_t fault, Time at);
+  /// Those of these nodes that are still shutting down are killed.
+  void killed_while_stopping(const std::vector<NodeId>& nodes, Time at);
   /// Those of a scenario that wait for a state of the migration driver: it is told which of them never strike. To be
   /// called once measuring has begun.
   void planned(const std::vector<cluster::Fault>& faults);
@@ -71,13 +73,17 @@ class Recorder {
   /// that is to be expected of it.
   [[nodiscard]] bool settled() const { return command_.active() && failovers_.settled(chronicle_.faults); }
 
+  /// By the committed metadata; under ZooKeeper, the broker has no registration.
+  [[nodiscard]] bool is_fenced(NodeId broker) const;
+
   /// The outages of individual partitions, of which Measures keeps only a summary.
   [[nodiscard]] const Unserved& unserved() const { return unserved_; }
   [[nodiscard]] const DataFlow& data_flow() const { return data_flow_; }
 
   /// Closes what is open and hands everything over, with times that count from `begin`. `behind`: the voters that run
   /// and have not caught up. `cut_short`: see Measures.
-  [[nodiscard]] Measures finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false) const;
+  [[nodiscard]] Measures finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false,
+                                WatchedFaults watched = {}) const;
 
  private:
   [[nodiscard]] const FaultsSeen& causes();
@@ -126,7 +132,6 @@ class Recorder {
   [[nodiscard]] When when() const;
   [[nodiscard]] std::vector<Fenced> fencings() const;
   [[nodiscard]] Unfinished unfinished(const Measures& measures, Time end) const;
-  [[nodiscard]] bool is_fenced(NodeId broker) const;
   [[nodiscard]] bool has_blocked_appends(NodeId broker) const;
   [[nodiscard]] bool is_page_cache_filling() const;
   [[nodiscard]] bool are_records_at_risk(Time end) const;

@@ -72,10 +72,11 @@ std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::Contr
 }
 
 Operation ClientLoad::change_quorum(std::size_t change) {
-  return {.id = ++operations_,
-          .kind = Operation::Kind::kChangeQuorum,
-          .topic = {},
-          .change = spec_->workload.quorum_changes[change]};
+  return change_quorum(spec_->workload.quorum_changes[change]);
+}
+
+Operation ClientLoad::change_quorum(const cluster::QuorumChange& change) {
+  return {.id = ++operations_, .kind = Operation::Kind::kChangeQuorum, .topic = {}, .change = change};
 }
 
 std::optional<Operation> ClientLoad::administer(std::size_t load, cluster::ControlPlane& plane) {

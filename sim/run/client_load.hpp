@@ -26,6 +26,7 @@ class ClientLoad {
   /// caller's to submit.
   [[nodiscard]] std::vector<cluster::Operation> create_topic(std::size_t load, cluster::ControlPlane& plane);
   [[nodiscard]] cluster::Operation change_quorum(std::size_t change);
+  [[nodiscard]] cluster::Operation change_quorum(const cluster::QuorumChange& change);
   /// None if there is nobody to ask.
   [[nodiscard]] std::optional<cluster::Operation> administer(std::size_t load, cluster::ControlPlane& plane);
   /// Its client may ask for something else now.

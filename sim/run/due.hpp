@@ -20,6 +20,7 @@ enum class Due : std::uint32_t {
   kPause = 8,
   kPageCache = 9,
   kSupervisor = 10,
+  kWatch = 11,  // conditions and rolling restarts
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

@@ -89,6 +89,9 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
   result.held.reset();
   result.observed = measures.cut_short ? "no violation, but the run ended early"
                                        : "no violation, but the run ended before a fault was injected";
+  if (!measures.cut_short && measure::rolls_incomplete(measures, 0) > 0) {
+    result.observed = "no violation, but the rolling restart did not complete";
+  }
 }
 
 /// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.

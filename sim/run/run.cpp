@@ -83,7 +83,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       plane_(build(*spec_, seed, options)),
       recorder_(*spec_),
       judge_(*spec_),
-      strokes_(scenario.faults, seed),
+      strokes_(scenario.faults, *spec_, seed),
       pauses_(*spec_, seed),
       load_(*spec_, seed),
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
@@ -193,6 +193,7 @@ void Run::finish_safety() {
   over_ = is_over() || healing_.has_begun() || !demands_liveness();
   if (over_) return;
   supervisor_.detach(plane_->world());
+  strokes_.watchers().abandon(*plane_, recorder_);
   if (const auto until = healing_.begin(*scenario_, seed_, *plane_, judge_)) {
     ends_at_ = *until;
     recorder_.healed(healing_.result()->core, plane_->world().now());
@@ -223,7 +224,10 @@ void Run::due(Due what, std::size_t value) {
   }
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
-    case Due::kFault: note_links(strokes_.strike(value, *plane_, recorder_).cuts); break;
+    case Due::kFault:
+      if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) note_links(injected->cuts);
+      break;
+    case Due::kWatch: watch(); break;
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
     case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_).cuts); return;
     case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
@@ -241,6 +245,14 @@ void Run::due(Due what, std::size_t value) {
   recovery_.begin_again();
 }
 
+void Run::watch() {
+  strokes_.watch(*plane_, recorder_, [this](const cluster::QuorumChange& change) {
+    const cluster::Operation operation = load_.change_quorum(change);
+    submit(operation);
+    return operation.id;
+  });
+}
+
 void Run::submit(const cluster::Operation& operation) {
   const Time now = plane_->world().now();
   if (operation.kind == cluster::Operation::Kind::kChangeQuorum) {
@@ -255,6 +267,8 @@ void Run::submit(const cluster::Operation& operation) {
 // ---- what the recorder cannot see by itself: which processes run, which links carry ----
 
 void Run::note_processes() {
+  ++process_changes_;
+  if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(plane_->world());
   for (const world::ProcessChange& change : plane_->world().take_process_changes()) {
     using Change = world::ProcessChange::Kind;
     supervisor_.process_changed(change, plane_->world(), recorder_);
@@ -276,6 +290,7 @@ void Run::observe() {
   plane_->take_observations(observations_);
   for (const cluster::Observation& observation : observations_) {
     recorder_.observe(observation);
+    if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, plane_->world());
     judge_.observed(observation.fact, *plane_);
     if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
       strokes_.reached(plane_->world(), entered->state);
@@ -299,12 +314,14 @@ RunResult Run::result() const {
   judge_.report(result);
   result.began = began_;
   result.faults = strokes_.executed();
+  result.armed_faults = strokes_.armed();
   result.digest = world.digest();
   result.events = world.events();
   result.simulated = world.now().time_since_epoch();
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
-  result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short);
+  result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
+                                     strokes_.watchers().results(*plane_, recorder_));
   result.measures.disks = plane_->disk_usage();
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;

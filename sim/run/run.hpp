@@ -60,6 +60,8 @@ struct RunResult {
   Time violated_at{};                    // like all times here: since the scenario's time 0
   std::optional<Time> began;             // that time 0, as the trace has it; none: the cluster never got ready
   std::vector<cluster::Fault> faults;    // as they were carried out: nothing about them is left to chance
+  /// The same faults, but each conditional one with its condition and the start of its wait. Empty if there is none.
+  std::vector<cluster::Fault> armed_faults;
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   Duration simulated{};

@@ -93,6 +93,11 @@ class Run {
   [[nodiscard]] std::string broken() const {
     return broken_assumption_.empty() ? judge_.broken() : "Assertion: " + broken_assumption_;
   }
+  /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
+  /// count as over once they are injected.
+  [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
+  /// Increases whenever processes have started, exited, paused or resumed.
+  [[nodiscard]] std::uint64_t process_changes() const { return process_changes_; }
   /// The faults have had their time, and a core is healed for good (healing.hpp): no fault strikes any more.
   [[nodiscard]] bool is_healing() const { return healing_.has_begun(); }
 
@@ -102,6 +107,7 @@ class Run {
   [[nodiscard]] Time next_sample() const;
   void due(Due what, std::size_t value);
   void submit(const cluster::Operation& operation);
+  void watch();
   void finish_safety();
   void observe();
   void note_processes();
@@ -129,6 +135,7 @@ class Run {
   std::optional<Time> began_;
   Time ends_at_;
   std::uint64_t at_once_ = 0;  // events since the clock last went on
+  std::uint64_t process_changes_ = 0;
   bool over_ = false;
   bool interrupted_ = false;
   std::string broken_assumption_;  // of the code that was run, which ended it

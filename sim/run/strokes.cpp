@@ -8,8 +8,8 @@
 
 namespace kraftsim::scenario {
 
-Strokes::Strokes(std::vector<cluster::Fault> faults, std::uint64_t seed)
-    : rng_(kraft::Rng::stream(seed, 0, "faults")), left_(faults.size()) {
+Strokes::Strokes(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed)
+    : rng_(kraft::Rng::stream(seed, 0, "faults")), watchers_(spec), left_(faults.size()) {
   for (cluster::Fault& fault : faults) planned_.push_back({.fault = std::move(fault)});
 }
 
@@ -57,38 +57,81 @@ void Strokes::plan(world::World& world, std::size_t index) {
                                    engine::Place{planned_after_, static_cast<std::uint32_t>(index + 1)});
 }
 
-const cluster::Injected& Strokes::strike(std::size_t index, cluster::ControlPlane& plane,
+Time Strokes::until(const cluster::Fault& fault) const {
+  return fault.until == kraft::kNever ? kraft::kNever : start_ + fault.until.time_since_epoch();
+}
+
+const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlane& plane,
                                          measure::Recorder& recorder) {
   world::World& world = plane.world();
-  const cluster::Fault& fault = planned_[index].fault;
-  const bool bounded = fault.until != kraft::kNever;
-  const Time over = bounded ? start_ + fault.until.time_since_epoch() : kraft::kNever;
-  const Duration most = bounded ? over - world.now() : Duration::max();
+  Planned& planned = planned_[index];
+  const cluster::Fault& fault = planned.fault;
+  if (fault.condition && !planned.released_by) {
+    planned.waits_since = world.now();
+    watchers_.begin_wait(fault, index, until(fault), /*optional=*/planned.struck > 0 && fault.times == 0, world);
+    return nullptr;
+  }
+  if (const auto wait = std::exchange(planned.released_by, std::nullopt)) watchers_.injected(*wait);
+  const Duration most = fault.until != kraft::kNever ? until(fault) - world.now() : Duration::max();
   strokes_.push_back({0, cluster::inject(plane, fault.action, rng_, most)});
   Stroke& stroke = strokes_.back();
   const cluster::Injected& injected = stroke.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);
   if (world.trace().enabled()) world.note(cluster::NodeId(-1), injected.text);
-  stroke.fault = recorder.fault_started(injected, world.now(), index);
-  if (!injected.nodes.empty()) {
-    const Time at(world.now() - start_);
-    executed_.push_back({.at = at, .action = injected.action, .latest = at});
+  if (holds_alternative<cluster::RollingRestartFault>(injected.action) && !injected.nodes.empty()) {
+    ++left_;
+    watchers_.begin_roll(injected, index, world);
+  } else {
+    stroke.fault = recorder.fault_started(injected, world.now(), index);
   }
+  if (!injected.nodes.empty()) note_executed(planned, injected, world.now());
   schedule_toggle(world, strokes_.size() - 1);
   if (const Duration length = cluster::length(injected.action); length > Duration{}) {
     ++left_;
     schedule(world, world.now() + length, Due::kFaultEnd, strokes_.size() - 1);
   }
+  plan_next(world, index);
+  return &injected;
+}
+
+void Strokes::note_executed(const Planned& planned, const cluster::Injected& injected, Time now) {
+  const Time at(now - start_);
+  executed_.push_back({.at = at, .action = injected.action, .latest = at});
+  if (!planned.fault.condition && armed_.empty()) return;
+  armed_.insert(armed_.end(), executed_.begin() + std::ssize(armed_), executed_.end());
+  if (!planned.fault.condition) return;
+  armed_.back().at = armed_.back().latest = Time(planned.waits_since - start_);
+  armed_.back().condition = planned.fault.condition;
+}
+
+void Strokes::plan_next(world::World& world, std::size_t index) {
+  const cluster::Fault& fault = planned_[index].fault;
   const std::int32_t struck = ++planned_[index].struck;
   if (fault.every != engine::Quantiles() && (fault.times == 0 || struck < fault.times)) {
     const Time next = world.now() + std::max(Duration(1), fault.every.sample(rng_));
-    if (next < over) {
+    if (next < until(fault)) {
       schedule(world, next, Due::kFault, index);
-      return injected;
+      return;
     }
   }
   one_less(world.now());
-  return injected;
+}
+
+void Strokes::watch(cluster::ControlPlane& plane, measure::Recorder& recorder, const SubmitChange& submit) {
+  world::World& world = plane.world();
+  const FaultWatchers::Progress progress = watchers_.check(plane, recorder, submit);
+  for (const FaultWatchers::Release& release : progress.releases) {
+    if (!release.inject) {
+      plan_next(world, release.planned);
+      continue;
+    }
+    // After all events of this instant, so that a fault with this fixed time has the same effect.
+    Planned& planned = planned_[release.planned];
+    planned.released_by = release.wait;
+    planned.first = world.now() + std::max(Duration(1), planned.fault.condition->delay);
+    plan(world, release.planned);
+  }
+  for (std::size_t i = 0; i < progress.rolls_ended; ++i) one_less(world.now());
 }
 
 const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {

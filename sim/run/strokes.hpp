@@ -9,6 +9,7 @@
 #include "core/base/rng.hpp"
 #include "sim/cluster/fault_plan.hpp"
 #include "sim/measure/recorder.hpp"
+#include "sim/run/fault_watchers.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::scenario {
@@ -19,7 +20,7 @@ using kraft::Time;
 class Strokes {
  public:
   /// `faults` in order of time.
-  Strokes(std::vector<cluster::Fault> faults, std::uint64_t seed);
+  Strokes(std::vector<cluster::Fault> faults, const cluster::ClusterSpec& spec, std::uint64_t seed);
 
   /// `start` is the scenario's time 0.
   void begin(world::World& world, Time start);
@@ -28,8 +29,13 @@ class Strokes {
   void add(world::World& world, cluster::Fault fault);
   /// A moment that faults may wait for, by the name that they have for it.
   void reached(world::World& world, const std::string& moment);
-  /// The fault strikes, by its place among all; what it did is returned, and valid until the next call.
-  const cluster::Injected& strike(std::size_t fault, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  /// The fault is due, by its place among all. What it did is returned, and valid until the next call; nullptr if it
+  /// begins to wait for its condition.
+  const cluster::Injected* strike(std::size_t fault, cluster::ControlPlane& plane, measure::Recorder& recorder);
+  /// Handles Due::kWatch.
+  void watch(cluster::ControlPlane& plane, measure::Recorder& recorder, const SubmitChange& submit);
+  [[nodiscard]] FaultWatchers& watchers() { return watchers_; }
+  [[nodiscard]] const FaultWatchers& watchers() const { return watchers_; }
   /// A stroke's time is over; its cuts come or go. By the number that was scheduled with them.
   const cluster::Injected& end(std::size_t stroke, cluster::ControlPlane& plane, measure::Recorder& recorder);
   const cluster::Injected& toggle(std::size_t stroke, cluster::ControlPlane& plane);
@@ -42,6 +48,8 @@ class Strokes {
   [[nodiscard]] const cluster::Injected* last() const { return strokes_.empty() ? nullptr : &strokes_.back().injected; }
   /// What was carried out, with what was settled by role and chance written out; strokes that hit nobody left out.
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return executed_; }
+  /// See RunResult::armed_faults.
+  [[nodiscard]] const std::vector<cluster::Fault>& armed() const { return armed_; }
 
  private:
   struct Stroke {
@@ -56,9 +64,15 @@ class Strokes {
     engine::Handle event{};   // that does it
     bool has_moment = false;  // the one that it waited for
     std::int32_t struck = 0;  // how often it did
+    Time waits_since{};       // for its condition
+    std::optional<std::size_t> released_by{};  // the wait that lets it strike when it is next due
   };
   void plan(world::World& world, std::size_t index);
   void schedule_toggle(world::World& world, std::size_t stroke);
+  [[nodiscard]] Time until(const cluster::Fault& fault) const;
+  void note_executed(const Planned& planned, const cluster::Injected& injected, Time now);
+  /// After an occurrence was injected or skipped.
+  void plan_next(world::World& world, std::size_t index);
   void one_less(Time now);
 
   std::vector<Planned> planned_;  // in order of time; events name them by their place
@@ -68,6 +82,8 @@ class Strokes {
   std::vector<Stroke> strokes_;
   std::vector<std::size_t> setting_;  // those among them that set a machine to something and are not over
   std::vector<cluster::Fault> executed_;
+  std::vector<cluster::Fault> armed_;
+  FaultWatchers watchers_;
   std::size_t left_ = 0;              // faults that may still strike, and strokes that are not over yet
   std::optional<Time> last_end_;
 };

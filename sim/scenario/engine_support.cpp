@@ -133,7 +133,7 @@ std::optional<std::string> engine_refuses_fault(const cluster::FaultAction& acti
   return visit(
       [&]<class Type>(const Type& fault) -> std::optional<std::string> {
         if constexpr (std::derived_from<Type, cluster::DamageFault>) return engine_limits::refuse_damage(fault, spec);
-        if constexpr (std::same_as<Type, cluster::RestartFault>) {
+        if constexpr (std::same_as<Type, cluster::RestartFault> || std::same_as<Type, cluster::RollingRestartFault>) {
           return engine_limits::refuse_change(fault.node, fault.change, spec);
         }
         return std::nullopt;

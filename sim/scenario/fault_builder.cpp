@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -129,7 +130,20 @@ class FaultBuilder {
                              kraft::line(fault.latest.time_since_epoch()),
                              kraft::line(surroundings_.duration)));
     }
-    if (view.has("when")) fault.when = view.object("when").text("migration");
+    if (view.has("when")) when(view.object("when"), fault);
+    const bool is_roll = view.has(cluster::RollingRestartFault::kCard.name);
+    const bool has_time = view.has("at") || view.has("between");
+    if (view.has("at") && view.has("between")) {
+      view.wrong(problems_, {}, "expected exactly one of at, between, got several");
+    } else if (!has_time && !is_roll && !fault.condition && !problems_.any_within(view.pointer())) {
+      view.wrong(problems_, {}, "expected exactly one of at, between, got none");
+    }
+    for (const std::string_view key : {"every", "times", "until"}) {
+      if (!is_roll || !view.has(key)) continue;
+      return view.wrong(problems_, key,
+                        fmt::format("a rolling restart does not take \"{}\", because its duration is not known in "
+                                    "advance; list it once for each repetition", key));
+    }
     fault.every = view.span("every");
     if (view.has("times")) fault.times = view.count("times");
     if (const auto until = view.maybe_duration("until")) fault.until = Time(*until);
@@ -140,6 +154,17 @@ class FaultBuilder {
     }
     if (view.has("every") && !view.has("times") && !view.has("until")) {
       view.wrong(problems_, "every", "\"every\" requires a limit; add \"times\" or \"until\"");
+    }
+  }
+
+  void when(const ObjectView& view, Fault& fault) {
+    if (view.has("migration")) {
+      fault.when = view.text("migration");
+      check_migration_event(view, problems_);
+    } else if (view.has("metric") || view.has("state")) {
+      std::vector<Target> nodes;
+      Reads(view, surroundings_, problems_).targets(cluster::kNode, nodes);
+      fault.condition = build_condition(view, std::move(nodes), surroundings_, problems_);
     }
   }
 

@@ -2,6 +2,7 @@
 #include "sim/scenario/fault_fields.hpp"
 
 #include "sim/cluster/fault.hpp"
+#include "sim/scenario/condition_builder.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -47,20 +48,20 @@ class Describes final : public cluster::Keys {
 
 std::vector<ObjectType> fault_objects() {
   std::vector<ObjectType> types{{.name = "fault", .what = "A fault and its schedule.", .fields = {
-      {.name = "at", .kind = Kind::kDuration, .what = "Injection time. Must be before the end of the run."},
+      {.name = "at", .kind = Kind::kDuration,
+       .what = "Injection time, or the start of the wait for a condition. Must be before the end of the run. Defaults "
+               "to 0s for a fault with a condition and for a rolling restart; other faults need `at` or `between`."},
       {.name = "between", .kind = Kind::kDurationRange, .what = "Injects the fault at a random time in this range."},
       {.name = "when", .kind = Kind::kObject, .of = "moment",
-       .what = "Measures the injection time from the first occurrence of this event instead of the start of the run."},
+       .what = "A condition that each occurrence of the fault waits for. With `migration`, the injection time counts "
+               "from that event instead of the start of the run."},
       {.name = "every", .kind = Kind::kSpan, .what = "Repeats the fault at this interval."},
       {.name = "times", .kind = Kind::kInteger, .min = 1, .max = 1'000'000,
        .what = "Total number of occurrences. By default the fault repeats until `until`."},
       {.name = "until", .kind = Kind::kDuration, .min = 1,
        .what = "Time at which repetition stops. An occurrence that is still active ends at this time too."},
   }}};
-  types.push_back({.name = "moment", .what = "An event that triggers a fault.", .fields = {
-      {.name = "migration", .kind = Kind::kChoice, .choices = cluster::migration_states(), .required = true,
-       .what = "A controller's migration driver enters this state (coordination \"migration\")."},
-  }});
+  types.push_back(when_object());
   std::vector<std::string_view> acts;
   for (cluster::FaultAction& kind : cluster::fault_kinds()) {
     const cluster::FaultCard& card = cluster::card(kind);
@@ -69,7 +70,7 @@ std::vector<ObjectType> fault_objects() {
     Describes describes(types.emplace_back(ObjectType{.name = card.name, .what = card.what, .fields = {}}));
     cluster::go_over(kind, describes);
   }
-  types.front().one_of = {{"at", "between"}, acts};
+  types.front().one_of = {acts};
   return types;
 }
 

@@ -110,6 +110,25 @@ class Writes final : public cluster::Keys {
   std::string members_;
 };
 
+std::string condition_json(cluster::Condition condition) {
+  Writes object;
+  if (!condition.state) object.add("metric", json_of(std::string_view(condition.metric)));
+  object.targets(cluster::kNode, condition.nodes);
+  if (condition.state) {
+    object.add("state", json_of(cluster::kNodeConditions.at(static_cast<std::size_t>(*condition.state))));
+  }
+  for (const auto& [name, limit] : {std::pair("below", condition.below), std::pair("above", condition.above),
+                                    std::pair("equals", condition.equals)}) {
+    if (limit) object.add(name, std::to_string(*limit));
+  }
+  for (const auto& [name, length] : {std::pair("for", condition.holds_for), std::pair("delay", condition.delay),
+                                     std::pair("timeout", condition.timeout)}) {
+    if (length != Duration::zero()) object.add(name, json_of(length));
+  }
+  if (condition.inject_on_timeout) object.add("on_timeout", "\"inject\"");
+  return object.text();
+}
+
 }  // namespace
 
 std::string to_json(const cluster::Fault& fault) {
@@ -120,6 +139,7 @@ std::string to_json(const cluster::Fault& fault) {
     object.add("at", json_of(fault.at.time_since_epoch()));
   }
   if (!fault.when.empty()) object.add("when", "{\"migration\": \"" + fault.when + "\"}");
+  if (fault.condition) object.add("when", condition_json(*fault.condition));
   if (fault.every != Quantiles()) object.add("every", json_of(fault.every));
   if (fault.times != 0) object.add("times", std::to_string(fault.times));
   if (fault.until != kraft::kNever) object.add("until", json_of(fault.until.time_since_epoch()));

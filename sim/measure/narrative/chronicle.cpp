@@ -13,6 +13,7 @@
 #include "sim/measure/narrative/outage_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
+#include "sim/measure/narrative/roll_entries.hpp"
 #include "sim/measure/narrative/storage_entries.hpp"
 #include "sim/measure/narrative/summary_sentence.hpp"
 #include "sim/measure/narrative/supervision_entries.hpp"
@@ -25,6 +26,8 @@ constexpr std::size_t kManyFaults = 20;                        // of that many, 
 }  // namespace
 
 std::vector<Entry> NarrativeBuilder::story() {
+  add_conditions(*this);
+  add_roll_progress(*this);
   tell_faults();
   tell_acts();
   tell_healing();
@@ -56,6 +59,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_blocked_registration();
   tell_vanished_topics();
   tell_never_struck();
+  add_roll_outcomes(*this);
   return fold_crash_loops(in_order(), loops);
 }
 
@@ -64,7 +68,7 @@ void NarrativeBuilder::tell_faults() {
     std::optional<Duration> lasted;
     if (fault.ended) lasted = *fault.ended - fault.at;
     Cause& told = faults_told_.emplace_back();
-    if (seen_.faults.size() > kManyFaults && lasted && *lasted < kNoticed) continue;
+    if (seen_.faults.size() > kManyFaults && lasted && *lasted < kNoticed && !fault.is_of_roll()) continue;
     told = add({.at = fault.at,
                 .kind = Kind::kFault,
                 .nodes = fault.nodes,

@@ -18,6 +18,7 @@
 #include "sim/measure/reason_log.hpp"
 #include "sim/measure/supervisor_event.hpp"
 #include "sim/measure/unserved.hpp"
+#include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {
 
@@ -204,6 +205,7 @@ struct Chronicle {
   std::vector<BlockedAppends> blocked_appends{};
   std::vector<FullDisk> full_disks{};
   std::vector<world::NameFailure> name_failures{};  // one for each episode of a pair of nodes
+  WatchedFaults watched{};
   std::vector<NodeId> behind{};  // voters that ran and had not caught up at the end
   bool cut_short = false;        // a broken promise ended the run before its time
 };

@@ -39,6 +39,10 @@ std::string line(Kind kind) {
     case Kind::kPreferredElection: return "preferred_election";
     case Kind::kUncleanElection: return "unclean_election";
     case Kind::kRegistrationFailed: return "registration_failed";
+    case Kind::kCondition: return "condition";
+    case Kind::kRoll: return "rolling_restart";
+    case Kind::kRollCompleted: return "rolling_restart_completed";
+    case Kind::kRollIncomplete: return "rolling_restart_incomplete";
     case Kind::kWritesCached: return "writes_cached";
     case Kind::kAppendsBlocked: return "appends_blocked";
     case Kind::kDiskFull: return "disk_full";
@@ -93,6 +97,10 @@ std::string title(Kind kind) {
     case Kind::kPreferredElection: return "preferred leader election";
     case Kind::kUncleanElection: return "unclean leader election";
     case Kind::kRegistrationFailed: return "failed registration";
+    case Kind::kCondition: return "condition of a fault";
+    case Kind::kRoll: return "rolling restart step";
+    case Kind::kRollCompleted: return "rolling restart completed";
+    case Kind::kRollIncomplete: return "rolling restart incomplete";
     case Kind::kWritesCached: return "appends absorbed by the page cache";
     case Kind::kAppendsBlocked: return "appends blocked by a full page cache";
     case Kind::kDiskFull: return "metadata disk full";

@@ -64,8 +64,12 @@ enum class Kind : std::uint8_t {
   kWritesCached,        // the page cache absorbed the appends to a stalled or slow disk
   kAppendsBlocked,      // it was full
   kDiskFull,            // a metadata disk had no space left
+  kCondition,           // a fault's wait for its condition ended, and released it
+  kRoll,                // a rolling restart began, or passed its gate
+  kRollCompleted,
+  kRollIncomplete,      // it gave up, or was unfinished at the end; `count` of `total` nodes are done
 };
-inline constexpr int kKinds = 42;
+inline constexpr int kKinds = 46;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);

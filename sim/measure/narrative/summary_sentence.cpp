@@ -79,6 +79,10 @@ std::string summary_sentence(const Chronicle& seen, const Measures& measures, co
   std::vector<std::string> parts = losses(seen, measures);
   const bool lost = !parts.empty();
   if (!migration.empty()) parts.push_back(migration);
+  for (const RollResult& roll : measures.rolls) {
+    if (roll.outcome == RollResult::Outcome::kCompleted) continue;
+    parts.push_back("the rolling restart " + outcome_text(roll, seen.coordination));
+  }
   const std::vector<std::string> outages = availability_effects(measures);
   std::string caveat;
   if (seen.cut_short) {

@@ -46,7 +46,8 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kMoveStuck:
     case Kind::kMoveEnded:
     case Kind::kTopicsDeleted:
-    case Kind::kNeverStruck:
+    case Kind::kCondition:
+    case Kind::kRollCompleted:
     case Kind::kRegistrationFailed:
     case Kind::kWritesCached:
     case Kind::kProbeFailed:
@@ -56,6 +57,8 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kCrashLoop:
     case Kind::kAppendsBlocked:
     case Kind::kDiskFull:
+    case Kind::kNeverStruck:
+    case Kind::kRollIncomplete:
     case Kind::kRecordsLost:
     case Kind::kMetadataLost: return 4;
     case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
@@ -66,6 +69,7 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kSupervisorRestart:
     case Kind::kProcessEnded: return 1;
     case Kind::kFaultOver:
+    case Kind::kRoll:
     case Kind::kIsrExpanded:
     case Kind::kSessionsBack:
     case Kind::kBrokersBack: return 0;

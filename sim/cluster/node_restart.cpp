@@ -1,0 +1,49 @@
+// The two nodes of a combined process exit one after the other; the process has exited when both have.
+#include "sim/cluster/node_restart.hpp"
+
+#include <algorithm>
+
+#include "sim/cluster/process_control.hpp"
+
+namespace kraftsim::cluster {
+
+bool process_exists(const world::World& world, NodeId node) {
+  return std::ranges::any_of(world.sharing(node), [&](NodeId each) { return world.exists(each); });
+}
+
+bool NodeRestart::needs_signal(const world::World& world) const {
+  const std::vector<NodeId>& nodes = world.sharing(node_);
+  if (signalled_.empty()) return process_exists(world, node_) || world.awaits_restart(node_);
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (world.exists(nodes[i]) && world.boot(nodes[i]) != signalled_[i]) return true;
+  }
+  return false;
+}
+
+NodeRestart::Action NodeRestart::advance(ControlPlane& plane, const std::function<Duration()>& downtime) {
+  world::World& world = plane.world();
+  if (done_) return Action::kNone;
+  if (starts_at_) {
+    if (world.now() < *starts_at_ || (!options_.restores_power && !world.has_power(node_))) return Action::kNone;
+    done_ = true;
+    world.start(node_);
+    return Action::kStarted;
+  }
+  if (needs_signal(world)) {
+    signalled_.clear();
+    for (const NodeId each : world.sharing(node_)) signalled_.push_back(world.boot(each));
+    if (options_.grace) kills_at_ = world.now() + *options_.grace;
+    shut_down(plane, node_);
+    return Action::kSignalled;
+  }
+  if (!process_exists(world, node_)) {
+    starts_at_ = world.now() + downtime();
+    return Action::kExited;
+  }
+  if (world.now() < kills_at_) return Action::kNone;
+  kills_at_ = kraft::kNever;
+  world.crash(node_);
+  return Action::kKilled;
+}
+
+}  // namespace kraftsim::cluster

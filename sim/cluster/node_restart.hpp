@@ -1,0 +1,47 @@
+// NodeRestart: the restart of one process: SIGTERM, SIGKILL after a grace period, a downtime, and the start.
+// Rolling restarts and the migration's operator drive it, and decide for themselves when the node has recovered.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "sim/cluster/control_plane.hpp"
+
+namespace kraftsim::cluster {
+
+class NodeRestart {
+ public:
+  enum class Action : std::uint8_t { kNone, kSignalled, kKilled, kExited, kStarted };
+  struct Options {
+    std::optional<Duration> grace{};  // none: the process is never killed
+    bool restores_power = false;      // otherwise the start waits until the machine has power
+  };
+
+  NodeRestart(NodeId node, Options options) : node_(node), options_(options) {}
+
+  /// Takes at most one step. `downtime` is called once, when the process has exited. A process that crashes and is
+  /// restarted between two calls is signalled again.
+  Action advance(ControlPlane& plane, const std::function<Duration()>& downtime);
+
+  [[nodiscard]] bool has_exited() const { return starts_at_.has_value(); }
+  [[nodiscard]] bool is_done() const { return done_; }
+  /// When the grace period or the downtime ends; kNever if neither is running.
+  [[nodiscard]] Time deadline() const { return done_ ? kraft::kNever : starts_at_.value_or(kills_at_); }
+
+ private:
+  [[nodiscard]] bool needs_signal(const world::World& world) const;
+
+  NodeId node_;
+  Options options_;
+  std::vector<std::size_t> signalled_;  // World::boot of each node in the process
+  Time kills_at_ = kraft::kNever;
+  std::optional<Time> starts_at_;
+  bool done_ = false;
+};
+
+/// Whether any node of this node's process is starting, running or paused.
+[[nodiscard]] bool process_exists(const world::World& world, NodeId node);
+
+}  // namespace kraftsim::cluster

@@ -1,0 +1,223 @@
+// A condition that can never be evaluated, such as a KRaft metric under ZooKeeper, is refused here.
+#include "sim/scenario/condition_builder.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <utility>
+
+#include "sim/measure/jmx_reading.hpp"
+
+namespace kraftsim::scenario {
+namespace condition_rules {
+namespace {
+
+using cluster::ClusterSpec;
+using cluster::Condition;
+using cluster::Coordination;
+using cluster::NodeCondition;
+using cluster::Target;
+using kraft::NodeId;
+using measure::JmxSource;
+
+constexpr auto kComparisons = std::to_array<std::string_view>({"below", "above", "equals"});
+
+bool is_role(const Target& target) {
+  return target.kind == Target::Kind::kActiveController || target.kind == Target::Kind::kLeader ||
+         target.kind == Target::Kind::kEnsembleLeader;
+}
+
+/// The nodes that a target can stand for.
+std::vector<NodeId> candidates(const Target& target, const ClusterSpec& spec) {
+  if (auto nodes = fixed_nodes(target, spec)) return *std::move(nodes);
+  const bool is_broker = target.kind == Target::Kind::kActiveController && spec.coordination != Coordination::kKraft;
+  const bool is_server = target.kind == Target::Kind::kEnsembleLeader && spec.coordination == Coordination::kMigration;
+  std::vector<NodeId> nodes;
+  if (is_broker) nodes.push_back(cluster::broker_id(1));
+  if (!is_broker || spec.coordination == Coordination::kMigration) {
+    nodes.push_back(is_server ? cluster::ensemble_id(1) : cluster::coordinator_id(1));
+  }
+  return nodes;
+}
+
+bool can_report(const measure::JmxMetric& metric, NodeId node, Coordination coordination) {
+  const bool is_broker = cluster::is_broker(node);
+  const bool has_kraft = coordination != Coordination::kZookeeper && !cluster::is_of_ensemble(node);
+  switch (metric.source) {
+    case JmxSource::kRaft:
+    case JmxSource::kMetadataDisk: return has_kraft;
+    case JmxSource::kKraftBroker: return has_kraft && is_broker;
+    case JmxSource::kLedPartitions: return is_broker;
+    case JmxSource::kControllerRole:
+    case JmxSource::kControllerMetadata: return is_broker ? coordination != Coordination::kKraft : has_kraft;
+    case JmxSource::kKraftController: return has_kraft && !is_broker;
+    case JmxSource::kMigration: return coordination == Coordination::kMigration && has_kraft && !is_broker;
+  }
+  return false;
+}
+
+bool can_be_in(NodeCondition state, NodeId node, Coordination coordination) {
+  switch (state) {
+    case NodeCondition::kFenced:
+    case NodeCondition::kUnfenced:
+    case NodeCondition::kInSync:
+    case NodeCondition::kOutOfSync: return cluster::is_broker(node);
+    case NodeCondition::kCaughtUp: return cluster::is_coordinator(node);
+    case NodeCondition::kActiveController:
+      return can_report(*measure::find_jmx_metric("ActiveControllerCount"), node, coordination);
+    case NodeCondition::kDown:
+    case NodeCondition::kRunning:
+    case NodeCondition::kPaused:
+    case NodeCondition::kListening: break;
+  }
+  return true;
+}
+
+/// Empty if the condition can be evaluated in this cluster.
+std::string mismatch(const Condition& condition, const ClusterSpec& spec) {
+  const measure::JmxMetric* metric = measure::find_jmx_metric(condition.metric);
+  const auto fits = [&](NodeId node) {
+    return condition.state ? can_be_in(*condition.state, node, spec.coordination)
+                           : can_report(*metric, node, spec.coordination);
+  };
+  const std::string mode = fmt::format("with coordination \"{}\"", line(spec.coordination));
+  if (!condition.state && !fits(cluster::broker_id(1)) && !fits(cluster::coordinator_id(1))) {
+    return fmt::format("no node reports {} {}", condition.metric, mode);
+  }
+  for (const Target& target : condition.nodes) {
+    const std::vector<NodeId> nodes = candidates(target, spec);
+    if (nodes.empty()) return fmt::format("'{}' matches no node {}", line(target), mode);
+    const auto misfit = std::ranges::find_if_not(nodes, fits);
+    if (misfit == nodes.end() || (is_role(target) && std::ranges::any_of(nodes, fits))) continue;
+    const std::string who = is_role(target) ? "'" + line(target) + "'" : cluster::name(*misfit, spec.coordination);
+    if (!condition.state) return fmt::format("{} does not report {} {}", who, condition.metric, mode);
+    return fmt::format("the state \"{}\" does not apply to {} {}",
+                       cluster::kNodeConditions.at(static_cast<std::size_t>(*condition.state)), who, mode);
+  }
+  return {};
+}
+
+void read_comparison(const ObjectView& when, Condition& condition, Problems& problems) {
+  const auto number = [&](std::string_view key) {
+    return when.has(key) ? std::optional(when.integer(key)) : std::nullopt;
+  };
+  condition.below = number("below");
+  condition.above = number("above");
+  condition.equals = number("equals");
+  if (problems.any_within(when.pointer())) return;
+  if (!condition.below && !condition.above && !condition.equals) {
+    when.wrong(problems, "metric", R"("metric" requires a comparison; add "below", "above" or "equals")");
+  } else if (condition.equals && (condition.below || condition.above)) {
+    when.wrong(problems, "equals", R"(expected either "equals" or "below" and "above", got both)");
+  } else if (condition.below && condition.above && *condition.below - 1 <= *condition.above) {
+    when.wrong(problems, "below",
+               fmt::format("no integer is above {} and below {}", *condition.above, *condition.below));
+  } else if (condition.nodes.empty() && measure::find_jmx_metric(condition.metric)->source == JmxSource::kKraftBroker) {
+    when.wrong(problems, "metric", fmt::format("each broker has its own {}; add \"node\"", condition.metric));
+  }
+}
+
+void read_state(const ObjectView& when, Condition& condition, Problems& problems) {
+  const auto state = std::ranges::find(cluster::kNodeConditions, when.text("state"));
+  if (state == cluster::kNodeConditions.end()) return;
+  condition.state = static_cast<NodeCondition>(state - cluster::kNodeConditions.begin());
+  if (!when.has("node")) when.wrong(problems, "state", R"("state" requires the nodes to watch; add "node")");
+  for (const std::string_view key : kComparisons) {
+    if (when.has(key)) when.wrong(problems, key, fmt::format(R"("{}" requires "metric", not "state")", key));
+  }
+  if (condition.state != NodeCondition::kActiveController) return;
+  const auto is_one = [](const Target& target) { return target.number > 0 || is_role(target); };
+  if (condition.nodes.size() > 1 || !std::ranges::all_of(condition.nodes, is_one)) {
+    when.wrong(problems, "node", "expected one node, because only one can be the active controller");
+  }
+}
+
+}  // namespace
+}  // namespace condition_rules
+
+ObjectType when_object() {
+  std::vector<std::string_view> metrics;
+  for (const measure::JmxMetric& metric : measure::jmx_metrics()) metrics.push_back(metric.short_name());
+  constexpr std::int64_t kLowest = -1;  // current-leader, if there is none
+  return {
+      .name = "moment",
+      .what = "The event or condition that a fault waits for.",
+      .fields = {{.name = "migration",
+                  .kind = Kind::kChoice,
+                  .choices = cluster::migration_states(),
+                  .what = "A controller's migration driver enters this state (coordination \"migration\"). It takes "
+                          "none of the other keys."},
+                 {.name = "metric",
+                  .kind = Kind::kChoice,
+                  .choices = std::move(metrics),
+                  .what = "One of Kafka's metrics. ActiveControllerCount and the ReplicaManager metrics are summed "
+                          "over the nodes that report them. The others are read from the active controller, or from "
+                          "each node in `node`."},
+                 {.name = "below", .kind = Kind::kInteger, .what = "The metric is less than this."},
+                 {.name = "above", .kind = Kind::kInteger, .min = kLowest, .what = "The metric is greater than this."},
+                 {.name = "equals", .kind = Kind::kInteger, .min = kLowest, .what = "The metric has this value."},
+                 {.name = "state",
+                  .kind = Kind::kChoice,
+                  .choices = {cluster::kNodeConditions.begin(), cluster::kNodeConditions.end()},
+                  .what = "All nodes in `node` are in this state."},
+                 {.name = "node",
+                  .kind = Kind::kTarget,
+                  .shape = Shape::kOneOrList,
+                  .what = "The nodes to watch. A condition on a metric is not met while one of them reports no value."},
+                 {.name = "for", .kind = Kind::kDuration, .what = "How long the condition must hold without a break."},
+                 {.name = "delay", .kind = Kind::kDuration, .what = "Time from the end of the wait to the fault."},
+                 {.name = "timeout",
+                  .kind = Kind::kDuration,
+                  .min = 1,
+                  .what = "The longest wait. By default the fault waits until the end of the run."},
+                 {.name = "on_timeout",
+                  .kind = Kind::kChoice,
+                  .choices = {"skip", "inject"},
+                  .fallback = "skip",
+                  .what = "Whether the fault is skipped or injected when the wait times out."}},
+      .one_of = {{"migration", "metric", "state"}}};
+}
+
+cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::Target> nodes,
+                                   const FaultSurroundings& surroundings, Problems& problems) {
+  cluster::Condition condition{.nodes = std::move(nodes),
+                               .metric = when.text("metric"),
+                               .holds_for = when.duration("for"),
+                               .delay = when.duration("delay"),
+                               .timeout = when.duration("timeout"),
+                               .inject_on_timeout = when.text("on_timeout") == "inject"};
+  for (const cluster::Target& target : condition.nodes) {
+    if (is_fixed(target) || condition_rules::is_role(target)) continue;
+    when.wrong(problems, "node",
+               fmt::format("expected a node, a group or a role, got '{}', which is chosen at random", line(target)));
+  }
+  if (when.has("state")) {
+    condition_rules::read_state(when, condition, problems);
+  } else {
+    condition_rules::read_comparison(when, condition, problems);
+  }
+  if (when.has("on_timeout") && !when.has("timeout")) {
+    when.wrong(problems, "on_timeout", R"("on_timeout" requires "timeout")");
+  }
+  if (condition.timeout > kraft::Duration{} && condition.timeout < condition.holds_for) {
+    when.wrong(problems, "timeout",
+               fmt::format("expected at least the duration of \"for\" ({}), got {}", kraft::line(condition.holds_for),
+                           kraft::line(condition.timeout)));
+  }
+  for (const cluster::ClusterSpec& spec : surroundings.clusters) {
+    if (problems.any_within(when.pointer())) break;
+    std::string mismatch = condition_rules::mismatch(condition, spec);
+    if (!mismatch.empty()) when.wrong(problems, when.has("node") ? "node" : "metric", std::move(mismatch));
+  }
+  return condition;
+}
+
+void check_migration_event(const ObjectView& when, Problems& problems) {
+  for (const std::string_view key : {"below", "above", "equals", "node", "for", "delay", "timeout", "on_timeout"}) {
+    if (when.has(key)) when.wrong(problems, key, fmt::format(R"("{}" requires "metric" or "state")", key));
+  }
+}
+
+}  // namespace kraftsim::scenario

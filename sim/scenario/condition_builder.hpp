@@ -1,0 +1,21 @@
+// Reads the "when" object of a fault, and checks the rules that join its keys.
+// The keys themselves are declared here too, for the field table.
+#pragma once
+
+#include <vector>
+
+#include "sim/cluster/fault.hpp"
+#include "sim/scenario/fault_builder.hpp"
+
+namespace kraftsim::scenario {
+
+/// The object type of "when".
+[[nodiscard]] ObjectType when_object();
+
+/// `when` has "metric" or "state". `nodes` are its targets, which have been checked.
+[[nodiscard]] cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::Target> nodes,
+                                                 const FaultSurroundings& surroundings, Problems& problems);
+/// `when` has "migration", which takes no other key.
+void check_migration_event(const ObjectView& when, Problems& problems);
+
+}  // namespace kraftsim::scenario
