@@ -4,11 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/report/markup.hpp"
+#include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -26,7 +28,8 @@ constexpr std::size_t kMostShown = 20;
 bool is_native(const SwarmResult& result) { return result.engine == scenario::SwarmEngine::kNative; }
 
 std::string reproduce_line(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure) {
-  std::string text = fmt::format("kraftsim swarm --seeds {}", failure.seed);
+  std::string text = fmt::format("kraftsim swarm{} --seeds {}", facts.file_arguments, failure.seed);
+  if (result.of_file) return text;
   if (result.coordination != scenario::Coordination::kKraft) text += " --coordination " + line(result.coordination);
   if (!is_native(result)) text += fmt::format(" --engine {} --kafka {}", line(result.engine), result.release);
   return text + facts.kafka_home_argument;
@@ -50,6 +53,13 @@ const Kept* kept(const SwarmFacts& facts, std::uint64_t seed) {
   return found == facts.kept.end() ? nullptr : &*found;
 }
 
+std::string shrunk_faults_text(const scenario::RunResult& run) {
+  std::string text;
+  for (const cluster::Fault& fault : run.faults) text += fmt::format("  fault      {}\n", scenario::to_json(fault));
+  if (run.faults.empty()) text = "  fault      none: the scenario fails without any\n";
+  return text + fmt::format("  impact     {}\n", run.measures.summary);
+}
+
 std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, const SwarmFailure& failure,
                          const Paint& paint) {
   std::string text = fmt::format("{}  seed {}  at t={}\n  invariant  {}\n  detail     {}\n", paint.bad("FAIL"),
@@ -58,6 +68,7 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
     text += fmt::format("  scenario   {}\n", files->path);
     if (files->result) {
       text += fmt::format("  shrunk     {}\n", shrunk_text(*files->result));
+      if (result.of_file) text += shrunk_faults_text(files->result->run);
       text += fmt::format("  replay     kraftsim replay {}\n", shrunk_operand(facts, *files));
       text += fmt::format("  explain    kraftsim explain {}\n", shrunk_operand(facts, *files));
       if (!files->page.empty()) text += fmt::format("  report     {}\n", files->page);
@@ -124,6 +135,43 @@ std::string known_bugs_text(const SwarmResult& result) {
   return bugs.text(2) + "\n";
 }
 
+/// A given cluster tends to fail in the same way with many seeds, so only the first of each kind is shown in full.
+std::string file_failures_text(const SwarmFacts& facts, const SwarmResult& result, const Paint& paint) {
+  if (result.failures.empty()) return {};
+  std::map<decltype(result.failures.front().kind()), std::uint64_t> runs;
+  std::vector<const SwarmFailure*> firsts;
+  for (const SwarmFailure* failure : unexplained_first(result)) {
+    if (runs[failure->kind()]++ == 0) firsts.push_back(failure);
+  }
+  std::string text;
+  Table kinds({kLeft, kRight, kRight});
+  kinds.row({"failed expectation or invariant", "runs", "first seed"});
+  for (const SwarmFailure* first : firsts) {
+    text += failure_text(facts, result, *first, paint) + "\n";
+    kinds.row({first->expectation.empty() ? violation_text(*first) : first->expectation,
+               count_text(runs[first->kind()]), std::to_string(first->seed)});
+  }
+  return text + kinds.text(2) + "\n";
+}
+
+std::string file_notes_text(const SwarmFacts& facts, const SwarmResult& result) {
+  std::string text;
+  for (const std::string& note : facts.notes) text += paragraph(note);
+  for (const auto& [mechanism, gap] : result.not_modelled) {
+    text += paragraph(fmt::format("Not modelled in {}, for example: {}", count_text(gap.runs, "run", "runs"), gap.text));
+  }
+  return text + "\n";
+}
+
+void add_file_keys(const SwarmFacts& facts, const SwarmResult& result, Json& json) {
+  if (!result.of_file) return;
+  json["notes"] = facts.notes;
+  json["not_modelled"] = Json::array();
+  for (const auto& [mechanism, gap] : result.not_modelled) {
+    json["not_modelled"].push_back({{"mechanism", mechanism}, {"runs", gap.runs}, {"text", gap.text}});
+  }
+}
+
 std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
   if (is_native(result)) return {};
   std::string text = fmt::format("engine: {} (Apache Kafka {})", line(result.engine), facts.engine_release);
@@ -175,19 +223,23 @@ std::string shrunk_text(const ShrinkResult& result) {
 std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmResult& result,
                        const TextOptions& options) {
   const Paint paint(options.colour);
-  std::string text;
-  const std::vector<const SwarmFailure*> failures = unexplained_first(result);
+  std::string text = result.of_file ? file_failures_text(facts, result, paint) : "";
+  const auto failures = result.of_file ? std::vector<const SwarmFailure*>() : unexplained_first(result);
   for (std::size_t i = 0; i < std::min(kMostShown, failures.size()); ++i) {
     text += failure_text(facts, result, *failures[i], paint) + "\n";
   }
-  if (result.failures.size() > kMostShown) {
+  if (failures.size() > kMostShown) {
     text += fmt::format("and {} more failing seeds\n\n", result.failures.size() - kMostShown);
   }
   Table faults({kLeft, kRight});
   faults.row({"fault type", "runs"});
   for (const auto& [kind, runs] : result.faults) faults.row({kind, count_text(runs)});
   text += faults.text(2) + "\n";
-  if (result.coordination == scenario::Coordination::kKraft) text += met_text(result) + "\n";
+  if (result.of_file) {
+    text += file_notes_text(facts, result);
+  } else if (result.coordination == scenario::Coordination::kKraft) {
+    text += met_text(result) + "\n";
+  }
   text += known_bugs_text(result);
   const std::string never = unmet_text(result);
   if (!never.empty())
@@ -230,6 +282,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
       }
     }
     if (!is_native(result)) one["known_bug"] = failure.known_bug.empty() ? Json() : Json(failure.known_bug);
+    if (result.of_file) one["expectation"] = failure.expectation.empty() ? Json() : Json(failure.expectation);
     failures.push_back(std::move(one));
   }
   Json inconclusive = Json::object();
@@ -256,6 +309,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
             {"unmet", std::move(unmet)},
             {"failures", std::move(failures)}};
   add_engine_keys(facts, result, json);
+  add_file_keys(facts, result, json);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 

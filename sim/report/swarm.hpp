@@ -30,6 +30,9 @@ struct SwarmFacts {
   std::vector<Kept> kept;
   std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine
   std::string kafka_home_argument{};  // " --kafka-home DIR", which every command for a failure then needs
+  // ---- of `swarm FILE` ----
+  std::string file_arguments{};  // " cluster.json --overlap 2": all that decides a seed's scenario
+  std::vector<std::string> notes{};
 };
 
 /// The failures that match no known Kafka bug, then the others, each by seed.

@@ -138,14 +138,14 @@ class Shrinker {
       engines_ = engines_of(scenario);
       if (on_engine()) event_budget_ = std::max(kLeastEventBudget, best_run_.events * kEventBudgetFactor);
       expectation_ = ExpectationFailure::of(scenario, best_run_);
-      if (!expectation_) best_.erase("expect");
+      if (!expectation_ && !options_.only_faults) best_.erase("expect");
       minimal_ = true;
       write_out_times();
       if (on_engine()) seeds_ = 0;
       Document calm = best_;
       calm["faults"].clear();
       try_removal(std::move(calm));  // while there is most to fail; a smaller cluster may need one of them
-      if (on_engine()) drop_liveness();
+      if (on_engine() && !options_.only_faults) drop_liveness();
       const std::uint64_t other_seeds =
           on_engine() ? std::min(options_.other_seeds, kOtherSeedsOnEngine) : options_.other_seeds;
       for (const bool thorough : {false, true}) {  // what costs a run each before what costs one a seed
@@ -239,6 +239,11 @@ class Shrinker {
 
   bool round() {
     bool smaller = shorten();
+    if (options_.only_faults) {
+      smaller |= drop_faults();
+      smaller |= drop_first_condition();
+      return simplify() || smaller;
+    }
     smaller |= lighten_load();
     smaller |= drop_faults();
     if (!expectation_) smaller |= fewer_nodes();
@@ -322,6 +327,12 @@ class Shrinker {
       chunk /= 2;
     }
     return smaller;
+  }
+
+  /// The condition of a later fault keeps it from overlapping with an earlier one.
+  bool drop_first_condition() {
+    Document candidate = best_;
+    return candidate["faults"].size() == 1 && candidate["faults"][0].erase("when") > 0 && fails(candidate);
   }
 
   // ---- nodes ----
@@ -516,7 +527,7 @@ class Shrinker {
         }
       }
     }
-    if (expectation_) return simpler;
+    if (expectation_ || options_.only_faults) return simpler;
     for (const char* pointer : {"/warm_up", "/cluster/topics/0/count", "/cluster/topics/0/partitions"}) {
       const Pointer at(pointer);
       if (!best_.contains(at)) continue;

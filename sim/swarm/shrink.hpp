@@ -36,6 +36,7 @@ struct ShrinkOptions {
   std::uint64_t other_seeds = 16;    // 1 to this, beside the document's own; at most 2 on the Kafka engine
   std::function<bool()> keep_going;  // false ends it with the smallest document found so far
   std::function<void(const ScenarioSize&)> on_smaller{};  // called with each that still fails
+  bool only_faults = false;  // removes whole faults and shortens the run, but changes nothing else
 };
 
 struct ShrinkResult {

@@ -16,6 +16,7 @@
 #include "sim/scenario/reader.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
+#include "sim/swarm/fault_search.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -42,7 +43,25 @@ std::string reason_of(const std::string& detail) {
 }
 
 SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
-  return {seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest, known_bug_of(run)};
+  SwarmFailure failure{seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest, known_bug_of(run)};
+  const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
+  if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
+  return failure;
+}
+
+/// The engine and release of a given scenario's controllers.
+void describe_engine(const Scenario& scenario, SwarmResult& result) {
+  result.engine = SwarmEngine::kNative;
+  for (const cluster::ClusterSpec& spec : scenario.clusters) {
+    if (!cluster::uses_external_engine(spec)) continue;
+    const auto all_run = [&](cluster::Engine engine) {
+      return std::ranges::count(spec.coordinators, engine, &cluster::NodeSpec::engine) == std::ssize(spec.coordinators);
+    };
+    result.engine = all_run(cluster::Engine::kKafka)       ? SwarmEngine::kKafka
+                    : all_run(cluster::Engine::kKafkaRaft) ? SwarmEngine::kKafkaRaft
+                                                           : SwarmEngine::kMixed;
+    result.release = external::full_release(spec.release);
+  }
 }
 
 void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult& run, SwarmResult& total) {
@@ -63,6 +82,10 @@ void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult
     if (bug.runs++ == 0) bug.seed = seed;
     bug.summary = hit.summary;
     bug.affects_safety = bug.affects_safety || hit.affects_safety;
+  }
+  for (const measure::NotModelled& gap : run.measures.not_modelled) {
+    SwarmResult::Gap& counted = total.not_modelled[gap.mechanism];
+    if (counted.runs++ == 0) counted.text = gap.text;
   }
   total.last = std::max(total.last, seed);
   total.events += run.events;
@@ -92,6 +115,7 @@ std::uint64_t SwarmResult::unexplained() const {
 
 std::vector<check::Marker> SwarmResult::unmet() const {
   std::vector<check::Marker> never;
+  if (of_file) return never;                               // one cluster cannot hit them all
   if (coordination != Coordination::kKraft) return never;  // they are Raft's
   if (engine != SwarmEngine::kNative) return never;        // some need faults or events that only the native engine has
   for (std::size_t i = 0; i < check::kMarkers && runs() >= kRunsThatMeetAll; ++i) {
@@ -113,6 +137,11 @@ RunResult run_document(const Document& document, const std::string& path, const 
   return run(scenario, scenario.coordination.front(), scenario.replay.seed, its_own);
 }
 
+Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options) {
+  return options.search != nullptr ? options.search->generate(seed)
+                                   : draw_scenario(seed, options.coordination, options.engine, options.release);
+}
+
 SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
                   const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run) {
   struct Ended {
@@ -123,6 +152,8 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   total.coordination = options.coordination;
   total.engine = options.engine;
   if (options.engine != SwarmEngine::kNative) total.release = external::full_release(options.release);
+  total.of_file = options.search != nullptr;
+  if (total.of_file) describe_engine(options.search->scenario(), total);
   total.planned = seeds.count();
   std::map<std::uint64_t, Ended> waiting;  // ended, while an earlier one has not
   std::uint64_t next = 0;                  // all before it are in `total`
@@ -132,7 +163,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   Workers workers(total.planned, [&] { return !engine_stopped && (!options.keep_going || options.keep_going()); });
   workers.work(jobs, [&](std::uint64_t number) {
     const std::uint64_t seed = seeds.first + number;
-    const Document document = draw_scenario(seed, options.coordination, options.engine, options.release);
+    const Document document = swarm_scenario(seed, options);
     bool stopped = false;
     RunOptions run_options;
     run_options.keep_going = [&](std::uint64_t, Time) {
@@ -141,7 +172,8 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     };
     RunResult run;
     try {
-      run = run_document(document, fmt::format("swarm seed {}", seed), run_options);
+      const std::string path = total.of_file ? options.search->path() : fmt::format("swarm seed {}", seed);
+      run = run_document(document, path, run_options);
     } catch (const external::EngineError& error) {
       engine_stopped = true;
       const std::lock_guard lock(mutex);
@@ -151,7 +183,9 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
       return;
     }
     if (stopped) return;
+    std::vector<measure::NotModelled> gaps = std::move(run.measures.not_modelled);
     run.measures = {};
+    if (total.of_file) run.measures.not_modelled = std::move(gaps);
     run.faults = {};
     const std::lock_guard lock(mutex);
     ++ended;

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/check/marker.hpp"
@@ -19,6 +20,8 @@
 
 namespace kraftsim::scenario {
 
+class FaultSearch;
+
 /// In so many runs every marker must have been met.
 inline constexpr std::uint64_t kRunsThatMeetAll = 10'000;
 
@@ -29,6 +32,10 @@ struct SwarmFailure {
   Time violated_at{};
   std::uint64_t digest = 0;
   std::string known_bug{};  // the known Kafka bug that ended the run; empty if the violation is unexplained
+  std::string expectation{};  // the first that failed, if that is the violation
+
+  /// Equal for failures of the same invariant, known bug and expectation.
+  [[nodiscard]] auto kind() const { return std::tuple(invariant, known_bug, expectation); }
 };
 
 /// The runs of a swarm that triggered one known Kafka bug.
@@ -59,6 +66,12 @@ struct SwarmResult {
   check::MarkerCounts markers{};                      // runs that met each
   std::vector<SwarmFailure> failures;                 // by seed
   std::map<std::string, SwarmKnownBug> known_bugs{};  // by name
+  bool of_file = false;                               // the cluster was given, and only its faults were generated
+  struct Gap {
+    std::uint64_t runs = 0;
+    std::string text{};  // in the first of them
+  };
+  std::map<std::string, Gap> not_modelled{};  // by mechanism; only with `of_file`
   bool interrupted = false;
   /// The first failure of the engine, which ended the swarm. The result covers the runs that finished.
   std::optional<external::EngineError> engine_error{};
@@ -76,7 +89,11 @@ struct SwarmOptions {
   std::function<bool()> keep_going;
   SwarmEngine engine = SwarmEngine::kNative;
   std::string release{};  // empty for the newest; see swarm_usage_error
+  const FaultSearch* search = nullptr;  // if set, it decides the scenarios, metadata modes and engine
 };
+
+/// The scenario that a swarm runs for this seed.
+[[nodiscard]] Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options);
 
 /// `on_run` is called after each run with how many have ended and what this one broke, or nullptr: by one thread at a
 /// time.

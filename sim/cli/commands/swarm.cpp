@@ -16,10 +16,11 @@
 #include "sim/cli/many.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/cli/swarm_file.hpp"
 #include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
+#include "sim/output/side_files.hpp"
 #include "sim/report/swarm.hpp"
-#include "sim/swarm/draw.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -29,12 +30,13 @@ namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 using kraft::Duration;
 
-constexpr std::size_t kMostShrunk = 3;  // of failures that break different invariants
+constexpr std::size_t kMostShrunk = 3;  // of failures that break different invariants or expectations
+constexpr scenario::SeedRange kFileSeeds{1, 200};  // these runs are far longer than generated ones
 
 void swarm_options(Options& options) {
   options.add_options()
       ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
-       "seed range, inclusive")
+       "seed range, inclusive; 1-200 with FILE")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
        "number of parallel runs; does not affect the result")
       ("stop-at-first", po::bool_switch(), "stop at the first seed with a violation")
@@ -43,7 +45,8 @@ void swarm_options(Options& options) {
       ("no-shrink", po::bool_switch(), "do not shrink failing scenarios")
       ("print", po::bool_switch(), "print the first seed's scenario without running it")
       ("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
-  add_coordination_option(options, "metadata mode of the generated clusters (default: kraft)");
+  add_coordination_option(options, "metadata mode (default: kraft, or the modes of FILE in turn)");
+  add_swarm_file_options(options);
   add_engine_options(options, scenario::kSwarmEngineNames);
   add_duration_option(options, "for", "", "run for this long, such as 10m, starting at seed A and ignoring B");
   add_duration_option(options, "shrink-for", "60s", "time limit for shrinking one scenario");
@@ -74,8 +77,9 @@ scenario::SwarmOptions selected_options(const Arguments& arguments) {
 /// Writes the shrunk file, and its HTML report if the engine can still run it. Throws EngineError if it cannot.
 void shrink_failure(const scenario::Document& document, const Arguments& arguments, report::Kept& files) {
   const Clock::time_point end = Clock::now() + duration(arguments, "shrink-for");
-  files.result =
-      scenario::shrink(document, files.path, {.keep_going = [&] { return !interrupted() && Clock::now() < end; }});
+  files.result = scenario::shrink(
+      document, files.path,
+      {.keep_going = [&] { return !interrupted() && Clock::now() < end; }, .only_faults = has_swarm_file(arguments)});
   const std::string text = scenario::text_of(files.result->document);
   files.shrunk = write(fs::path(files.path).replace_extension(".shrunk.json"), text);
   if (files.result->engine_error) throw external::EngineError(*files.result->engine_error);
@@ -83,21 +87,27 @@ void shrink_failure(const scenario::Document& document, const Arguments& argumen
                      replay_page(scenario::read_text(text, files.shrunk), kafka_home_argument(arguments)));
 }
 
-/// Files of the failures, unexplained ones first. The first of each invariant and known bug is shrunk.
-void keep(scenario::SwarmResult& result, const Arguments& arguments, std::vector<report::Kept>& kept) {
+/// Files of the failures, unexplained ones first. The first of each kind is shrunk.
+void keep(scenario::SwarmResult& result, const scenario::SwarmOptions& options, const Arguments& arguments,
+          std::vector<report::Kept>& kept) {
   const fs::path folder(arguments["out"].as<std::string>());
-  std::set<std::pair<std::string, std::string>> shrunk;
+  std::set<decltype(scenario::SwarmFailure().kind())> kinds;
   constexpr std::size_t kMostKept = 100;
   for (const scenario::SwarmFailure* failure : report::unexplained_first(result)) {
-    if (kept.size() == kMostKept) break;
-    scenario::Document document =
-        scenario::draw_scenario(failure->seed, result.coordination, result.engine, result.release);
+    const bool is_new = kinds.insert(failure->kind()).second;
+    if (kept.size() >= kMostKept && !(is_new && result.of_file)) continue;
+    scenario::Document document = scenario::swarm_scenario(failure->seed, options);
     document["replay"]["invariant"] = failure->invariant;
     document["replay"]["digest"] = kraft::hex(failure->digest);
-    const std::string name = fmt::format("seed_{}.json", failure->seed);
-    kept.push_back({failure->seed, write(folder / name, scenario::text_of(document)), {}, {}});
-    if (flag(arguments, "no-shrink") || interrupted() || result.engine_error || shrunk.size() == kMostShrunk) continue;
-    if (!shrunk.emplace(failure->invariant, failure->known_bug).second) continue;
+    const fs::path path = folder / fmt::format("seed_{}.json", failure->seed);
+    if (options.search != nullptr) {
+      if (const auto profile = scenario::relocate(document, options.search->path(), path)) {
+        write(profile->path, profile->text);
+      }
+    }
+    kept.push_back({failure->seed, write(path, scenario::text_of(document)), {}, {}});
+    if (flag(arguments, "no-shrink") || interrupted() || result.engine_error) continue;
+    if (!is_new || kinds.size() > kMostShrunk) continue;
     announce(arguments, fmt::format("shrinking seed {}: {}", failure->seed, failure->invariant));
     try {
       shrink_failure(document, arguments, kept.back());
@@ -109,14 +119,22 @@ void keep(scenario::SwarmResult& result, const Arguments& arguments, std::vector
 
 int swarm_main(const Arguments& arguments) {
   scenario::SeedRange range = seeds(arguments);
-  scenario::SwarmOptions options = selected_options(arguments);
+  const std::optional<scenario::FaultSearch> search = swarm_file(arguments);
+  if (search && arguments["seeds"].defaulted()) range = kFileSeeds;
+  scenario::SwarmOptions options;
+  if (search) {
+    options.search = &*search;
+  } else {
+    options = selected_options(arguments);
+  }
   if (flag(arguments, "print")) {
-    print(scenario::text_of(
-        scenario::draw_scenario(range.first, options.coordination, options.engine, options.release)));
+    print(scenario::text_of(scenario::swarm_scenario(range.first, options)));
     return kHeld;
   }
   const bool json = format(arguments) == Format::kJson;
-  if (options.engine != scenario::SwarmEngine::kNative) {
+  if (search) {
+    prepare_engines(arguments, {&search->scenario()});
+  } else if (options.engine != scenario::SwarmEngine::kNative) {
     prepare_release(arguments, external::full_release(options.release));
   }
   const Clock::time_point began = Clock::now();
@@ -128,8 +146,10 @@ int swarm_main(const Arguments& arguments) {
   }
   const std::optional<OutputFile> junit = output(arguments, "junit");
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
-  announce(arguments, fmt::format("kraftsim swarm --seeds {}-{}{}{}", range.first, range.last,
-                                  said_coordination(arguments), engine_arguments(arguments)));
+  const std::string file_arguments = search ? swarm_file_arguments(arguments) : "";
+  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}-{}{}", file_arguments, range.first, range.last,
+                                  search ? "" : said_coordination(arguments) + engine_arguments(arguments)));
+  if (search) warn(arguments, search->scenario());
   watch_for_interrupt();
   scenario::SwarmResult result;
   {
@@ -154,9 +174,11 @@ int swarm_main(const Arguments& arguments) {
   facts.seeds = range;
   facts.engine_release = external::kafka_home_release().value_or(result.release);
   facts.kafka_home_argument = kafka_home_argument(arguments);
+  facts.file_arguments = file_arguments;
+  if (search) facts.notes = search->notes();
   std::optional<OutputError> lost;
   try {
-    keep(result, arguments, facts.kept);
+    keep(result, options, arguments, facts.kept);
   } catch (const OutputError& error) {
     lost = error;  // the result is said first
   }
@@ -174,6 +196,7 @@ int swarm_main(const Arguments& arguments) {
     std::fprintf(stderr, "kraftsim: interrupted after %llu runs\n", static_cast<unsigned long long>(result.runs()));
     return kInterrupted;
   }
+  if (search && result.held == 0) return kInconclusive;
   return result.unmet().empty() ? kHeld : kInconclusive;
 }
 
@@ -182,14 +205,17 @@ int swarm_main(const Arguments& arguments) {
 Command swarm_command() {
   return {
       .name = "swarm",
-      .summary = "search for invariant violations in randomly generated scenarios",
-      .operands = "",
+      .summary = "search for failures in random scenarios, or with random faults in yours",
+      .operands = "[FILE]",
       .least = 0,
-      .most = 0,
+      .most = 1,
       .help =
           "Generates a random scenario from each seed (cluster, configuration, network, disks, workload and\n"
           "faults) and runs it with all invariants checked. A quarter of the scenarios also randomise the order\n"
           "of simultaneous events.\n\n"
+          "With FILE, a scenario or a built-in name, only the faults are generated, and its expectations are\n"
+          "checked too. They replace the file's own faults unless --keep-faults is given. Every fault ends, and by\n"
+          "default only one node, machine or rack fails at a time. Shrinking then removes only faults.\n\n"
           "The first 100 failing scenarios are saved in --out. For up to three violated invariants, the first\n"
           "failing scenario is shrunk and printed with its replay command, and an HTML report of the failure is\n"
           "written. Under GitHub Actions, failures are also reported as annotations. Ctrl-C reports the\n"
@@ -197,11 +223,13 @@ Command swarm_command() {
           "With --engine, the controllers run Apache Kafka's own code; \"mixed\" chooses an engine for each\n"
           "controller. Runs are counted per known Kafka bug, and violations that match none are listed first.\n\n"
           "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
-          "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code.\n\n"
+          "never hit in 10,000 or more runs. Inconclusive runs are counted but do not affect the exit code,\n"
+          "except that it is 4 if no run of FILE passed.\n\n"
           "  kraftsim swarm --seeds 1-10000\n"
           "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
           "  kraftsim swarm --coordination zookeeper\n"
-          "  kraftsim swarm --seeds 17 --print",
+          "  kraftsim swarm --seeds 17 --print\n"
+          "  kraftsim swarm cluster.json --overlap 2 --faults crash,partition",
       .options = swarm_options,
       .run = swarm_main,
   };

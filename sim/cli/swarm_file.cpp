@@ -1,0 +1,96 @@
+// Turns the command line into FaultSearchSettings, and back into a line that reproduces a seed.
+#include "sim/cli/swarm_file.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <array>
+#include <stdexcept>
+#include <vector>
+
+#include "sim/cli/common.hpp"
+#include "sim/cli/engine_options.hpp"
+#include "sim/scenario/built_in.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::cli {
+namespace {
+
+constexpr std::array kSwarmFileOptions{"set", "overlap", "faults", "settle", "keep-faults"};
+
+bool is_given_explicitly(const Arguments& arguments, const char* option) {
+  return arguments.count(option) > 0 && !arguments[option].defaulted();
+}
+
+scenario::FaultSearchSettings fault_search_settings(const Arguments& arguments) {
+  scenario::FaultSearchSettings settings{.overlap = arguments["overlap"].as<int>(),
+                                         .settle = duration(arguments, "settle"),
+                                         .keep_faults = flag(arguments, "keep-faults")};
+  if (arguments.count("faults") == 0) return settings;
+  settings.types.emplace_back();
+  for (const char c : arguments["faults"].as<std::string>()) {
+    if (c == ',') {
+      settings.types.emplace_back();
+    } else {
+      settings.types.back() += c;
+    }
+  }
+  return settings;
+}
+
+}  // namespace
+
+void add_swarm_file_options(Options& options) {
+  namespace po = boost::program_options;
+  const std::string types =
+      fmt::format("with FILE: generate only these of {}", fmt::join(scenario::searched_fault_types(), ", "));
+  auto add = options.add_options();
+  add("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
+      "with FILE: override a scenario value by JSON pointer; may be repeated");
+  add("overlap", po::value<int>()->default_value(1)->value_name("N"),
+      "with FILE: how many nodes, machines or racks may fail at the same time");
+  add("faults", po::value<std::string>()->value_name("TYPE,..."), types.c_str());
+  add("keep-faults", po::bool_switch(), "with FILE: inject its own faults as well");
+  add_duration_option(options, "settle", "60s", "with FILE: simulated time to recover after each episode of faults");
+}
+
+bool has_swarm_file(const Arguments& arguments) { return !operands(arguments).empty(); }
+
+std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments) {
+  if (!has_swarm_file(arguments)) {
+    for (const char* option : kSwarmFileOptions) {
+      if (!is_given_explicitly(arguments, option)) continue;
+      throw UsageError(fmt::format("--{}: expected a scenario to generate faults for, as in 'swarm FILE'", option));
+    }
+    return std::nullopt;
+  }
+  if (arguments.count("engine") > 0 && arguments["engine"].as<std::string>() == "mixed") {
+    throw UsageError("--engine mixed: not available with FILE; set the engine of each controller in cluster.nodes");
+  }
+  const std::string path = operands(arguments).front();
+  expect_no_settings(path);
+  const scenario::ReadOptions options{.overrides = overrides(arguments), .only = only(arguments)};
+  try {
+    return scenario::FaultSearch(scenario::scenario_text(path), path, options, fault_search_settings(arguments));
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(std::string("--") + error.what());
+  }
+}
+
+std::string swarm_file_arguments(const Arguments& arguments) {
+  std::string text = " " + scenario::shell_word(operands(arguments).front());
+  text += said_coordination(arguments) + engine_arguments(arguments);
+  if (arguments.count("set") > 0) {
+    for (const std::string& set : arguments["set"].as<std::vector<std::string>>()) {
+      text += " --set " + scenario::shell_word(set);
+    }
+  }
+  if (is_given_explicitly(arguments, "overlap")) text += fmt::format(" --overlap {}", arguments["overlap"].as<int>());
+  for (const char* option : {"faults", "settle"}) {
+    if (!is_given_explicitly(arguments, option)) continue;
+    text += fmt::format(" --{} {}", option, scenario::shell_word(arguments[option].as<std::string>()));
+  }
+  return flag(arguments, "keep-faults") ? text + " --keep-faults" : text;
+}
+
+}  // namespace kraftsim::cli

@@ -1,0 +1,41 @@
+// The schedule of the faults of `swarm FILE`. Faults come in episodes, in each of which at most `overlap` failure
+// domains fail. The next episode begins after a settling time, and only once all brokers are in sync.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/swarm/domain_faults.hpp"
+
+namespace kraftsim::scenario {
+
+inline constexpr std::string_view kRollingRestartType = "rolling_restart";
+
+struct FaultSearchSettings {
+  std::int64_t overlap = 1;
+  kraft::Duration settle = std::chrono::seconds(60);
+  std::vector<std::string> types{};  // empty: all that apply to the cluster
+  bool keep_faults = false;          // the scenario's own faults are injected too, and do not count towards `overlap`
+};
+
+/// Each type has a suitable domain, and there is a type unless `rolls` is set.
+struct FaultChoices {
+  std::vector<FailureDomain> domains{};
+  std::vector<const DomainFaultType*> types{};
+  bool rolls = false;
+};
+
+struct GeneratedFaults {
+  Document faults = Document::array();
+  kraft::Duration duration{};  // that a run needs to see the cluster recover from the last
+};
+
+/// The episodes are spread over at least `spread`.
+[[nodiscard]] GeneratedFaults generate_episodes(std::uint64_t seed, const cluster::ClusterSpec& spec,
+                                                const FaultChoices& choices, const FaultSearchSettings& settings,
+                                                kraft::Duration spread);
+
+}  // namespace kraftsim::scenario

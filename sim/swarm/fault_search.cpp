@@ -1,0 +1,168 @@
+// Everything that could make the reader reject a generated scenario is tried once, in the constructor.
+#include "sim/swarm/fault_search.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "sim/cluster/fault_words.hpp"
+#include "sim/cluster/recovery_spec.hpp"
+#include "sim/scenario/engine_document.hpp"
+#include "sim/scenario/overrides.hpp"
+#include "sim/swarm/expectation_failure.hpp"
+
+namespace kraftsim::scenario {
+namespace fault_search {
+namespace {
+
+using std::chrono::seconds;
+
+constexpr std::int64_t kMostOverlap = 10;
+constexpr Duration kLongestSettle = std::chrono::hours(6);
+
+Document document_of(const Value& value) {
+  if (value.kind == Value::Kind::kString) return value.text;
+  if (value.kind == Value::Kind::kNull) return {};
+  if (value.kind == Value::Kind::kArray) {
+    Document items = Document::array();
+    for (const Value& item : value.items) items.push_back(document_of(item));
+    return items;
+  }
+  if (value.kind != Value::Kind::kObject) return Document::parse(value.text);
+  Document members = Document::object();
+  for (const Member& member : value.members) members[member.name] = document_of(member.value);
+  return members;
+}
+
+/// Of a scenario that the reader has accepted with these overrides.
+Document overridden(std::string_view text, const std::vector<Override>& overrides) {
+  Problems problems;
+  Value root = *parse_json(text, problems.add_source({.path = {}, .text = std::string(text)})).root;
+  apply(overrides, root, problems);
+  return document_of(root);
+}
+
+void check(const FaultSearchSettings& settings) {
+  if (settings.overlap < 1 || settings.overlap > kMostOverlap) {
+    throw std::invalid_argument(
+        fmt::format("overlap: expected a number from 1 to {}, got {}", kMostOverlap, settings.overlap));
+  }
+  if (settings.settle < seconds(1) || settings.settle > kLongestSettle) {
+    throw std::invalid_argument("settle: expected a duration from 1s to 6h, got " + duration_value(settings.settle));
+  }
+  const std::vector<std::string_view> known = searched_fault_types();
+  for (const std::string& type : settings.types) {
+    if (std::ranges::count(known, type) > 0) continue;
+    throw std::invalid_argument(fmt::format("faults: expected some of {}, got '{}'", fmt::join(known, ", "), type));
+  }
+}
+
+}  // namespace
+}  // namespace fault_search
+
+std::vector<std::string_view> searched_fault_types() {
+  std::vector<std::string_view> names;
+  for (const DomainFaultType& type : domain_fault_types()) names.push_back(type.name);
+  names.push_back(kRollingRestartType);
+  return names;
+}
+
+FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOptions& options,
+                         FaultSearchSettings settings)
+    : path_(std::move(path)), settings_(std::move(settings)), scenario_(read_text(text, path_, options)) {
+  fault_search::check(settings_);
+  const Document document = fault_search::overridden(text, options.overrides);
+  for (const Coordination coordination : scenario_.coordination) {
+    ReadOptions narrowed = options;
+    narrowed.only = coordination;
+    Document base = document;
+    write_engine(read_text(text, path_, narrowed), base);
+    modes_.push_back(prepare(base, coordination));
+  }
+  for (const std::string& type : settings_.types) {
+    const auto has_it = [&](const Mode& mode) {
+      return type == kRollingRestartType ? mode.choices.rolls
+                                         : std::ranges::count(mode.choices.types, type, &DomainFaultType::name) > 0;
+    };
+    if (std::ranges::all_of(modes_, has_it)) continue;
+    throw std::invalid_argument(
+        fmt::format("faults: '{}' is not available for this cluster, or its effect on brokers is not modelled", type));
+  }
+}
+
+FaultSearch::Mode FaultSearch::prepare(const Document& document, Coordination coordination) const {
+  const cluster::ClusterSpec& spec = scenario_.spec(coordination);
+  Mode mode{.coordination = coordination, .base = document, .choices = {.domains = failure_domains(spec)}};
+  mode.base["coordination"] = line(coordination);
+  mode.base = without_foreign_expectations(std::move(mode.base));
+  mode.base["name"] = scenario_.name;
+  if (!settings_.keep_faults || !mode.base.contains("faults")) mode.base["faults"] = Document::array();
+  static_cast<void>(read_text(text_of(mode.base), path_));  // so that no seed fails to be read
+  const auto is_wanted = [&](std::string_view type) {
+    return settings_.types.empty() || std::ranges::count(settings_.types, type) > 0;
+  };
+  Dice dice(0, "swarm file probe");
+  for (const DomainFaultType& type : domain_fault_types()) {
+    const auto domains = type.suitable(mode.choices.domains, spec);
+    if (!is_wanted(type.name) || domains.empty()) continue;
+    const Document fields = type.generate(dice, targets_of(*domains.back()), std::chrono::seconds(1));
+    if (accepts(mode, type.name, fields)) mode.choices.types.push_back(&type);
+  }
+  // A migration has rolling restarts of its own.
+  mode.choices.rolls = is_wanted(kRollingRestartType) && coordination != Coordination::kMigration &&
+                       accepts(mode, kRollingRestartType, {{"node", "*"}});
+  return mode;
+}
+
+/// An external engine does not support every fault.
+bool FaultSearch::accepts(const Mode& mode, std::string_view type, const Document& fields) const {
+  Document probe = mode.base;
+  probe["faults"].push_back({{"at", "0s"}, {std::string(type), fields}});
+  try {
+    static_cast<void>(read_text(text_of(probe), path_));
+    return true;
+  } catch (const ScenarioError&) {
+    return false;
+  }
+}
+
+Document FaultSearch::generate(std::uint64_t seed) const {
+  const Mode& mode = modes_[(seed % modes_.size() + modes_.size() - 1) % modes_.size()];
+  GeneratedFaults generated =
+      generate_episodes(seed, scenario_.spec(mode.coordination), mode.choices, settings_, scenario_.duration);
+  Document document = mode.base;
+  document["description"] = fmt::format("{} with the random faults of swarm seed {}.", scenario_.name, seed);
+  document["duration"] = duration_value(std::max(scenario_.duration, generated.duration));
+  for (Document& fault : generated.faults) document["faults"].push_back(std::move(fault));
+  document["replay"] = {{"seed", std::to_string(seed)}};
+  return document;
+}
+
+std::vector<std::string> FaultSearch::notes() const {
+  std::vector<std::string> notes{fmt::format("Faults: {} at a time, with {} to recover after each episode.",
+                                             settings_.overlap == 1
+                                                 ? "one node, machine or rack"
+                                                 : fmt::format("up to {} nodes, machines or racks", settings_.overlap),
+                                             cluster::about(settings_.settle))};
+  if (!scenario_.faults.empty()) {
+    notes.back() += settings_.keep_faults ? " The scenario's own faults are injected as well."
+                                          : " They replace the scenario's own faults.";
+  }
+  const auto over_sweep = std::ranges::count(scenario_.expect, true, &Expectation::over_sweep);
+  if (over_sweep == std::ssize(scenario_.expect)) {
+    notes.emplace_back(
+        "Only invariants are checked: the scenario has no expectation that applies to a single run, so "
+        "an outage does not fail a seed.");
+  } else if (over_sweep > 0) {
+    notes.emplace_back(R"(Expectations with "over": "sweep" are not evaluated.)");
+  }
+  for (std::string& assumed : cluster::describe_assumptions(scenario_.clusters.front())) {
+    notes.push_back(std::move(assumed));
+  }
+  return notes;
+}
+
+}  // namespace kraftsim::scenario

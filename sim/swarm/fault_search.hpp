@@ -1,0 +1,48 @@
+// FaultSearch: generates, from each seed, a copy of a given scenario with random faults (`kraftsim swarm FILE`).
+// The cluster, workload and expectations stay as they are.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/reader.hpp"
+#include "sim/support/document.hpp"
+#include "sim/swarm/fault_episodes.hpp"
+
+namespace kraftsim::scenario {
+
+/// The values of FaultSearchSettings::types.
+[[nodiscard]] std::vector<std::string_view> searched_fault_types();
+
+class FaultSearch {
+ public:
+  /// Throws ScenarioError for an invalid scenario, and std::invalid_argument for invalid settings.
+  FaultSearch(std::string_view text, std::string path, const ReadOptions& options, FaultSearchSettings settings);
+
+  /// Consecutive seeds take turns among the scenario's metadata modes. Side files are relative to `path()`.
+  [[nodiscard]] Document generate(std::uint64_t seed) const;
+
+  [[nodiscard]] const std::string& path() const { return path_; }
+  [[nodiscard]] const Scenario& scenario() const { return scenario_; }
+  /// Sentences for a report: the faults that are generated, the checks that apply, and the sizes that are assumed.
+  [[nodiscard]] std::vector<std::string> notes() const;
+
+ private:
+  struct Mode {
+    cluster::Coordination coordination{};
+    Document base{};
+    FaultChoices choices{};
+  };
+
+  [[nodiscard]] Mode prepare(const Document& document, cluster::Coordination coordination) const;
+  [[nodiscard]] bool accepts(const Mode& mode, std::string_view type, const Document& fields) const;
+
+  std::string path_;
+  FaultSearchSettings settings_;
+  Scenario scenario_;
+  std::vector<Mode> modes_;
+};
+
+}  // namespace kraftsim::scenario
