@@ -24,6 +24,8 @@ namespace kraftsim::cluster {
 using kraft::Duration;
 using kraft::Time;
 
+struct NodeChange;
+
 /// Whom a fault strikes: one target or several.
 struct Whom {
   std::vector<Target> targets;
@@ -103,6 +105,8 @@ class Keys {
   virtual void metadata_version(const Key&, std::string&) {}
   /// A value of controller.quorum.voters.
   virtual void voters(const Key&, std::optional<std::string>&) {}
+  /// After its keys, for the rules that join them.
+  virtual void node_change(const NodeChange&) {}
   /// One of some words, by its place among them.
   virtual void word(const Key&, const std::vector<std::string_view>&, std::optional<std::size_t>&) {}
   /// Exactly one of these keys must be there.

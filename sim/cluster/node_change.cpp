@@ -23,6 +23,7 @@ void NodeChange::keys(Keys& keys) {
              .what = "Deletes the node's quorum-state file before it starts, so that it forgets its epoch, its vote "
                      "and the previous voter set (kraft only)."},
             delete_quorum_state);
+  keys.node_change(*this);
 }
 
 void NodeChange::apply(ControlPlane& plane, NodeId node) const {

@@ -13,6 +13,7 @@
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/fault_builder.hpp"
 #include "sim/scenario/object_view.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/support/duration_text.hpp"
 
@@ -54,6 +55,7 @@ class Builder {
     check_cluster();
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
     check_machines();
+    check_upgrades(view_, scenario_.clusters, problems_);
     check_engines(view_, scenario_, names(Coordination::kKraft), problems_);
     scenario_.faults = build_faults(view_.objects("faults"),
                                     {.duration = scenario_.duration,
@@ -197,7 +199,8 @@ class Builder {
     for (const ObjectView& load : view_.objects("workload")) {
       if (load.has("create_topics")) check_topics(load.object("create_topics"), "keep");
       for (const std::string_view change : {"add_voter", "remove_voter", "finalize"}) {
-        if (load.has(change)) check_quorum_change(load.object(change), change != "finalize");
+        if (!load.has(change) || (change == "finalize" && load.object(change).has("metadata_version"))) continue;
+        check_quorum_change(load.object(change), change != "finalize");
       }
     }
     if (const Value* nodes = cluster_view().find("nodes"); nodes != nullptr) {
@@ -250,14 +253,8 @@ class Builder {
   }
 
   void check_voters(const ObjectView& node) {
-    for (const cluster::VoterAddress& voter : cluster::parse_voters(node.text("voters"))) {
-      if (voter.address.empty()) {
-        return node.wrong(problems_, "voters",
-                          "expected a voter list in Kafka's format, such as \"1@host:9093,2@host:9093\"");
-      }
-      const Target target{Target::Kind::kController, voter.id.value()};
-      if (std::string wrong = mistake_in(target); !wrong.empty()) node.wrong(problems_, "voters", std::move(wrong));
-    }
+    std::string wrong = mistake_in_voters(node.text("voters"), [this](const Target& each) { return mistake_in(each); });
+    if (!wrong.empty()) node.wrong(problems_, "voters", std::move(wrong));
   }
 
   /// Whoever shares a process shares its machine.

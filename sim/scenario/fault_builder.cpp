@@ -12,6 +12,8 @@
 #include "sim/scenario/condition_builder.hpp"
 #include "sim/scenario/engine_support.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
+#include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -68,12 +70,34 @@ class Reads final : public cluster::Keys {
       if (const auto value = ValueReader(nullptr).config(member.value, {}, known->key)) settings[member.name] = *value;
     }
   }
+  void release(const Key& key, std::string& release) override {
+    if (is_release(view_.text(key.name))) release = view_.text(key.name);
+  }
+  void metadata_version(const Key& key, std::string& version) override {
+    if (!view_.has(key.name)) return;
+    version = view_.text(key.name);
+    refuse(key.name, mistake_in_admin_change(surroundings_.clusters));
+  }
+  void voters(const Key& key, std::optional<std::string>& voters) override {
+    if (view_.has(key.name)) voters = view_.text(key.name);
+  }
+  void node_change(const cluster::NodeChange& change) override {
+    if (!change.kafka.empty()) refuse("kafka", mistake_in_release(change.kafka, surroundings_.clusters));
+    const std::string outside_kraft = mistake_in_quorum_files(surroundings_.clusters);
+    if (change.delete_quorum_state) refuse("delete_quorum_state", outside_kraft);
+    if (!change.voters) return;
+    refuse("voters",
+           outside_kraft.empty() ? mistake_in_voters(*change.voters, surroundings_.mistake_in) : outside_kraft);
+  }
   void word(const Key& key, const std::vector<std::string_view>& words, std::optional<std::size_t>& which) override {
     const auto word = std::ranges::find(words, view_.text(key.name));
     if (word != words.end()) which = static_cast<std::size_t>(word - words.begin());
   }
 
  private:
+  void refuse(std::string_view key, const std::string& mistake) {
+    if (!mistake.empty()) view_.wrong(problems_, key, mistake);
+  }
   std::vector<Target> named(const std::vector<ObjectView::Item>& items) {
     std::vector<Target> result;
     for (const ObjectView::Item& item : items) {

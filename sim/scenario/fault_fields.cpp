@@ -2,6 +2,8 @@
 #include "sim/scenario/fault_fields.hpp"
 
 #include "sim/cluster/fault.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
+#include "sim/scenario/versions.hpp"
 #include "sim/scenario/condition_builder.hpp"
 
 namespace kraftsim::scenario {
@@ -28,6 +30,15 @@ class Describes final : public cluster::Keys {
   void number(const Key& key, std::optional<std::int64_t>&) override { add(key, Kind::kInteger); }
   void offsets(const Key& key, std::vector<std::int64_t>&) override { add(key, Kind::kInteger).shape = Shape::kList; }
   void settings(const Key& key, cluster::ConfigValues&) override { add(key, Kind::kConfig); }
+  void release(const Key& key, std::string&) override {
+    Field& field = add(key, Kind::kChoice);
+    field.choices = kafka_versions();
+    field.accepts_patch_releases = true;
+  }
+  void metadata_version(const Key& key, std::string&) override {
+    add(key, Kind::kChoice).choices = metadata_versions();
+  }
+  void voters(const Key& key, std::optional<std::string>&) override { add(key, Kind::kText); }
   void word(const Key& key, const std::vector<std::string_view>& words, std::optional<std::size_t>& which) override {
     Field& field = add(key, Kind::kChoice);
     field.choices = words;

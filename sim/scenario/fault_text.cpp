@@ -102,6 +102,13 @@ class Writes final : public cluster::Keys {
     for (const auto& [name, value] : settings) object.add(name, std::to_string(value));
     if (!settings.empty()) add(key.name, object.text());
   }
+  void release(const Key& key, std::string& release) override {
+    if (!release.empty()) add(key.name, json_of(std::string_view(release)));
+  }
+  void metadata_version(const Key& key, std::string& version) override { release(key, version); }
+  void voters(const Key& key, std::optional<std::string>& voters) override {
+    if (voters) add(key.name, json_of(std::string_view(*voters)));
+  }
   void word(const Key& key, const std::vector<std::string_view>& words, std::optional<std::size_t>& which) override {
     if (which && (key.required || *which != 0)) add(key.name, json_of(words[*which]));
   }

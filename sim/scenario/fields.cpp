@@ -10,6 +10,7 @@
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/supervision_reader.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
 #include "sim/scenario/versions.hpp"
 
 namespace kraftsim::scenario {
@@ -194,6 +195,9 @@ ObjectType cluster_object() {
           {.name = "combined", .kind = Kind::kBoolean, .fallback = "false",
            .what = "Runs controller N and broker N in one process (process.roles=broker,controller), so a pause or "
                    "crash affects both. Has no effect in ZooKeeper mode."},
+          {.name = "metadata_version", .kind = Kind::kChoice, .choices = metadata_versions(),
+           .what = "The metadata.version that is finalized at the start, as a release (\"3.9\") or a level "
+                   "(\"3.9-IV0\"). Defaults to the newest that all nodes support. Requires `kafka` (kraft only)."},
           {.name = "machines", .kind = Kind::kObject, .shape = Shape::kList, .of = "machine",
            .what = "Machines shared by several nodes. Every other node has its own machine with unlimited cores."},
           {.name = "ephemeral", .kind = Kind::kTarget, .shape = Shape::kOneOrList,
@@ -275,6 +279,8 @@ ObjectType node() {
                    "with --engine or --set discards this value."},
           {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
            .what = "Initial clock offset and drift."},
+          {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(), .accepts_patch_releases = true,
+           .what = "The Kafka release of this node, if it differs from the scenario's `kafka`."},
           {.name = "voters",
            .what = "Overrides controller.quorum.voters to simulate a misconfiguration: "
                    "\"1@host:9093,2@localhost:9093\". A localhost address reaches only the node itself; any other "
@@ -495,9 +501,13 @@ std::vector<ObjectType> workload_objects() {
             .what = "Adds a controller to the voters (KIP-853)."},
            {.name = "remove_voter", .kind = Kind::kObject, .of = "remove_voter",
             .what = "Removes a controller from the voters (KIP-853)."},
-           {.name = "finalize", .kind = Kind::kObject, .of = "finalize", .what = "Upgrades kraft.version."},
+           {.name = "finalize", .kind = Kind::kObject, .of = "finalize",
+            .what = "Upgrades kraft.version or metadata.version."},
+           {.name = "unregister", .kind = Kind::kObject, .of = "unregister",
+            .what = "Removes a broker's registration (kafka-cluster.sh unregister)."},
        },
-       .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize"}}},
+       .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize",
+                   "unregister"}}},
       {.name = "administration",
        .what = "Random administrative operations, one at a time, on all metadata that a KRaft controller manages: "
                "configurations, quotas, ACLs, credentials, delegation tokens, features and the replica assignments of "
@@ -517,8 +527,17 @@ std::vector<ObjectType> workload_objects() {
       {.name = "finalize",
        .what = "Finalises a feature level.",
        .fields = {quorum_change_at(),
-                  {.name = "kraft_version", .kind = Kind::kInteger, .required = true, .min = 1, .max = 1,
-                   .what = "1 upgrades to a dynamic quorum, whose voters are stored in the log."}}},
+                  {.name = "kraft_version", .kind = Kind::kInteger, .min = 1, .max = 1,
+                   .what = "1 upgrades to a dynamic quorum, whose voters are stored in the log."},
+                  {.name = "metadata_version", .kind = Kind::kChoice, .choices = metadata_versions(),
+                   .what = "A release (\"3.9\") or a level (\"3.9-IV0\"), as for kafka-features.sh upgrade --metadata. "
+                           "Every registered node must support it. Other features, such as ELR, keep their levels."}},
+       .one_of = {{"kraft_version", "metadata_version"}}},
+      {.name = "unregister",
+       .what = "Removes a broker's registration. The broker registers again at its next start.",
+       .fields = {quorum_change_at(),
+                  {.name = "broker", .kind = Kind::kInteger, .required = true, .min = 1,
+                   .max = std::numeric_limits<std::int16_t>::max(), .what = "The broker's number."}}},
       {.name = "clients",
        .what = "A group of clients.",
        .fields = {
