@@ -226,6 +226,8 @@ class Chain {
         case measure::Kind::kRegistrationFailed:
         case measure::Kind::kAppendsBlocked:
         case measure::Kind::kDiskFull:
+        case measure::Kind::kAdminChange:
+        case measure::Kind::kIncompatibleNode:
         case measure::Kind::kVotersChange: break;
         case measure::Kind::kFault:
         case measure::Kind::kStopped:

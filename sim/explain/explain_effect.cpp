@@ -24,6 +24,7 @@ constexpr std::array kOutages{measure::Kind::kMoveEnded,          measure::Kind:
 constexpr int kOfMove = 3;  // of these the first, which keep a move to KRaft from going on
 constexpr std::array kOthers{
     measure::Kind::kMetadataLost,    measure::Kind::kRecordsLost,        measure::Kind::kVoterBehind,
+    measure::Kind::kIncompatibleNode,
     measure::Kind::kCrashLoop,       measure::Kind::kStartLimitReached,  measure::Kind::kProbeFailed,
     measure::Kind::kSessionsExpired, measure::Kind::kBrokersFenced,      measure::Kind::kProcessEnded,
     measure::Kind::kChangesHung,     measure::Kind::kRegistrationFailed, measure::Kind::kUncleanElection,

@@ -23,13 +23,18 @@ Command::Command(const cluster::ClusterSpec& spec)
     follow(cluster::Coordination::kZookeeper);
   }
   first_voters_ = voters_;
+  set_files(spec, {}, Time{});
+}
+
+void Command::set_files(const cluster::ClusterSpec& spec, const Presence& presence, Time at) {
   mistakes_ = cluster::mistakes_in_files(spec);
+  apart_.clear();
   for (const cluster::NodeSpec& leader : spec.coordinators) {
     for (const cluster::NodeSpec& voter : spec.coordinators) {
       if (!cluster::finds(spec, leader, voter)) apart_.emplace(leader.id, voter.id);
     }
   }
-  look({}, Time{});
+  look(presence, at);
 }
 
 /// In a cluster that moves, the present controller's kind says whose majority it needs.

@@ -38,6 +38,8 @@ class Command {
 
   void set_active(std::optional<NodeId> controller, const Presence& presence, Time at);
   void set_voters(std::vector<NodeId> voters, const Presence& presence, Time at);
+  /// The nodes' voter lists and cluster ids are as in this spec.
+  void set_files(const cluster::ClusterSpec& spec, const Presence& presence, Time at);
   /// Where each voter is known with its disk (kraft.version 1): this one has a new one, and votes no more.
   void disk_replaced(NodeId voter, const Presence& presence, Time at);
   /// ZooKeeper: the server that leads the ensemble, or none.

@@ -138,6 +138,17 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(m.operations.ok); }, {}, /*more_is_better=*/true},
     Metric{"operations_failed", Unit::kCount, "run", "metadata operations that failed or had no effect", "",
            [](const Measures& m, std::size_t) { return Value(m.operations.failed); }}.open_if(so_far::changes),
+    Metric{"admin_changes_failed", Unit::kCount, "run",
+           "voter changes, feature upgrades and unregistrations that were refused, timed out or remained pending", "",
+           [](const Measures& m, std::size_t) {
+             std::int64_t failed = 0;
+             for (const Entry& entry : m.story) {
+               if (entry.kind == Kind::kVotersChange || entry.kind == Kind::kAdminChange) {
+                 failed += entry.count.value_or(0);
+               }
+             }
+             return Value(failed);
+           }},
     Metric{"commit_latency_before", Unit::kNanoseconds, "run", "median commit_latency before the first fault", "",
            commit_median<When::kBefore>},
     Metric{"commit_latency_during", Unit::kNanoseconds, "run",

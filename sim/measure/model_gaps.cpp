@@ -63,6 +63,14 @@ bool wipes(const FaultSeen& fault) {
   return crash != nullptr && crash->wipe;
 }
 
+bool changes_release(const FaultSeen& fault) {
+  const auto names_release = [](const auto& action) {
+    if constexpr (requires { action.change.kafka; }) return !action.change.kafka.empty();
+    return false;
+  };
+  return fault.action && visit(names_release, *fault.action);
+}
+
 bool steps_clock(const FaultSeen& fault) {
   const auto* const clock = fault.action ? get_if<cluster::ClockFault>(&*fault.action) : nullptr;
   return clock != nullptr && (clock->forward != Duration::zero() || clock->back != Duration::zero());
@@ -118,6 +126,14 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
     gaps.push_back({.mechanism = "zookeeper_disk_size",
                     .text = "the space that ZooKeeper's transaction logs and snapshots take. disk.size limits only "
                             "KRaft's metadata log."});
+  }
+  if (std::ranges::any_of(seen.faults, changes_release)) {
+    const bool kraft = seen.coordination == cluster::Coordination::kKraft;
+    gaps.push_back({.mechanism = "release_differences",
+                    .text = std::string("differences between releases other than those in `kraftsim list versions`, "
+                                        "such as removed configuration keys and client APIs, ") +
+                            (kraft ? "and the record formats of each metadata.version."
+                                   : "and inter.broker.protocol.version.")});
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,

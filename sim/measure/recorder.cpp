@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/upgrade_event.hpp"
 #include "sim/measure/model_gaps.hpp"
 #include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/stats/statistics.hpp"
@@ -303,6 +304,14 @@ void Recorder::voters_change_asked(std::uint64_t operation, const cluster::Quoru
       who = "kraft.version";
       what = "set to " + std::to_string(change.kraft_version);
       break;
+    case Change::kFinalizeMetadataVersion:
+      who = "metadata.version";
+      what = "set to " + change.metadata_version;
+      break;
+    case Change::kUnregisterBroker:
+      who = cluster::name(change.broker, chronicle_.coordination);
+      what = "unregistered";
+      break;
   }
   chronicle_.changes.push_back({.operation = operation,
                                 .who = std::move(who),
@@ -310,7 +319,15 @@ void Recorder::voters_change_asked(std::uint64_t operation, const cluster::Quoru
                                 .controller = change.controller,
                                 .at = at,
                                 .ended = {},
-                                .error = {}});
+                                .error = {},
+                                .change = change});
+}
+
+void Recorder::on(const Observation& observation, const cluster::UpgradeObserved& upgrade) {
+  chronicle_.upgrades.push_back({.node = observation.node, .at = observation.at, .event = upgrade.event});
+  if (const auto* rewritten = get_if<cluster::VotersRewritten>(&upgrade.event->what)) {
+    command_.set_files(*rewritten->spec, presence_, observation.at);
+  }
 }
 
 // ---- facts ----

@@ -120,6 +120,7 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::DiskOverloaded& disk);
   void on(const cluster::Observation& observation, const cluster::AppendsBlocked& appends);
   void on(const cluster::Observation& observation, const cluster::DiskFilled& filled);
+  void on(const cluster::Observation& observation, const cluster::UpgradeObserved& upgrade);
   void on(const cluster::Observation& observation, const cluster::MigrationEntered& entered);
   void on(const cluster::Observation& observation, const cluster::MigrationWorked& worked);
   void on(const cluster::Observation& observation, const cluster::MigrationAwaits& awaits);

@@ -17,6 +17,7 @@
 #include "sim/measure/narrative/storage_entries.hpp"
 #include "sim/measure/narrative/summary_sentence.hpp"
 #include "sim/measure/narrative/supervision_entries.hpp"
+#include "sim/measure/narrative/upgrade_entries.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -34,6 +35,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   add_overloaded_disks(*this);
   add_full_disks(*this);
   add_name_failures(*this);
+  add_incompatible_nodes(*this);
   tell_ended_processes();
   const std::vector<CrashLoop> loops = crash_loops(*this);
   add_supervision_entries(*this, loops);

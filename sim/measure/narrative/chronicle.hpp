@@ -66,6 +66,12 @@ struct VotersChange {
   Time at{};
   std::optional<Time> ended;
   std::string error;  // empty if it succeeded
+  cluster::QuorumChange change{};
+};
+struct UpgradeSeen {
+  NodeId node;
+  Time at{};
+  std::shared_ptr<const cluster::UpgradeEvent> event{};
 };
 /// Acknowledged records that are lost.
 struct RecordsGone {
@@ -187,6 +193,7 @@ struct Chronicle {
   std::vector<CleanStop> stops{};
   std::vector<Expiry> expiries{};
   std::vector<VotersChange> changes{};
+  std::vector<UpgradeSeen> upgrades{};
   std::vector<RecordsGone> gone{};
   std::vector<OperatorAct> acts{};
   bool moved = false;  // he has done it all

@@ -10,6 +10,7 @@
 
 #include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
+#include "sim/measure/narrative/upgrade_entries.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -160,16 +161,21 @@ void NarrativeBuilder::tell_voters() {
     } else if (succeeded) {
       text += " (completed in " + about(*took) + ")";
     } else {
-      text += fmt::format("; the request fails after {} ({})", about(*took), change.error);
+      text += fmt::format("; the request fails after {} ({})", about(*took), change.error) +
+              why_refused(seen_, change);
     }
+    std::vector<NodeId> nodes;
+    if (change.change.is_for_raft()) nodes = {change.controller};
+    if (change.change.kind == cluster::QuorumChange::Kind::kUnregisterBroker) nodes = {change.change.broker};
     add({.at = change.at,
-         .kind = Kind::kVotersChange,
-         .nodes = {change.controller},
+         .kind = change.change.is_for_raft() ? Kind::kVotersChange : Kind::kAdminChange,
+         .nodes = std::move(nodes),
          .text = std::move(text),
          .cause = {},
          .duration = took,
          .reasons =
-             succeeded ? std::vector<Reason>{} : request_reasons(change.at, change.ended.value_or(facts_.end))});
+             succeeded ? std::vector<Reason>{} : request_reasons(change.at, change.ended.value_or(facts_.end)),
+         .count = succeeded ? std::nullopt : std::optional<std::int64_t>(1)});
   }
   for (const NodeId voter : seen_.behind) {
     add({.at = facts_.end,

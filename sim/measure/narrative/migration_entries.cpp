@@ -12,6 +12,7 @@
 #include "sim/cluster/remedy.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
+#include "sim/measure/narrative/upgrade_entries.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -36,6 +37,7 @@ std::string NarrativeBuilder::headline() const {
     if (!part.empty()) text += (text.empty() ? "" : "; ") + part;
   };
   add(progress());
+  add(upgrade_headline(seen_));
   for (const DriverStuck& stuck : seen_.stuck) {
     const Duration length = stuck.to.value_or(facts_.end) - stuck.from;
     if (length < kNoticed) continue;

@@ -87,7 +87,7 @@ void NarrativeBuilder::tell_ended_processes() {
          .kind = Kind::kProcessEnded,
          .nodes = {node},
          .text = name(node) + " exits" + because(reasons, seen_.coordination),
-         .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound}),
+         .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound, Kind::kIncompatibleNode}),
          .duration = {},
          .reasons = reasons});
   }

@@ -39,6 +39,8 @@ std::string line(Kind kind) {
     case Kind::kPreferredElection: return "preferred_election";
     case Kind::kUncleanElection: return "unclean_election";
     case Kind::kRegistrationFailed: return "registration_failed";
+    case Kind::kAdminChange: return "admin_change";
+    case Kind::kIncompatibleNode: return "incompatible_node";
     case Kind::kCondition: return "condition";
     case Kind::kRoll: return "rolling_restart";
     case Kind::kRollCompleted: return "rolling_restart_completed";
@@ -97,6 +99,8 @@ std::string title(Kind kind) {
     case Kind::kPreferredElection: return "preferred leader election";
     case Kind::kUncleanElection: return "unclean leader election";
     case Kind::kRegistrationFailed: return "failed registration";
+    case Kind::kAdminChange: return "feature upgrade or unregistration";
+    case Kind::kIncompatibleNode: return "incompatible release or voter list";
     case Kind::kCondition: return "condition of a fault";
     case Kind::kRoll: return "rolling restart step";
     case Kind::kRollCompleted: return "rolling restart completed";

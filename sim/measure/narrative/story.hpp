@@ -41,7 +41,7 @@ enum class Kind : std::uint8_t {
   kRecordsLost,     // though a producer had been told that they are written
   kChangesStood,    // clients asked for changes of the metadata and none got done
   kChangesHung,     // some did not, while others did
-  kVotersChange,    // an administrator asked for one
+  kVotersChange,    // an administrator asked for one; `count` is 1 if it did not succeed
   kVoterBehind,     // at the end of the run
   kMove,            // the cluster moves from ZooKeeper to KRaft: what the operator did
   kMoveState,       // how far a controller's migration driver was
@@ -68,8 +68,10 @@ enum class Kind : std::uint8_t {
   kRoll,                // a rolling restart began, or passed its gate
   kRollCompleted,
   kRollIncomplete,      // it gave up, or was unfinished at the end; `count` of `total` nodes are done
+  kAdminChange,         // of metadata.version or a registration; `count` is 1 if it did not succeed
+  kIncompatibleNode,    // its release or its voter list does not fit the cluster
 };
-inline constexpr int kKinds = 46;
+inline constexpr int kKinds = 48;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);

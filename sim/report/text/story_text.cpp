@@ -38,6 +38,8 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kChangesStood:
     case Kind::kChangesHung:
     case Kind::kVotersChange:
+    case Kind::kAdminChange:
+    case Kind::kIncompatibleNode:
     case Kind::kVoterBehind:
     case Kind::kGaveUp:
     case Kind::kMove:
