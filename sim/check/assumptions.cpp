@@ -2,20 +2,43 @@
 // The messages become part of the verdict of an inconclusive run.
 #include "sim/check/assumptions.hpp"
 
+#include <algorithm>
+
 #include "sim/cluster/quorum_mistakes.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
 #include "sim/migration/cluster.hpp"
 
 namespace kraftsim::check {
 namespace {
 
 bool voters_may_change(const cluster::ClusterSpec& spec) {
-  return spec.kraft_version > 0 || !spec.workload.quorum_changes.empty();
+  return spec.kraft_version > 0 ||
+         std::ranges::any_of(spec.workload.quorum_changes, &cluster::QuorumChange::is_for_raft);
 }
 
-}  // namespace
+/// By what an operator has done to the controllers' files during the run.
+std::optional<BrokenAssumption> broken_by_operator(const cluster::ControlPlane& plane,
+                                                   const cluster::ClusterSpec& spec) {
+  if (spec.coordination != cluster::Coordination::kKraft) return std::nullopt;
+  const auto& kraft = static_cast<const kraft_host::KraftCluster&>(plane);
+  if (const auto& changed = kraft.upgrades().other_voters; !changed.empty()) {
+    return BrokenAssumption{BrokenAssumption::Reason::kConflictingVoterSets,
+                            cluster::names(changed, spec.coordination) +
+                                " ran with other ids in controller.quorum.voters than the quorum was created with; "
+                                "a static voter set cannot be changed safely"};
+  }
+  std::vector<cluster::NodeId> deleted;
+  for (const kraft_host::Host& host : kraft.hosts()) {
+    if (cluster::is_coordinator(host.id) && host.installation.deleted_quorum_states > 0) deleted.push_back(host.id);
+  }
+  if (deleted.empty()) return std::nullopt;
+  return BrokenAssumption{BrokenAssumption::Reason::kQuorumStateDeleted,
+                          "the quorum-state file of " + cluster::names(deleted, spec.coordination) +
+                              " was deleted, so a vote may have been forgotten"};
+}
 
-std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& plane,
-                                                  const cluster::ClusterSpec& spec) {
+std::optional<BrokenAssumption> broken_by_scenario(const cluster::ControlPlane& plane,
+                                                   const cluster::ClusterSpec& spec) {
   using Reason = BrokenAssumption::Reason;
   if (cluster::disagree_about_voters(spec)) {
     std::string why;
@@ -56,7 +79,16 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
                               (forgetful.size() == 1 ? "its disk" : "their disks")};
 }
 
+}  // namespace
+
+std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& plane,
+                                                  const cluster::ClusterSpec& spec) {
+  auto broken = broken_by_scenario(plane, spec);
+  return broken ? broken : broken_by_operator(plane, spec);
+}
+
 std::optional<std::string> assertion_exemption(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (const auto broken = broken_by_operator(plane, spec)) return broken->message;
   if (plane.forgetful().empty() && plane.misled().empty() && !cluster::disagree_about_voters(spec)) return std::nullopt;
   const auto broken = broken_assumption(plane, spec);
   return broken ? broken->message : "a disk lost synced writes";

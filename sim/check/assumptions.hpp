@@ -18,6 +18,7 @@ struct BrokenAssumption {
     /// Too many voters lost synced writes. A quorum that commits and one that elects share at least
     /// 2 * majority - voters voters, or at least one if the voter set can change.
     kSyncedWritesLost,
+    kQuorumStateDeleted,  // a controller may have forgotten its vote
   };
   Reason reason;
   std::string message;

@@ -24,6 +24,7 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   view.disk_number = host.disk.generation();
   view.directory = host.key().directory_id;
   view.disk_forgot = host.forgot(cluster.spec());
+  view.deleted_quorum_states = host.installation.deleted_quorum_states;
   view.disk_misled = host.disk.misled();
   view.took_garbled = host.disk.took_garbled();
   view.disk_state = disk.quorum_state;

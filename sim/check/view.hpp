@@ -86,6 +86,7 @@ struct NodeView {
   // of the disk
   std::uint64_t disk_number = 0;  // of those that this node has had: a wiped one is a new one
   kraft::DirectoryId directory{}; // of that disk: whom a voter set with directories means
+  std::uint32_t deleted_quorum_states = 0;  // by an operator
   bool disk_forgot = false;       // it lost what it had called durable
   bool disk_misled = false;       // a process took something on it for whole that was not what had been written
   bool took_garbled = false;      // although it fails its checksum

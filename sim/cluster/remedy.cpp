@@ -133,6 +133,11 @@ RemedyText remedy_text(Remedy remedy) {
     case Remedy::kReregisterController:
       return {"reregister-controller", "the controller can be started with its node.id",
               "start it once with the new release, and repeat the upgrade"};
+    case Remedy::kDeleteQuorumState:
+      return {"delete-quorum-state",
+              "the configured list is the one that the quorum was created with, and the other voters have a leader",
+              "delete quorum-state in the node's __cluster_metadata-0 directory, and start the node; repair one node "
+              "at a time"};
     case Remedy::kRestoreRelease:
       return {"restore-release", "the node's log directories are unchanged",
               "start the node with the release that it ran before"};

@@ -42,6 +42,7 @@ enum class Remedy : std::uint8_t {
   kUnregisterBroker,
   kReregisterController,
   kRestoreRelease,
+  kDeleteQuorumState,
   kFinalizeBeforeUpgrade,  // the oldest supported metadata.version
 };
 

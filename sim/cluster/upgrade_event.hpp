@@ -43,6 +43,8 @@ struct QuorumStateMismatch {
   std::vector<NodeId> configured{};
   std::vector<NodeId> recorded{};
   std::optional<NodeId> leader{};  // set if only the recorded leader is missing from `configured`
+  bool omits_self = false;         // a controller must list itself, whatever the file says
+  bool is_original = false;        // `configured` is the list that the quorum was created with
 };
 
 /// The controller lists itself as a voter, but the leader that it follows does not.

@@ -20,6 +20,7 @@ struct Installation {
   std::optional<Pending> pending{};
   std::vector<kraft::NodeId> recorded_voters{};  // currentVoters in its quorum-state file; empty: there is no file
   std::uint64_t recorded_on_disk = 0;            // the generation of the disk with that file
+  bool voters_rewritten = false;
   std::uint32_t deleted_quorum_states = 0;
   std::uint64_t level_reported_by = 0;  // the last incarnation that reported an unsupported feature level
 };

@@ -52,7 +52,7 @@ void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
   replace_spec(node);
 }
 
-/// QuorumState.initialize. A combined process has one file, its controller's.
+/// KafkaConfig.validateValues and QuorumState.initialize. A combined process has one file, its controller's.
 std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(const Host& node) const {
   const auto partner = cluster::partner_of(*spec_, node.id);
   const Host& host = partner && cluster::is_broker(node.id) ? hosts_[index_of(*partner)] : node;
@@ -60,10 +60,15 @@ std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(
   const bool has_file = !installed.recorded_voters.empty() && installed.recorded_on_disk == host.disk.generation() &&
                         !(installed.pending && installed.pending->deletes_quorum_state);
   const cluster::NodeSpec next = next_spec(host);
-  if (!has_file || next.release.empty()) return std::nullopt;
   cluster::QuorumStateMismatch mismatch{
       .release = next.release, .configured = configured_voters(next).ids(), .recorded = installed.recorded_voters};
-  if (mismatch.configured.empty() || mismatch.configured == mismatch.recorded) return std::nullopt;
+  if (mismatch.configured.empty()) return std::nullopt;
+  mismatch.is_original = mismatch.configured == configured_voters().ids();
+  const bool is_rewritten = installed.voters_rewritten || (installed.pending && installed.pending->voters);
+  mismatch.omits_self =
+      is_rewritten && cluster::is_coordinator(host.id) && std::ranges::count(mismatch.configured, host.id) == 0;
+  if (mismatch.omits_self) return mismatch;
+  if (!has_file || next.release.empty() || mismatch.configured == mismatch.recorded) return std::nullopt;
   const std::int32_t series = cluster::version_number(next.release);
   if (series <= cluster::version_number(cluster::kLastReleaseToCheckVoters)) return mismatch;
   mismatch.leader = host.disk.contents().quorum_state.leader_id;
@@ -82,11 +87,14 @@ bool KraftCluster::install(Host& host) {
       host.installation.recorded_voters.clear();
       ++host.installation.deleted_quorum_states;
     }
-    if (done.voters) emit_upgrade(host.id, {cluster::VotersRewritten{spec_}});
+    if (done.voters) {
+      host.installation.voters_rewritten = true;
+      emit_upgrade(host.id, {cluster::VotersRewritten{spec_}});
+    }
   }
   auto mismatch = quorum_state_mismatch(host);
   if (!mismatch) return true;
-  world_->note(host.id, "its quorum-state file does not fit controller.quorum.voters");
+  world_->note(host.id, "it cannot start with its controller.quorum.voters");
   emit_upgrade(host.id, {*std::move(mismatch)});
   report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
   world_->stop(host.id);

@@ -38,7 +38,7 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   }
   // Whoever may not start on its disk can be asked for nothing. (Of controllers the oracle knows.)
   for (const kraft_host::Host& host : kraft(plane).hosts()) {
-    if (!kraft(plane).disk_is_sound(host)) std::erase(brokers, host.id);
+    if (!kraft(plane).disk_is_sound(host) || kraft(plane).refuses_to_start(host)) std::erase(brokers, host.id);
   }
   auto rng = kraft::Rng::stream(seed, 0, "liveness");
   const check::CommittedHistory& committed = judge.committed();

@@ -162,7 +162,7 @@ std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHi
                    .voters = history.latest().voters,
                    .end = own.log.end(),
                    .sound = std::ranges::find(forgetful, host.id) == forgetful.end() && cluster.disk_is_sound(host) &&
-                            !host.disk.misled(),
+                            !host.disk.misled() && !cluster.refuses_to_start(host),
                    .holds_committed = committed.is_held_by(own.log, own.log.end_offset())});
   }
   return all;

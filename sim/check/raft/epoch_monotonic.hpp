@@ -16,6 +16,7 @@ class EpochMonotonic {
     const NodeView& before = *step.before;
     const NodeView& after = *step.after;
     if (after.directory != before.directory) return {};  // what was on the old one is gone, and said so
+    if (after.deleted_quorum_states != before.deleted_quorum_states) return {};
     if (after.voter && !after.disk_forgot && after.disk_state.leader_epoch < before.disk_state.leader_epoch) {
       return "n" + line(after.id) + "'s epoch on disk decreased from " + line(before.disk_state.leader_epoch) + " to " +
              line(after.disk_state.leader_epoch);

@@ -22,6 +22,7 @@ class VoteNotForgotten {
     const auto& before = step.before->disk_state;
     const auto& after = step.after->disk_state;
     if (!step.after->voter || step.after->disk_forgot || step.after->directory != step.before->directory) return {};
+    if (step.after->deleted_quorum_states != step.before->deleted_quorum_states) return {};
     if (before.leader_epoch != after.leader_epoch || before == after) return {};
     const NodeId self = step.after->id;
     const bool own_vote_told_by_leading = before.voted_key && before.voted_key->id == self && after.leader_id == self;

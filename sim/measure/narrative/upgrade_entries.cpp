@@ -43,16 +43,23 @@ Finding finding(const cluster::LevelUnsupported& level) {
 }
 
 Finding finding(const cluster::QuorumStateMismatch& mismatch) {
-  const std::string cause =
+  Finding found{.text = "refuses to start: controller.quorum.voters lists " + ids(mismatch.configured) + ", but ",
+                .summary = "refused to start with a changed controller.quorum.voters"};
+  if (mismatch.omits_self) {
+    found.text += "a controller's list must include its own node.id";
+    return found;
+  }
+  found.text +=
       mismatch.leader
           ? fmt::format("its quorum-state file names the leader {}, which Kafka {} requires to be in the list",
                         line(*mismatch.leader), mismatch.release)
           : fmt::format("its quorum-state file lists {}, and Kafka up to {} requires the two to be equal",
                         ids(mismatch.recorded), cluster::kLastReleaseToCheckVoters);
-  return {.text = fmt::format("refuses to start: controller.quorum.voters lists {}, but {}. Deleting the file lets "
-                              "the node start, but it forgets its vote, and different lists can elect two leaders ({})",
-                              ids(mismatch.configured), cause, line(Advice(Remedy::kRestoreVoters))),
-          .summary = "refused to start with a changed controller.quorum.voters"};
+  if (!mismatch.is_original) {
+    found.text += ". Without the file it starts, but it forgets its vote, and different lists can elect two leaders";
+  }
+  found.text += " (" + line(Advice(mismatch.is_original ? Remedy::kDeleteQuorumState : Remedy::kRestoreVoters)) + ")";
+  return found;
 }
 
 Finding finding(const cluster::NotCountedAsVoter& uncounted) {
@@ -76,7 +83,8 @@ const FinalizationRefused* refusal_of(const Chronicle& seen, const VotersChange&
   if (change.error.empty()) return last;
   for (const UpgradeSeen& each : seen.upgrades) {
     const auto* const refused = get_if<FinalizationRefused>(&each.event->what);
-    if (refused != nullptr && refused->change == change.change.kind && change.at <= each.at && each.at <= change.ended) {
+    if (refused != nullptr && refused->change == change.change.kind && change.at <= each.at &&
+        each.at <= change.ended) {
       last = refused;
     }
   }
