@@ -39,6 +39,7 @@ Broker::Broker(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Tim
 
 void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& effects) {
   const BrokerState before = state();
+  lifecycle_.set_loading_logs(now, known.loading_logs);
   visit(overloaded{[&](Receive&& in) { receive(now, std::move(in.rpc), effects); },
                         [](RaftNews&&) { ENSURE(false, "news of Raft are for the broker's metadata loader"); },
                         [](Tick&&) {},

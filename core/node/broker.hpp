@@ -22,6 +22,7 @@ class Broker {
   struct Surroundings {
     std::optional<NodeId> leader_id;  // as its own Raft replica knows it
     const metadata::Image& image;     // what it has applied
+    bool loading_logs = false;        // its log manager has not finished starting
   };
 
   /// Starts a new process of a broker at `now`; step `Tick` right after. `incarnation_id` is new at every start;

@@ -79,7 +79,7 @@ void BrokerLifecycle::on_response(Time now, const BrokerHeartbeatResponse& respo
       schedule(now, kStartingInterval);
       if (!response.is_caught_up) return;
       state_ = BrokerState::kRecovery;
-      ready_to_unfence_ = true;  // there is no log to recover here
+      ready_to_unfence_ = !loading_logs_;
       schedule_now(now);
       return;
     case BrokerState::kRecovery:
@@ -112,6 +112,14 @@ void BrokerLifecycle::failed_log_dir(Time now, const DirectoryId& directory) {
   offline_.push_back(directory);
   tell_by_ = std::min(tell_by_, now + config_.log_dir_failure_timeout);
   if (broker_epoch_) schedule_now(now);
+}
+
+void BrokerLifecycle::set_loading_logs(Time now, bool loading) {
+  if (loading_logs_ == loading) return;
+  loading_logs_ = loading;
+  if (loading || state_ != BrokerState::kRecovery) return;
+  ready_to_unfence_ = true;
+  schedule_now(now);
 }
 
 void BrokerLifecycle::shut_down(Time now) {

@@ -1,7 +1,7 @@
 // BrokerLifecycle: registration, heartbeats and controlled shutdown as a broker sees them (Kafka's
 // BrokerLifecycleManager, KIP-631). It says which request is due when; a ControllerChannel carries it.
 //
-//   STARTING --caught up--> RECOVERY --unfenced--> RUNNING --shutdown--> PENDING_CONTROLLED_SHUTDOWN
+//   STARTING --caught up--> RECOVERY --logs loaded, unfenced--> RUNNING --shutdown--> PENDING_CONTROLLED_SHUTDOWN
 //       any --shutdown granted, given up, or never registered--> SHUTTING_DOWN
 //
 // At most one request is under way. It must not know Raft, the controller's address or the image.
@@ -29,6 +29,8 @@ class BrokerLifecycle {
   void failed(Time now);
   /// One of its log directories has failed, of which the controller is to hear at once.
   void failed_log_dir(Time now, const DirectoryId& directory);
+  /// While its logs are being loaded, a broker that has caught up with the metadata asks to stay fenced.
+  void set_loading_logs(Time now, bool loading);
   /// Asks for a controlled shutdown; a broker that does not run just stops.
   void shut_down(Time now);
   /// Gives up what has lasted too long: the first registration, the controlled shutdown, news of a failed directory.
@@ -57,7 +59,8 @@ class BrokerLifecycle {
   bool under_way_ = false;           // a request is
   int failures_ = 0;                 // in a row
   bool immediately_ = false;         // the next one follows at once, whatever the answer asks for
-  bool ready_to_unfence_ = false;    // caught up once
+  bool ready_to_unfence_ = false;    // caught up once, and its logs are loaded
+  bool loading_logs_ = false;
   bool saw_shutdown_answer_ = false;
   Time send_at_{};
   std::vector<DirectoryId> offline_;  // log directories that have failed

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
+
+#include "sim/cluster/recovery_costs.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -16,7 +19,7 @@ constexpr const char* kLeaderDiscoveryKey = "client.leader.discovery";
 
 std::vector<cluster::ConfigKey> config_keys() {
   constexpr auto kBroker = cluster::KeyRole::kBroker;
-  return {
+  std::vector<cluster::ConfigKey> keys{
       {cluster::kMinInsync, kBroker, 1, 1, 1000,
        "A partition with fewer in-sync replicas rejects acks=all writes. Since Kafka 3.7 its high watermark also stops "
        "advancing."},
@@ -33,6 +36,8 @@ std::vector<cluster::ConfigKey> config_keys() {
        "The high watermark stops below min.insync.replicas, which is capped at the replication factor (KAFKA-15583, "
        "Kafka 3.7). Not a Kafka key: it selects the behaviour of a release."},
   };
+  std::ranges::copy(cluster::recovery_config_keys(), std::back_inserter(keys));
+  return keys;
 }
 
 ReplicaConfig replica_config(const cluster::ConfigValues& values) {

@@ -7,6 +7,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
+#include "sim/data/recovery_model.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -53,6 +54,7 @@ void DataPlane::route(world::WorldOptions& options) {
 }
 
 DataPlane::DataPlane(const cluster::ClusterSpec& spec) : places_(places(spec)), latest_(places_.size()) {
+  if (spec.recovery) add_recovery_model(spec);
   if (places_.empty()) return;
   channels_ = client_channels(spec.workload.data_clients);
   std::vector<NodeId> brokers;
@@ -87,6 +89,7 @@ void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
 }
 
 void DataPlane::started(world::World& world, NodeId node) {
+  if (recovery_) world.set_listening(node, true);
   if (node == cluster::kClientNode) {
     for (std::size_t i = 0; i < clients_.size(); ++i) {
       at_client(world, i, [&](auto& client, Time now, ClientEffects& fx) { client.tick(now, fx); });
@@ -97,10 +100,12 @@ void DataPlane::started(world::World& world, NodeId node) {
 }
 
 void DataPlane::before_crash(NodeId broker, const cluster::CrashFault& how) {
+  if (recovery_ && cluster::is_broker(broker)) recovery_->before_crash(broker, how);
   if (const auto found = brokers_.find(broker); found != brokers_.end()) found->second.next_crash = how;
 }
 
 void DataPlane::ended(world::World& world, NodeId node) {
+  if (recovery_ && cluster::is_broker(node)) recovery_->ended(world, node);
   const auto found = brokers_.find(node);
   if (found == brokers_.end()) return;
   Broker& broker = found->second;

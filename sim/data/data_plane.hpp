@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/boxed.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/fault_process.hpp"
 #include "sim/cluster/observation.hpp"
@@ -24,7 +25,15 @@
 #include "sim/data/replica_manager.hpp"
 #include "sim/world/world.hpp"
 
+namespace kraftsim::cluster {
+class ControlPlane;
+}
+
 namespace kraftsim::data {
+
+class RecoveryModel;
+struct IsrRequest;
+struct RecoveryStep;
 
 class DataPlane {
  public:
@@ -64,6 +73,23 @@ class DataPlane {
   /// Thread `from` of the broker has applied metadata that say this.
   void learn(world::World& world, NodeId broker, world::ThreadNumber from, News news);
 
+  // ---- the recovery model (data_plane_recovery.cpp), which also works without clients ----
+  [[nodiscard]] bool has_recovery_model() const { return static_cast<bool>(recovery_); }
+  void boot(world::World& world);
+  /// To be called when a broker's process starts. If true, its listeners are closed, and `started` has to wait until
+  /// `load_logs` was called and a RecoveryStep has named the broker.
+  [[nodiscard]] bool must_load_logs(world::World& world, NodeId broker, const cluster::ConfigValues& config);
+  void load_logs(world::World& world, NodeId broker, bool fetches_unregistered);
+  [[nodiscard]] bool is_loading_logs(NodeId broker) const;
+  /// The node's process is about to end in order. True if its next start will find a clean shutdown.
+  bool close_logs(NodeId node);
+  /// The recovery model requests the ISR changes of this partition.
+  [[nodiscard]] bool models_catch_up(const std::string& topic, std::int32_t partition) const;
+  /// Passes the cluster's observations to the recovery model, which must exist.
+  void observe(const std::vector<cluster::Observation>& observations);
+  /// On kDueRecovery.
+  [[nodiscard]] RecoveryStep advance_recovery(cluster::ControlPlane& plane);
+
   /// Deals with what is its own affair; false: this is not.
   bool handle(world::World& world, const world::Happening& happening);
 
@@ -88,6 +114,7 @@ class DataPlane {
   };
   using Client = kraft::Variant<Producers, Consumers>;
 
+  void add_recovery_model(const cluster::ClusterSpec& spec);
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
   void carry_out(world::World& world, std::size_t client, ClientEffects&& fx);
@@ -108,6 +135,8 @@ class DataPlane {
   bool disks_forgot_ = false;
   std::vector<Leadership> latest_;  // of each partition: the leader in its latest epoch
   std::vector<WantedIsr> isrs_;
+  kraft::Boxed<RecoveryModel> recovery_;
+  std::vector<std::vector<NodeId>> behind_;  // by partition, as the brokers were last told
   std::vector<cluster::Fact> facts_;
   std::vector<std::pair<NodeId, cluster::Reason>> reasons_;
 };

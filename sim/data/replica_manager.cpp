@@ -73,6 +73,18 @@ PartitionState ReplicaManager::as_it_can(const Partition& partition, PartitionSt
   return said;
 }
 
+void ReplicaManager::set_behind(PartitionIndex partition, const std::vector<NodeId>& followers) {
+  if (followers.empty()) {
+    behind_.erase(partition);
+  } else {
+    behind_[partition] = followers;
+  }
+}
+
+bool ReplicaManager::is_behind(PartitionIndex partition, NodeId follower) const {
+  return !behind_.empty() && behind_.contains(partition) && contains(behind_.at(partition), follower);
+}
+
 bool ReplicaManager::follows(const Partition& partition) const {
   const NodeId leader = partition.state.now.leader;
   return leader != kNobody && leader != self_ && contains(partition.state.replicas, self_);
@@ -252,6 +264,7 @@ Error ReplicaManager::mistake_in(const FetchFrom& fetch) const {
 
 /// Partition.updateFollowerFetchState and maybeExpandIsr: what a follower asks for, it does not have yet.
 void ReplicaManager::note_fetch(Time now, NodeId from, const FetchFrom& fetch, Effects& fx) {
+  if (is_behind(fetch.partition, from)) return;
   Partition& partition = at(fetch.partition);
   const auto found = partition.followers.find(from);
   if (found == partition.followers.end() || mistake_in(fetch) != Error::kNone || diverges(fetch)) return;
@@ -383,6 +396,7 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
     const Partition& partition = partitions_[i];
     const PartitionIndex index(static_cast<std::int32_t>(i));
     if (partition.state.now.leader != leader || !follows(partition) || delayed_.contains(index)) continue;
+    if (is_behind(index, self_)) continue;
     request.partitions.push_back({.partition = index,
                                   .leader_epoch = partition.state.now.epoch,
                                   .offset = partition.log.end(),

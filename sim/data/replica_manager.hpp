@@ -65,6 +65,10 @@ class ReplicaManager {
   /// The log directory of the partition's replica has failed: it neither leads nor follows any more.
   void lose(Time now, PartitionIndex partition, Effects& fx);
 
+  /// These followers still copy a backlog that the recovery model accounts for. Until they have, they do not fetch the
+  /// partition's records, and a leader ignores their fetches.
+  void set_behind(PartitionIndex partition, const std::vector<NodeId>& followers);
+
   /// The broker has applied metadata that say this.
   void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
   void receive(Time now, const Caller& from, const Message& message, Effects& fx);
@@ -132,6 +136,7 @@ class ReplicaManager {
   }
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_.at(static_cast<std::size_t>(index.value())); }
   [[nodiscard]] bool leads(PartitionIndex partition) const { return leadership(partition).leader == self_; }
+  [[nodiscard]] bool is_behind(PartitionIndex partition, NodeId follower) const;
   [[nodiscard]] bool follows(const Partition& partition) const;
   [[nodiscard]] PartitionState as_it_can(const Partition& partition, PartitionState said) const;
   /// Why it does not lead the partition.
@@ -167,6 +172,7 @@ class ReplicaManager {
   NodeId self_;
   ReplicaConfig config_;
   std::vector<Partition> partitions_;  // by index
+  std::map<PartitionIndex, std::vector<NodeId>> behind_;  // see set_behind
 
   // ---- the process ----
   bool runs_ = false;
