@@ -48,6 +48,7 @@ KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
 KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
 KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, processes, restarted, steps, waits, node, before_restart,
               obstacle, waited, reason, planned);
+KRAFTSIM_KEPT(measure::RecoveryTimes, log_recovery, catch_up, log_recovery_open, catch_up_open);
 KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
 KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);
 KRAFTSIM_KEPT(measure::Struck, fault, nodes, at, to, planned, controller);
@@ -58,7 +59,7 @@ KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, cha
 KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
-              ensemble, commit, operations, unavailable, data, sessions, voters_behind, shutdown_ns, terms, roles,
+              ensemble, commit, operations, unavailable, data, sessions, recovery, voters_behind, shutdown_ns, terms, roles,
               processes, faults, rolls, fencings, missed, disks,
               jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
               supervisor_restarts, probe_kills,

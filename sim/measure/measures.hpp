@@ -209,6 +209,14 @@ struct Unfinished {
   bool zookeeper_lags = false;                  // dual-write mode: ZooKeeper has been behind for more than a second
 };
 
+/// The longest episodes of the recovery model; none if there was no such episode. An open one is a lower bound.
+struct RecoveryTimes {
+  std::optional<Duration> log_recovery{};
+  std::optional<Duration> catch_up{};
+  bool log_recovery_open = false;
+  bool catch_up_open = false;
+};
+
 struct Measures {
   cluster::Coordination coordination{};
   Time end{};  // of the observation; an interval without an end lasted at least until then
@@ -223,6 +231,7 @@ struct Measures {
   Unavailable unavailable;
   Data data;
   Sessions sessions;
+  RecoveryTimes recovery;
   std::int64_t voters_behind = 0;         // that ran at the end and had not caught up
   std::vector<std::int64_t> shutdown_ns;  // from SIGTERM to the end of the process, one entry per clean stop
   std::vector<Term> terms;                // who was the active controller, in order

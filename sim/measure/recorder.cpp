@@ -73,6 +73,7 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
     : command_(spec), failovers_(spec), knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
+  chronicle_.recovery.is_modelled = spec.recovery != nullptr;
   chronicle_.has_page_caches = spec.recovery != nullptr;
   chronicle_.dns = spec.connection.dns;
   if (spec.availability) availability_.emplace();
@@ -794,6 +795,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measures.roles = roles_.since(began_);
   measures.processes = processes_.since(began_);
   measures.voters_behind = std::ssize(behind);
+  measures.recovery = chronicle_.recovery.times(end);
   count_supervisor_events(measures);
   measures.unfinished = unfinished(measures, end);
   measures.not_modelled = model_gaps(chronicle_, end);

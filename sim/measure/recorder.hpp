@@ -117,6 +117,10 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::IsrChanged& changed);
   void on(const cluster::Observation& observation, const cluster::LeadersElected& elected);
   void on(const cluster::Observation& observation, const cluster::MetadataLost& lost);
+  void on(const cluster::Observation& observation, const cluster::LogLoading& loading);
+  void on(const cluster::Observation& observation, const cluster::CatchUp& catch_up);
+  void on(const cluster::Observation& observation, const cluster::LeftDuringRecovery& departure);
+  void on(const cluster::Observation& observation, const cluster::ReplicationOverloaded& overload);
   void on(const cluster::Observation& observation, const cluster::DiskOverloaded& disk);
   void on(const cluster::Observation& observation, const cluster::AppendsBlocked& appends);
   void on(const cluster::Observation& observation, const cluster::DiskFilled& filled);

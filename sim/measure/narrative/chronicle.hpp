@@ -16,6 +16,7 @@
 #include "sim/measure/fault_seen.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/measure/reason_log.hpp"
+#include "sim/measure/recovery_log.hpp"
 #include "sim/measure/supervisor_event.hpp"
 #include "sim/measure/unserved.hpp"
 #include "sim/measure/watched_faults.hpp"
@@ -206,6 +207,7 @@ struct Chronicle {
   std::map<NodeId, Restart> down{};  // processes that have not started again
   std::vector<std::pair<NodeId, Time>> unfenced{};
   std::vector<IsrChange> isr_changes{};
+  RecoveryLog recovery{};
   std::vector<LeaderElection> elections{};
   std::vector<MetadataLoss> metadata_losses{};
   std::vector<DiskOverload> overloads{};

@@ -34,6 +34,9 @@ std::string line(Kind kind) {
     case Kind::kTopicsDeleted: return "topics_deleted";
     case Kind::kNeverStruck: return "never_struck";
     case Kind::kMetadataLost: return "metadata_lost";
+    case Kind::kLogLoading: return "log_loading";
+    case Kind::kCatchUp: return "catch_up";
+    case Kind::kLeftDuringRecovery: return "left_during_recovery";
     case Kind::kIsrShrunk: return "isr_shrunk";
     case Kind::kIsrExpanded: return "isr_expanded";
     case Kind::kPreferredElection: return "preferred_election";
@@ -82,6 +85,9 @@ std::string title(Kind kind) {
     case Kind::kWritingStood: return "producers could not write";
     case Kind::kReadingStood: return "consumers could not read";
     case Kind::kRecordsLost: return "acknowledged records lost";
+    case Kind::kLogLoading: return "log loading or recovery";
+    case Kind::kCatchUp: return "replica catch-up";
+    case Kind::kLeftDuringRecovery: return "in-sync replica lost during a recovery";
     case Kind::kChangesStood: return "metadata writes unavailable";
     case Kind::kChangesHung: return "stalled metadata operations";
     case Kind::kVotersChange: return "voter set change";

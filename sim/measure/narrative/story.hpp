@@ -70,8 +70,11 @@ enum class Kind : std::uint8_t {
   kRollIncomplete,      // it gave up, or was unfinished at the end; `count` of `total` nodes are done
   kAdminChange,         // of metadata.version or a registration; `count` is 1 if it did not succeed
   kIncompatibleNode,    // its release or its voter list does not fit the cluster
+  kLogLoading,          // a broker loaded or recovered its logs
+  kCatchUp,             // a broker copied the records that it lacked
+  kLeftDuringRecovery,  // partitions lost an in-sync replica that they needed while another was recovering
 };
-inline constexpr int kKinds = 48;
+inline constexpr int kKinds = 51;
 [[nodiscard]] std::string line(Kind kind);  // "controller_lost": the JSON name
 /// For a table of how often each happened: "no active controller".
 [[nodiscard]] std::string title(Kind kind);
