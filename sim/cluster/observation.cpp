@@ -108,6 +108,10 @@ std::string line(const Fact& fact) {
                                f.type == LeadersElected::Type::kPreferred ? "preferred" : "unclean", f.partitions,
                                list(f.leaders));
           },
+          [](const LogLoading& f) { return line(f); },
+          [](const CatchUp& f) { return line(f); },
+          [](const LeftDuringRecovery& f) { return line(f); },
+          [](const ReplicationOverloaded& f) { return line(f); },
           [](const MetadataLost& f) { return fmt::format("metadata lost records={} topics={}", f.records, f.topics); },
           [](const DiskOverloaded& f) { return std::string(f.overloaded ? "disk overloaded" : "disk keeps up"); },
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },

@@ -15,6 +15,7 @@
 #include "core/base/variant.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/cluster/recovery_facts.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/engine/queue.hpp"
 
@@ -276,7 +277,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
                             DiskOverloaded, AppendsBlocked, DiskFilled,
                             PartitionsChanged,
-                            UpgradeObserved>;
+                            UpgradeObserved,
+                            LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

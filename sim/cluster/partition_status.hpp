@@ -23,7 +23,7 @@ struct PartitionStatus {
   friend bool operator==(const PartitionStatus&, const PartitionStatus&) = default;
 };
 
-/// An observation of partitions that were created, changed or deleted. Emitted only if ClusterSpec::availability is set.
+/// An observation of partitions that were created, changed or deleted; see ClusterSpec::tracks_partitions.
 struct PartitionsChanged {
   std::vector<PartitionStatus> partitions{};
 };

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -56,5 +57,13 @@ struct RecoverySpec {
 
 /// The sizes and rates that a run assumes, as sentences for reports. Empty if the recovery model is off.
 [[nodiscard]] std::vector<std::string> describe_assumptions(const ClusterSpec& spec);
+
+/// An upper estimate of the time that a broker needs to load its logs after an unclean shutdown. Zero if the recovery
+/// model is off.
+[[nodiscard]] Duration log_recovery_allowance(const ClusterSpec& spec);
+/// An upper estimate of the time from a broker's start until it is in sync again, if it was down for `downtime` or has
+/// lost its disk. Zero if the recovery model is off; none if it may never catch up.
+[[nodiscard]] std::optional<Duration> recovery_allowance(const ClusterSpec& spec, Duration downtime,
+                                                         bool wiped = false);
 
 }  // namespace kraftsim::cluster

@@ -272,6 +272,9 @@ struct ClusterSpec {
   std::string release{};  // the scenario's "kafka"; empty if it names none
   std::string metadata_version{};  // KRaft: finalized at the start; empty: the newest that all nodes support
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
+
+  /// Whether the cluster emits PartitionsChanged.
+  [[nodiscard]] bool tracks_partitions() const { return availability || recovery != nullptr; }
 };
 
 /// The name of the topic with this number within the group with this index in `topics`.

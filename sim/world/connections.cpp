@@ -149,7 +149,7 @@ bool World::handle(Handshake& attempt) {
     attempt_handshake(attempt);
     return false;
   }
-  if (server.state == ProcessState::kDown) {
+  if (server.state == ProcessState::kDown || !server.listening) {
     remark("refused");
     return lose_client(attempt.connection);
   }

@@ -31,6 +31,10 @@ class Disk {
   [[nodiscard]] bool is_slowed() const { return extra_.profile != none(); }
   /// The throughput limit that a fault has added, in bytes per second; 0: none.
   [[nodiscard]] std::int64_t slowed_bandwidth() const { return extra_.profile.bandwidth_bytes_per_s; }
+  /// The median time that a fault has added to a write.
+  [[nodiscard]] Duration slowed_latency(bool sync) const {
+    return extra_.profile.write.quantile(500'000) + (sync ? extra_.profile.fsync.quantile(500'000) : Duration{});
+  }
   /// It is as it was by itself.
   void mend() {
     extra_.profile = none();

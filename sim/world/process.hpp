@@ -104,6 +104,7 @@ struct Process {
   std::int32_t own_drift_ppm = 0;  // of the clock when no fault disturbs it
   ProcessState state = ProcessState::kDown;
   bool machine_up = true;
+  bool listening = true;  // see World::set_listening
   Address address = 0;
   bool start_wanted = false;
   bool supervised = false;
@@ -151,6 +152,7 @@ struct Process {
     ends.push_back(kraft::kNever);
     state = ProcessState::kDown;
     start_wanted = false;
+    listening = true;
     paused_until = Time{};
     for (Thread& thread : threads) thread.end();
     if (blocked_thread) threads[*blocked_thread].write = Thread::Write::kInFlight;

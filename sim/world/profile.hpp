@@ -42,6 +42,14 @@ struct LinkDamage {
   friend bool operator==(const LinkDamage&, const LinkDamage&) = default;
 };
 
+/// One direction of a link together with its damages.
+struct LinkCondition {
+  Duration latency{};                      // the median
+  std::int64_t bandwidth_bytes_per_s = 0;  // 0: no limit
+  std::uint32_t loss_millionths = 0;
+  bool unreachable = false;
+};
+
 /// TCP and what Kafka does on top of a fresh connection.
 struct ConnectionProfile {
   bool handshake = true;  // false: connections stand ready, as the Raft papers' simulators have it

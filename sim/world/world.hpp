@@ -112,6 +112,8 @@ class World {
   void set_timer(ThreadOf thread, Time at);
   /// Until the process ends, this thread handles a timer that expired during a pause before any queued message.
   void check_timer_first(ThreadOf thread) { running(thread.node).threads[thread.thread].timer_first = true; }
+  /// While a node does not listen, connections to it are refused. Every process listens at first.
+  void set_listening(NodeId node, bool listening) { at(node).listening = listening; }
   /// Replaces `ConnectionProfile::setup_timeout` for the connections that this node opens.
   void set_setup_timeout(NodeId node, Duration timeout) { at(node).setup_timeout = timeout; }
 
@@ -149,6 +151,9 @@ class World {
   void cut(NodeId from, NodeId to);
   void heal(NodeId from, NodeId to);
   [[nodiscard]] bool is_cut(NodeId from, NodeId to) const;
+  [[nodiscard]] LinkCondition link_condition(NodeId from, NodeId to) const { return network_.condition(from, to); }
+  /// Neither DNS nor a damage of the link keeps `client` from opening a connection. Cuts are not considered.
+  [[nodiscard]] bool can_connect(NodeId client, NodeId server) const;
   /// Neither cut nor damaged, and `from` resolves the present address of `to`.
   [[nodiscard]] bool is_whole(NodeId from, NodeId to) const;
   /// Every later write, fsync of the node takes this much longer than it does by itself. An all-zero profile ends that.

@@ -1,0 +1,75 @@
+// Defaults are those of Kafka 4.x (ServerLogConfigs, ReplicationConfigs and LogConfig).
+#include "sim/cluster/recovery_costs.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace kraftsim::cluster {
+
+std::int64_t scaled(std::int64_t value, std::int64_t times, std::int64_t over) {
+  __extension__ using Wide = __int128;
+  return static_cast<std::int64_t>(std::min<Wide>(Wide{value} * times / over, kSaturated));
+}
+
+std::vector<ConfigKey> recovery_config_keys() {
+  constexpr auto kBroker = KeyRole::kBroker;
+  constexpr std::int64_t kMost = std::numeric_limits<std::int32_t>::max();
+  return {
+      {kRecoveryThreadsKey, kBroker, 2, 1, kMost,
+       "Threads per log directory that load and recover logs at start-up. Requires the recovery model."},
+      {kReplicaFetchersKey, kBroker, 1, 1, kMost,
+       "Fetcher threads per leader, which limit the speed of a catch-up. Requires the recovery model."},
+      {kSegmentBytesKey, kBroker, std::int64_t{1} << 30, 14, kMost,
+       "Segment size of topic logs. After an unclean shutdown, the active segment of every log is validated. Requires "
+       "the recovery model."},
+      {kReceiveBufferKey, kBroker, 65'536, -1, kMost,
+       "A fetcher thread receives at most this much per round trip; -1 lets the operating system size the buffer. The "
+       "leader's send buffer is assumed to be as large. Requires the recovery model."},
+  };
+}
+
+RecoveryConfig recovery_config(const ConfigValues& values) {
+  const std::vector<ConfigKey> keys = recovery_config_keys();
+  return {.threads = config_value(values, keys, kRecoveryThreadsKey),
+          .fetchers = config_value(values, keys, kReplicaFetchersKey),
+          .segment_bytes = config_value(values, keys, kSegmentBytesKey),
+          .receive_buffer = config_value(values, keys, kReceiveBufferKey)};
+}
+
+std::int64_t bytes_to_recover(const RecoverySpec& spec, const RecoveryConfig& config, std::int64_t size) {
+  if (size <= config.segment_bytes) return size;
+  // The recovery point advances when a segment is rolled, and is checkpointed every 60 s
+  // (log.flush.offset.checkpoint.interval.ms). On average the checkpoint is 30 s old, and its segment was half full.
+  constexpr std::int64_t kCheckpointAgeSeconds = 30;
+  return std::min(size, config.segment_bytes / 2 + kCheckpointAgeSeconds * spec.partition_rate());
+}
+
+LogLoading plan_loading(const RecoverySpec& spec, const RecoveryConfig& config, const LoadingConditions& conditions,
+                        LogLoading work) {
+  const std::int64_t per_dir = std::min<std::int64_t>(config.threads, spec.disk_concurrency);
+  const std::int64_t threads = std::clamp<std::int64_t>(work.logs, 1, per_dir * conditions.log_dirs);
+  const Duration per_log = work.unclean ? spec.log_recovery : spec.log_load;
+  const std::int64_t each = scaled(per_log.count(), conditions.cpu_percent, 100) + conditions.disk_delay.count();
+  const std::int64_t opening = scaled(each, work.logs, threads);
+  const std::int64_t validation =
+      std::max<std::int64_t>(1, scaled(spec.recovery_rate, threads * 100, conditions.cpu_percent));
+  const std::int64_t reading = scaled(work.bytes, kNanosPerSecond, std::min(validation, conditions.disk_bandwidth));
+  work.threads = config.threads;
+  work.disk_bandwidth = conditions.disk_bandwidth;
+  work.expected = Duration(std::min(opening + reading, kSaturated));
+  if (reading > opening && conditions.disk_bandwidth <= validation) {
+    work.limit = LogLoading::Limit::kDiskBandwidth;
+  } else {
+    work.limit = per_dir < config.threads ? LogLoading::Limit::kDiskConcurrency : LogLoading::Limit::kThreads;
+  }
+  return work;
+}
+
+std::int64_t window_rate(const RecoveryConfig& config, Duration round_trip) {
+  if (round_trip == Duration{}) return kSaturated;
+  constexpr std::int64_t kAutotunedWindow = std::int64_t{3} << 20;  // half of Linux's default net.ipv4.tcp_rmem maximum
+  const std::int64_t window = config.receive_buffer > 0 ? config.receive_buffer : kAutotunedWindow;
+  return std::max<std::int64_t>(1, scaled(window, kNanosPerSecond, round_trip.count()));
+}
+
+}  // namespace kraftsim::cluster
