@@ -84,6 +84,9 @@ struct Host {
   bool names_log_dir = false;  // also if it has one only
   Installation installation{};
 
+  /// The topic logs of a broker. Without the recovery model they are in use from the start.
+  enum class Logs : std::uint8_t { kUnloaded, kLoading, kLoaded, kInUse };
+
   /// What goes with the process.
   struct Process {
     std::optional<HostedReplica> raft;
@@ -99,6 +102,7 @@ struct Host {
     std::map<std::pair<NodeId, world::Channel>, std::string_view> awaited;  // API of the open request; empty: none
     std::optional<NodeId> known_leader;                // before the Raft step in progress
     std::set<std::int32_t> lost_log_dirs;              // that have failed, as far as it knows
+    Logs logs = Logs::kInUse;
     bool obeys_kraft = false;                          // beside ZooKeeper: it was told by KRaft's controller
     bool stopping = false;                             // its Raft thread was asked to leave
     bool partner_follows = false;                      // when it has ended, so does the controller in its process

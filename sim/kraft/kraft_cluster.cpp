@@ -8,6 +8,7 @@
 #include "core/metadata/partition_change.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/data/config.hpp"
+#include "sim/data/recovery_step.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
@@ -143,6 +144,7 @@ raft::VoterSet KraftCluster::configured_voters(const cluster::NodeSpec& node) co
 void KraftCluster::boot() {
   for (const Host& host : hosts_) world_->start(host.id);
   world_->start(cluster::kClientNode);
+  data_->boot(*world_);
 }
 
 std::size_t KraftCluster::index_of(NodeId id) const {
@@ -233,6 +235,7 @@ void KraftCluster::handle(const world::Happening& happening) {
             if (touched_ < hosts_.size()) start_process(hosts_[touched_]);
           },
           [&](const world::Due& due) {
+            if (due.kind == data::kDueRecovery) return advance_recovery();
             Host* host = find(NodeId(static_cast<std::int32_t>(due.value & 0xffffffffU)));
             // The process that was asked may have died meanwhile, and a new one was asked nothing.
             if (host == nullptr || host->incarnation - 1 != due.value >> 32U ||
@@ -300,7 +303,11 @@ void KraftCluster::start_process(Host& host) {
     start_raft(config.raft);
     if (!host.beside_zookeeper) {
       data_->configure(host.id, host.spec->config);
-      data_->started(*world_, host.id);
+      if (data_->must_load_logs(*world_, host.id, host.spec->config)) {
+        host.process.logs = Host::Logs::kUnloaded;
+      } else {
+        data_->started(*world_, host.id);
+      }
     }
     host.process.above = BrokerThreads{.loader = node::MetadataLoader(config.snapshot, now, host.id),
                                        .broker = node::Broker(config, host.id, incarnation, now,
@@ -353,7 +360,7 @@ std::uint64_t KraftCluster::name_of_process(const Host& host) {
 /// The protocol is done. What is left of the process answers nobody and ends soon, unless a controller lives on in it.
 void KraftCluster::leave(Host& host) {
   // A clean end flushes what the page cache still held.
-  if (host.broker() != nullptr) host.clean_shutdown = host.broker()->broker_epoch();
+  if (host.broker() != nullptr && data_->close_logs(host.id)) host.clean_shutdown = host.broker()->broker_epoch();
   if (host.process.writing) host.disk.perform(host.process.writing->writes, true, world_->now());
   host.disk.perform({}, true, world_->now());
   if (host.beside_zookeeper) {
@@ -693,6 +700,7 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
 }
 
 void KraftCluster::take_observations(std::vector<cluster::Observation>& out) {
+  if (spec_->recovery && data_.is_own()) data_->observe(observations_);
   out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
   observations_.clear();
 }

@@ -79,6 +79,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeId> forgetful() const override;
   [[nodiscard]] std::vector<NodeId> misled() const override;
   [[nodiscard]] Progress progress() const override;
+  [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
@@ -108,6 +109,9 @@ class KraftCluster final : public cluster::ControlPlane {
   /// For that controller, from its migration driver.
   void migrate(NodeId controller, world::ThreadNumber from, kraft::node::Migrate&& records);
   void want_isr(data::DataPlane::WantedIsr&& wanted);
+  /// Acts on a data::RecoveryStep.
+  void logs_loaded(NodeId broker);
+  void request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests);
   void forget_last_event();
   /// What controllers have for their migration drivers since the last call.
   struct ForMigration {
@@ -209,6 +213,12 @@ class KraftCluster final : public cluster::ControlPlane {
   /// True if the request was refused before it reached the replica.
   [[nodiscard]] bool refuses(Host& host, const kraft::raft::Message& request);
   void fit_to_receiver(kraft::raft::Message& message);
+
+  // ---- the recovery model (broker_recovery.cpp) ----
+  void continue_startup(Host& host);
+  void advance_recovery();
+  /// A follower of this partition is in sync only when it has copied the leader's data.
+  [[nodiscard]] bool has_data(const Host& host, const kraft::metadata::TopicPartition& id) const;
 
   // ---- log directories of brokers ----
   [[nodiscard]] bool lacks_metadata_log(const Host& host) const;

@@ -230,7 +230,7 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
     emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
   }
-  if (spec_->availability) {
+  if (spec_->tracks_partitions()) {
     cluster::PartitionsChanged changed = changed_partitions(*partition_events_.committed_image(), image, *spec_);
     if (!changed.partitions.empty()) emit(*active_, std::move(changed));
   }

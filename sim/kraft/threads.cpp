@@ -311,7 +311,9 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   } else {
     auto& threads = get<BrokerThreads>(host.process.above);
     threads.broker.step(now, std::move(input),
-                        {.leader_id = host.replica()->leader_id(), .image = *threads.loader.image()},
+                        {.leader_id = host.replica()->leader_id(),
+                         .image = *threads.loader.image(),
+                         .loading_logs = host.process.logs < Host::Logs::kLoaded},
                         effects_);
   }
   settle(host, kMainThread);
@@ -322,6 +324,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
     data_->learn(*world_, host.id, kMainThread, in_use_.all(*host.image()));
     settle_data();
   }
+  if (host.process.logs != Host::Logs::kInUse) continue_startup(host);
   if (host.broker() == nullptr || host.process.stopping ||
       host.broker()->state() != node::BrokerState::kShuttingDown) {
     return;
@@ -353,7 +356,7 @@ std::vector<kraft::metadata::TopicPartition> KraftCluster::lacking(const Host& h
   for (const kraft::metadata::TopicPartition& id : image.replicas_on(host.id)) {
     const kraft::metadata::Partition& partition = *image.partition(id);
     const bool lacks = partition.leader == host.id && partition.isr.size() < partition.replicas.size();
-    if (lacks && !in_use_.find(id)) found.push_back(id);
+    if (lacks && !has_data(host, id)) found.push_back(id);
   }
   return found;
 }
@@ -378,13 +381,14 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
     std::ranges::move(lacking(host), std::back_inserter(effects_.returned));
   }
   // Where there are data, a replica is in sync when it has them.
-  std::erase_if(effects_.returned, [&](const auto& partition) { return in_use_.find(partition).has_value(); });
+  std::erase_if(effects_.returned, [&](const auto& partition) { return has_data(host, partition); });
   settle(host, kLoaderThread);
   if (upgrades_.active && !is_gone(host)) check_levels(host);
   if (is_gone(host)) return;  // Raft's answer ended the process, or its disk did
   if (host.broker()->state() != node::BrokerState::kStarting) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
   }
+  if (host.process.logs == Host::Logs::kUnloaded) continue_startup(host);
   if (!data_->exists()) return;
   data::DataPlane::News changed = in_use_.look(news, *host.image());
   // What a starting broker reads of the past is not for its replicas (MetadataLoader publishes once it has caught up).

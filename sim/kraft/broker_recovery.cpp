@@ -1,0 +1,79 @@
+// The start of a KRaft broker under the recovery model (BrokerServer.startup). The broker loads its logs as soon as it
+// has read the metadata log, whether or not it is registered, and asks to stay fenced until that is done.
+#include "sim/data/recovery_step.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::kraft_host {
+
+cluster::StartupPhase KraftCluster::startup_phase(NodeId node) const {
+  using cluster::StartupPhase;
+  using kraft::node::BrokerState;
+  if (world_->process(node) == world::ProcessState::kDown) return StartupPhase::kDown;
+  if (!cluster::is_broker(node)) return StartupPhase::kListening;
+  const Host& host = hosts_[index_of(node)];
+  if (host.broker() == nullptr) return StartupPhase::kStopping;
+  switch (host.broker()->state()) {
+    case BrokerState::kStarting:
+    case BrokerState::kRecovery: break;
+    case BrokerState::kRunning:
+    case BrokerState::kPendingControlledShutdown: return StartupPhase::kListening;
+    case BrokerState::kShuttingDown: return StartupPhase::kStopping;
+  }
+  return host.process.logs == Host::Logs::kLoading ? StartupPhase::kLoadingLogs : StartupPhase::kStarting;
+}
+
+void KraftCluster::continue_startup(Host& host) {
+  if (is_gone(host) || host.broker()->state() == kraft::node::BrokerState::kShuttingDown) return;
+  const bool is_caught_up = host.broker()->state() != kraft::node::BrokerState::kStarting;
+  if (host.process.logs == Host::Logs::kUnloaded) {
+    const auto committed = host.replica()->high_watermark();
+    if (!is_caught_up && (!committed || host.image()->end_offset < *committed)) return;
+    host.process.logs = Host::Logs::kLoading;
+    data_->load_logs(*world_, host.id, /*fetches_unregistered=*/true);
+  } else if (host.process.logs == Host::Logs::kLoaded && is_caught_up) {
+    host.process.logs = Host::Logs::kInUse;
+    data_->started(*world_, host.id);
+    if (!data_->exists()) return;
+    lose_replicas(host);
+    data_->learn(*world_, host.id, kMainThread, in_use_.all(*host.image()));
+    settle_data();
+  }
+}
+
+void KraftCluster::advance_recovery() {
+  data::RecoveryStep step = data_->advance_recovery(*this);
+  for (auto& [broker, fact] : step.facts) emit_and_trace(broker, std::move(fact));
+  for (const NodeId broker : step.loaded) logs_loaded(broker);
+  for (const auto& [leader, requests] : step.isrs) request_isrs(leader, requests);
+}
+
+void KraftCluster::logs_loaded(NodeId broker) {
+  Host& host = *find(broker);
+  if (host.broker() == nullptr) return;
+  touched_ = index_of(broker);
+  host.process.logs = Host::Logs::kLoaded;
+  tell_main(host, kMainThread, kraft::node::Tick{});
+}
+
+void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests) {
+  Host& host = *find(leader);
+  if (host.broker() == nullptr) return;
+  kraft::node::IsrsWanted wanted;
+  for (const data::IsrRequest& request : requests) {
+    const kraft::TopicId* const topic = host.image()->topics_by_name.find(std::string(request.topic_name));
+    if (topic == nullptr) continue;
+    wanted.partitions.emplace_back(kraft::metadata::TopicPartition{*topic, kraft::PartitionId(request.partition)},
+                                   request.isr);
+  }
+  touched_ = index_of(leader);
+  tell_main(host, kMainThread, std::move(wanted));
+}
+
+bool KraftCluster::has_data(const Host& host, const kraft::metadata::TopicPartition& id) const {
+  if (in_use_.find(id)) return true;
+  if (!data_->has_recovery_model()) return false;
+  const kraft::metadata::Topic* const topic = host.image()->topics.find(id.topic_id);
+  return topic != nullptr && data_->models_catch_up(topic->name, id.partition_id.value());
+}
+
+}  // namespace kraftsim::kraft_host
