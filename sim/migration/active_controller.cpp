@@ -138,6 +138,7 @@ void MigrationCluster::say(cluster::OperatorActed act) {
 }
 
 void MigrationCluster::take_observations(std::vector<cluster::Observation>& out) {
+  if (spec_->recovery) data_.observe(observations_);
   out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
   observations_.clear();
 }

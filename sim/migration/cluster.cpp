@@ -7,6 +7,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/data/recovery_step.hpp"
 #include "sim/migration/process_layout.hpp"
 
 namespace kraftsim::migration {
@@ -165,6 +166,8 @@ void MigrationCluster::handle(const world::Happening& happening) {
                   if (!operator_.is_done()) world_.schedule(world_.now() + kLookEvery, kDueLook, 0);
                 } else if (h.kind == kDueRestart) {
                   world_.start(NodeId(static_cast<std::int32_t>(h.value)));
+                } else if (h.kind == data::kDueRecovery) {
+                  advance_recovery();
                 } else if (h.value == 0) {
                   zookeeper_.handle(happening);  // KRaft's name a node
                 } else {
@@ -290,8 +293,7 @@ void MigrationCluster::settle() {
     }
     for (data::DataPlane::WantedIsr& wanted : data_.take_isrs()) {
       more = true;
-      const bool by_kraft = modes_[wanted.leader] == Mode::kKraft || zookeeper_.broker(wanted.leader).obeys_kraft();
-      by_kraft ? kraft_.want_isr(std::move(wanted)) : zookeeper_.want_isr(wanted);
+      obeys_kraft(wanted.leader) ? kraft_.want_isr(std::move(wanted)) : zookeeper_.want_isr(wanted);
     }
   }
   for (auto& [broker, reason] : data_.take_reasons()) observe(broker, std::move(reason));

@@ -89,6 +89,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void measure_disk_growth() override { kraft_.measure_disk_growth(); }
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
   [[nodiscard]] Progress progress() const override;
+  [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
@@ -132,6 +133,11 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void end(const world::Happening& happening, NodeId node);
   void above(const world::Happening& happening, NodeId node);
   void settle();
+  void advance_recovery();
+  /// The broker sends its ISR changes to a KRaft controller.
+  [[nodiscard]] bool obeys_kraft(NodeId broker) const {
+    return modes_.at(broker) == Mode::kKraft || zookeeper_.broker(broker).obeys_kraft();
+  }
   void hear(NodeId controller, kraft::node::MigrationInput&& input);
   void apply(NodeId controller, DriverHost::Output&& out);
   void note(NodeId controller, const kraft::node::MigrationNotice& notice);

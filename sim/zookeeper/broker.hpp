@@ -59,12 +59,19 @@ class Broker {
   void note_leader_epoch(const PartitionKey& key, std::int32_t epoch);
   /// The broker, which leads the partition, wants the replica in its ISR, or out of it.
   void want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx);
+  /// The same for many partitions, in one request.
+  void want_members(Time now, const AlterPartition& changes, Effects& fx);
+  /// As a follower it does not catch up at once in the first `topics` topics, which hold data.
+  void set_topics_with_data(std::int32_t topics) { topics_with_data_ = topics; }
 
   /// At the first start of a cluster nobody runs for controller until all brokers have registered.
   void hold_election() { election_held_ = true; }
   void release_election(Time now, Effects& fx);
 
   [[nodiscard]] bool is_registered() const { return life_ == Life::kRegistered; }
+  /// The process has registered at least once, so KafkaServer.startup has completed.
+  [[nodiscard]] bool has_started() const { return previous_session_ != kNoSession; }
+  [[nodiscard]] bool is_closing() const { return life_ == Life::kClosingLogs || life_ == Life::kClosing; }
   /// "connecting", "registered" and so on; "down".
   [[nodiscard]] std::string life() const;
   [[nodiscard]] const BrokerConfig& config() const { return config_; }
@@ -118,8 +125,6 @@ class Broker {
   void answered(Time now, const Requests::Done& done, Effects& fx);
   void registration_answered(Time now, Registration::Stage stage, const std::vector<Result>& results, Effects& fx);
   void registered(Time now, Zxid epoch, Effects& fx);
-  /// The process has registered at least once, so KafkaServer.startup has completed.
-  [[nodiscard]] bool has_started() const { return previous_session_ != kNoSession; }
   void controller_timed_out(std::string_view api, Effects& fx);
   void send(NodeId to, Packet packet, Effects& fx);
   void ask_for_shutdown(Time now, Effects& fx);
@@ -133,7 +138,6 @@ class Broker {
   void finish_request(Effects& fx);
   void finish_admin(bool create, TopicNumber topic, Effects& fx);
   void ask_for_isrs(Time now, Effects& fx);
-  [[nodiscard]] bool is_closing() const { return life_ == Life::kClosingLogs || life_ == Life::kClosing; }
   [[nodiscard]] bool is_asking() const { return !asked_.joined.empty() || !asked_.left.empty(); }
   void isrs_answered(Time now, bool accepted, Effects& fx);
   void administer(Time now, NodeId from, const AdminRequest& request, Effects& fx);
@@ -147,6 +151,7 @@ class Broker {
   ServiceCosts costs_;
   std::uint64_t seed_;
   bool election_held_ = false;
+  std::int32_t topics_with_data_ = 0;
   bool supervised_ = false;
   Duration start_delay_{};
 

@@ -84,7 +84,9 @@ void Broker::finish_request(Effects& fx) {
                    if (body.scope == LeaderAndIsr::Scope::kNew && is_news) replicas_ += body.partitions;
                    fx.learned.insert(fx.learned.end(), body.in_use.begin(), body.in_use.end());
                    std::map<NodeId, CaughtUp> by_leader;
-                   for (const auto& [leader, key] : body.joining) by_leader[leader].partitions.push_back(key);
+                   for (const auto& [leader, key] : body.joining) {
+                     if (key.topic.value() > topics_with_data_) by_leader[leader].partitions.push_back(key);
+                   }
                    for (auto& [leader, caught_up] : by_leader) send(leader, std::move(caught_up), fx);
                  },
                  [&](const UpdateMetadata& body) {
@@ -113,6 +115,18 @@ void Broker::note_leader_epoch(const PartitionKey& key, std::int32_t epoch) {
 void Broker::want_member(Time now, const PartitionKey& key, NodeId replica, bool in, Effects& fx) {
   (in ? left_ : joined_).erase({key, replica});
   (in ? joined_ : left_).emplace(key, replica);
+  ask_for_isrs(now, fx);
+}
+
+void Broker::want_members(Time now, const AlterPartition& changes, Effects& fx) {
+  for (const auto& member : changes.joined) {
+    left_.erase(member);
+    joined_.insert(member);
+  }
+  for (const auto& member : changes.left) {
+    joined_.erase(member);
+    left_.insert(member);
+  }
   ask_for_isrs(now, fx);
 }
 

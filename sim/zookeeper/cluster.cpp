@@ -10,6 +10,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/data/recovery_step.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
 #include "sim/zookeeper/reasons.hpp"
 #include "sim/zookeeper/replica_metrics.hpp"
@@ -100,6 +101,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
     if (world_.is_own()) world_->add_node(node.id, node.disk);
     brokers_.try_emplace(node.id, node.id, broker_config(node.config), ids(spec.coordinators), racks_of(spec.brokers),
                          node.service, seed, in_use(*data_));
+    if (spec.recovery) brokers_.at(node.id).set_topics_with_data(last_topic_);
   }
   if (!world_.is_own()) return;  // the rest is up to the larger cluster
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
@@ -123,9 +125,10 @@ void ZookeeperCluster::boot() {
     world_->start(node);
   }
   world_->schedule(world_->now() + kRegistrationPatience, kReleaseElections, 0);
+  data_->boot(*world_);
   Truth::Facts facts;
   truth_.report_partitions(servers_.begin()->first, facts);
-  if (spec_->availability) {
+  if (spec_->tracks_partitions()) {
     for (const cluster::NodeSpec& broker : spec_->brokers) {
       replica_configs_[broker.id] = data::replica_config(broker.config);
     }
@@ -186,6 +189,7 @@ void ZookeeperCluster::handle(const world::Happening& happening) {
                    carry_out(h.node, fx);
                  },
                  [&](const world::Due& h) {
+                   if (h.kind == data::kDueRecovery) return advance_recovery();
                    ENSURE_EQ(h.kind, kReleaseElections);
                    release_elections();
                  },
@@ -209,12 +213,15 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     if (data_.is_own()) data_->started(*world_, node);
   } else {
     brokers_.at(node).set_restart_policy(world_->is_supervised(node), world_->start_delay());
-    brokers_.at(node).start(now, fx);
     const auto settings = settings_.find(node);
     const auto spec = std::ranges::find(spec_->brokers, node, &cluster::NodeSpec::id);
     const cluster::ConfigValues& config = settings == settings_.end() ? spec->config : settings->second;
     replica_configs_[node] = data::replica_config(config);
     data_->configure(node, config);
+    if (data_->must_load_logs(*world_, node, config)) {
+      return data_->load_logs(*world_, node, /*fetches_unregistered=*/false);
+    }
+    brokers_.at(node).start(now, fx);
     data_->started(*world_, node);
   }
 }
@@ -342,7 +349,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   for (const Committed& committed : fx.committed) {
     std::vector<Path> touched;
     if (!truth_.commit(world_->local_now(node), node, committed, touched, facts)) continue;
-    if (spec_->availability) {
+    if (spec_->tracks_partitions()) {
       cluster::PartitionsChanged changed;
       for (const Path& path : touched) partition_reader().add_if_partition(path, changed);
       if (!changed.partitions.empty()) facts.emplace_back(node, std::move(changed));
@@ -355,6 +362,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   world_->note_digest(fingerprint(node));
 
   if (fx.stop) {
+    data_->close_logs(node);
     world_->stop(node);
     ended(node);
     return;
@@ -444,6 +452,7 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact fact) {
 }
 
 void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out) {
+  if (spec_->recovery && data_.is_own()) data_->observe(observations_);
   for (auto& observation : observations_) out.push_back(std::move(observation));
   observations_.clear();
 }
@@ -536,7 +545,7 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Coun
   for (const auto& [node, broker] : brokers_) {
     NodeState& state = add(node);
     if (state.process == world::ProcessState::kDown) continue;
-    state.role = broker.life();
+    state.role = data_->is_loading_logs(node) ? "loading its logs" : broker.life();
     state.can_control = true;
     state.fenced = !broker.is_registered();
     if (detail == Counts::kInclude) {

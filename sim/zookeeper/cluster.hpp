@@ -50,6 +50,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   [[nodiscard]] Progress progress() const override;
+  [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
@@ -68,6 +69,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// The broker's partitions have other leaders; it closes its session and ends.
   void end(NodeId broker);
   void want_isr(const data::DataPlane::WantedIsr& wanted);
+  /// Acts on a data::RecoveryStep.
+  void logs_loaded(NodeId broker);
+  void request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests);
   /// A topic has this number, which the larger cluster gives out.
   void know(const std::string& topic, TopicNumber number) { topics_.try_emplace(topic, number); }
   /// Who waits for this operation's answer waits no longer.
@@ -113,6 +117,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void act(NodeId node, std::vector<Act>& acts);
   void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
   void settle_data();
+  void advance_recovery();
   void observe(NodeId node, cluster::Fact fact);
   [[nodiscard]] Time wake_at(NodeId node) const;
   [[nodiscard]] std::uint64_t fingerprint(NodeId node) const;
