@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <tuple>
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
@@ -15,7 +16,9 @@
 #include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/swarm.hpp"
+#include "sim/support/shell_word.hpp"
 #include "sim/swarm/draw.hpp"
+#include "sim/swarm/fault_search.hpp"
 
 namespace kraftsim::python {
 namespace {
@@ -43,9 +46,24 @@ scenario::SwarmEngine swarm_engine(const std::string& coordination, const std::s
   return engine;
 }
 
+/// A scenario's text and path, a metadata mode, and the members of FaultSearchSettings.
+using SearchArguments = std::tuple<std::string, std::string, std::optional<std::string>, std::int64_t, std::int64_t,
+                                   std::vector<std::string>, bool>;
+
+scenario::FaultSearch fault_search(const SearchArguments& arguments) {
+  const auto& [text, path, mode, overlap, settle_ns, types, keep_faults] = arguments;
+  scenario::ReadOptions options;
+  if (mode) options.only = scenario::choose(scenario::read_text(text, path), mode);
+  const scenario::FaultSearchSettings settings{
+      .overlap = overlap, .settle = kraft::Duration(settle_ns), .types = types, .keep_faults = keep_faults};
+  return {text, path, options, settings};
+}
+
 py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::optional<double>& seconds,
                 bool stop_at_first, const std::string& coordination, const py::object& told,
-                const std::string& engine_name, const std::string& release) {
+                const std::string& engine_name, const std::string& release,
+                const std::optional<SearchArguments>& given) {
+  const auto search = given ? std::optional(fault_search(*given)) : std::nullopt;
   using Clock = std::chrono::steady_clock;
   const auto began = Clock::now();
   const scenario::Coordination wanted = named(coordination);
@@ -59,7 +77,8 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
                                              .stop_at_first = stop_at_first,
                                              .keep_going = [&] { return going && (!seconds || passed() < *seconds); },
                                              .engine = engine,
-                                             .release = release};
+                                             .release = release,
+                                             .search = search ? &*search : nullptr};
         return scenario::swarm({first, last}, jobs, options,
                                [&](std::uint64_t ended, const scenario::SwarmFailure*) { progress.done = ended; });
       },
@@ -68,6 +87,11 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
   report::SwarmFacts facts;
   facts.seeds = {first, seconds ? std::max(first, result.last) : last};
   facts.wall_ns = static_cast<std::int64_t>(passed() * 1e9);
+  if (search) {
+    facts.file_arguments = " " + scenario::shell_word(search->path()) + search->options_text();
+    facts.notes = search->notes();
+    facts.engine_release = result.release;
+  }
   std::map<std::string, std::uint64_t> runs_by_bug;
   for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
   std::map<std::uint64_t, std::string> bug_by_seed;
@@ -83,9 +107,15 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
 void bind_swarm(py::module_& module) {
   module.def("swarm", &swarm, py::arg("first"), py::arg("last"), py::arg("jobs"), py::arg("seconds"),
              py::arg("stop_at_first"), py::arg("coordination"), py::arg("progress"), py::arg("engine"),
-             py::arg("release"),
+             py::arg("release"), py::arg("search") = py::none(),
              "The result object as JSON, the runs by known bug, the known bug by failing seed, and what stopped it "
              "early.");
+  module.def(
+      "draw_faults",
+      [](std::uint64_t seed, const SearchArguments& search) {
+        return scenario::text_of(fault_search(search).generate(seed));
+      },
+      "The text of a given scenario with the faults that a seed generates.");
   module.def(
       "swarm_release",
       [](const std::string& coordination, const std::string& engine, const std::string& release) {

@@ -2,22 +2,22 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from typing import Any, NamedTuple
 
 from . import _core, engine_choice
-from .arguments import Duration, in_seconds
+from .arguments import SECOND_NS, Duration, in_seconds, nanoseconds
 from .engine import EngineError
 from .kafka_home import Directory, KafkaHome, locate, selected
 from .plan import stretches
 from .results import Interrupted
-from .scenarios import Scenario
+from .scenarios import Scenario, Source, load_for
 from .simulate import checked_jobs
 
 
 class Failure(NamedTuple):
-    """A seed whose run violated an invariant."""
+    """A seed whose run violated an invariant, or an expectation of the given scenario."""
 
     seed: int
     invariant: str  #: the name of the violated invariant
@@ -44,6 +44,19 @@ class _Engine(NamedTuple):
     home: KafkaHome | None = None
     runs_by_bug: dict[str, int] = {}
     bug_by_seed: dict[int, str] = {}
+    search: _Search | None = None
+
+
+class _Search(NamedTuple):
+    """A given scenario, and the settings for generating its faults."""
+
+    text: str
+    path: str
+    coordination: str | None
+    overlap: int
+    settle_ns: int
+    faults: list[str]
+    keep_faults: bool
 
 
 class _EngineFailure(Failure):
@@ -53,6 +66,8 @@ class _EngineFailure(Failure):
 
     @property
     def scenario(self) -> Scenario:
+        if search := self._engine.search:
+            return Scenario(_core.draw_faults(self.seed, search), search.path, home=self._engine.home)
         text = _core.draw(self.seed, self.coordination, self._engine.name, self._engine.release)
         return Scenario(text, f"<swarm seed {self.seed}>", home=self._engine.home)
 
@@ -78,11 +93,12 @@ class Swarm:
     @property
     def failures(self) -> list[Failure]:
         """The seeds that violated an invariant, in order."""
-        return [self._failure(int(one["seed"]), one["invariant"], one["detail"], one["digest"], self._coordination)
+        return [self._failure(int(one["seed"]), one["invariant"], one["detail"], one["digest"],
+                              one.get("coordination", self._coordination))
                 for one in self._result["failures"]]
 
     def _failure(self, *fields: Any) -> Failure:
-        if not self._engine.release:
+        if not self._engine.release and not self._engine.search:
             return Failure(*fields)
         failure = _EngineFailure(*fields)
         failure._engine = self._engine
@@ -121,35 +137,54 @@ class Swarm:
 
 
 def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
-          stop_at_first: bool = False, coordination: str = "kraft",
+          stop_at_first: bool = False, coordination: str | None = None,
           progress: Callable[[int, int], object] | None = None, engine: str | None = None,
-          kafka: str | None = None, kafka_home: Directory | None = None) -> Swarm:
+          kafka: str | None = None, kafka_home: Directory | None = None, scenario: Source | None = None,
+          overlap: int = 1, faults: Sequence[str] = (), settle: Duration = 60, keep_faults: bool = False) -> Swarm:
     """Generates and runs a random scenario for each seed to find invariant violations, as `kraftsim swarm` does.
 
     - seeds: a range, or a string such as "1-10000". Default: "1-10000", or as many seeds as fit in `seconds`.
     - seconds: the time limit.
     - stop_at_first: stop at the first violation.
-    - coordination: the metadata mode, "kraft" or "zookeeper".
+    - coordination: the metadata mode, "kraft" or "zookeeper". Default: "kraft", or the modes of `scenario` in turn.
     - jobs, progress: as for `sweep`.
     - engine: as for `run`, or "mixed" to choose an engine for each controller. Default: "native".
     - kafka: the Kafka release of that engine. Default: the newest, or the one in `kafka_home`.
     - kafka_home: as for `run`.
+    - scenario: any source that `load` accepts. Only its faults are then generated, its expectations are checked too,
+      and the default seeds are "1-200". The remaining arguments require it.
+    - overlap: how many nodes, machines or racks may fail at the same time.
+    - faults: the fault types to generate, such as ["crash", "rolling_restart"]. Default: all that apply.
+    - settle: the simulated time to recover after each episode of faults.
+    - keep_faults: inject the scenario's own faults as well. By default they are replaced.
 
     `kraftsim.shrink(swarm.failures[0].scenario)` reduces a failure to a small scenario. Raises ValueError for an
     invalid argument. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     seconds = in_seconds("seconds", seconds)
     if seeds is None:
-        seeds = "1-10000" if seconds is None else "1-100000000"
+        seeds = "1-100000000" if seconds is not None else "1-10000" if scenario is None else "1-200"
     some = list(stretches(seeds))
     if len(some) != 1:
         raise ValueError(f'seeds: expected one range such as "1-10000", got {seeds!r}')
-    chosen = _choose_engine(coordination, engine, kafka, kafka_home)
+    if scenario is None:
+        if (overlap, tuple(faults), settle, keep_faults) != (1, (), 60, False):
+            raise ValueError("overlap, faults, settle and keep_faults require a scenario")
+        coordination = coordination or "kraft"
+        chosen = _choose_engine(coordination, engine, kafka, kafka_home)
+        generator = (chosen.name, chosen.release)
+    else:
+        planned = _plan(scenario, coordination, engine, kafka, kafka_home)
+        given = planned.scenario
+        search = _Search(given.text, given.path, coordination, overlap, nanoseconds("settle", settle, SECOND_NS),
+                         [faults] if isinstance(faults, str) else list(faults), keep_faults)
+        chosen = _Engine(given.engine, planned.release or "", given._home, search=search)
+        coordination, generator = "kraft", ("native", "")  # the scenario decides these
     with selected(chosen.home) if chosen.release else nullcontext():
         if chosen.release:
             _core.prepare_engine(chosen.release)
         result, runs_by_bug, bug_by_seed, stopped = _core.swarm(
-            *some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress, chosen.name, chosen.release)
+            *some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress, *generator, chosen.search)
     swarm = Swarm(result, coordination, chosen._replace(runs_by_bug=runs_by_bug, bug_by_seed=bug_by_seed))
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted(f"{len(swarm):,} runs completed", swarm) from stopped
@@ -158,6 +193,16 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
     if stopped:
         raise stopped
     return swarm
+
+
+def _plan(source: Source, coordination: str | None, engine: str | None, kafka: str | None,
+          kafka_home: Directory | None) -> engine_choice.Planned:
+    """The given scenario on the chosen engine, with the modes that it runs in."""
+    scenario = load_for(source, coordination)
+    if kafka is not None:
+        scenario = scenario.with_({"/kafka": kafka})
+    [scenario] = engine_choice.choose([engine_choice.all_modes(scenario, coordination)], engine, kafka_home)
+    return engine_choice.all_modes(scenario, coordination)
 
 
 def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None) -> _Engine:

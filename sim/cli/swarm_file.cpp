@@ -77,20 +77,14 @@ std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments) {
   }
 }
 
-std::string swarm_file_arguments(const Arguments& arguments) {
-  std::string text = " " + scenario::shell_word(operands(arguments).front());
-  text += said_coordination(arguments) + engine_arguments(arguments);
+std::string swarm_file_arguments(const Arguments& arguments, const scenario::FaultSearch& search) {
+  std::string text = " " + scenario::shell_word(search.path()) + engine_arguments(arguments);
   if (arguments.count("set") > 0) {
     for (const std::string& set : arguments["set"].as<std::vector<std::string>>()) {
       text += " --set " + scenario::shell_word(set);
     }
   }
-  if (is_given_explicitly(arguments, "overlap")) text += fmt::format(" --overlap {}", arguments["overlap"].as<int>());
-  for (const char* option : {"faults", "settle"}) {
-    if (!is_given_explicitly(arguments, option)) continue;
-    text += fmt::format(" --{} {}", option, scenario::shell_word(arguments[option].as<std::string>()));
-  }
-  return flag(arguments, "keep-faults") ? text + " --keep-faults" : text;
+  return text + search.options_text();
 }
 
 }  // namespace kraftsim::cli

@@ -64,6 +64,7 @@ std::string failure_text(const SwarmFacts& facts, const SwarmResult& result, con
                          const Paint& paint) {
   std::string text = fmt::format("{}  seed {}  at t={}\n  invariant  {}\n  detail     {}\n", paint.bad("FAIL"),
                                  failure.seed, line(failure.violated_at), violation_text(failure), failure.detail);
+  if (result.of_file) text += fmt::format("  mode       {}\n", line(failure.coordination));
   if (const Kept* files = kept(facts, failure.seed)) {
     text += fmt::format("  scenario   {}\n", files->path);
     if (files->result) {
@@ -282,7 +283,10 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
       }
     }
     if (!is_native(result)) one["known_bug"] = failure.known_bug.empty() ? Json() : Json(failure.known_bug);
-    if (result.of_file) one["expectation"] = failure.expectation.empty() ? Json() : Json(failure.expectation);
+    if (result.of_file) {
+      one["expectation"] = failure.expectation.empty() ? Json() : Json(failure.expectation);
+      one["coordination"] = line(failure.coordination);
+    }
     failures.push_back(std::move(one));
   }
   Json inconclusive = Json::object();

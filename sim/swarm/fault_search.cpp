@@ -72,7 +72,10 @@ std::vector<std::string_view> searched_fault_types() {
 
 FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOptions& options,
                          FaultSearchSettings settings)
-    : path_(std::move(path)), settings_(std::move(settings)), scenario_(read_text(text, path_, options)) {
+    : path_(std::move(path)),
+      only_(options.only),
+      settings_(std::move(settings)),
+      scenario_(read_text(text, path_, options)) {
   fault_search::check(settings_);
   const Document document = fault_search::overridden(text, options.overrides);
   for (const Coordination coordination : scenario_.coordination) {
@@ -139,6 +142,15 @@ Document FaultSearch::generate(std::uint64_t seed) const {
   for (Document& fault : generated.faults) document["faults"].push_back(std::move(fault));
   document["replay"] = {{"seed", std::to_string(seed)}};
   return document;
+}
+
+std::string FaultSearch::options_text() const {
+  const FaultSearchSettings defaults;
+  std::string text = only_ ? " --coordination " + line(*only_) : "";
+  if (settings_.overlap != defaults.overlap) text += fmt::format(" --overlap {}", settings_.overlap);
+  if (!settings_.types.empty()) text += fmt::format(" --faults {}", fmt::join(settings_.types, ","));
+  if (settings_.settle != defaults.settle) text += " --settle " + duration_value(settings_.settle);
+  return settings_.keep_faults ? text + " --keep-faults" : text;
 }
 
 std::vector<std::string> FaultSearch::notes() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,8 @@ class FaultSearch {
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const Scenario& scenario() const { return scenario_; }
+  /// The options of `kraftsim swarm` that select the mode and the settings, as far as they are not the defaults.
+  [[nodiscard]] std::string options_text() const;
   /// Sentences for a report: the faults that are generated, the checks that apply, and the sizes that are assumed.
   [[nodiscard]] std::vector<std::string> notes() const;
 
@@ -40,6 +43,7 @@ class FaultSearch {
   [[nodiscard]] bool accepts(const Mode& mode, std::string_view type, const Document& fields) const;
 
   std::string path_;
+  std::optional<Coordination> only_;
   FaultSearchSettings settings_;
   Scenario scenario_;
   std::vector<Mode> modes_;

@@ -44,6 +44,7 @@ std::string reason_of(const std::string& detail) {
 
 SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
   SwarmFailure failure{seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest, known_bug_of(run)};
+  failure.coordination = run.coordination;
   const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
   if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
   return failure;

@@ -33,6 +33,7 @@ struct SwarmFailure {
   std::uint64_t digest = 0;
   std::string known_bug{};  // the known Kafka bug that ended the run; empty if the violation is unexplained
   std::string expectation{};  // the first that failed, if that is the violation
+  Coordination coordination{};
 
   /// Equal for failures of the same invariant, known bug and expectation.
   [[nodiscard]] auto kind() const { return std::tuple(invariant, known_bug, expectation); }

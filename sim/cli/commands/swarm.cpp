@@ -146,7 +146,7 @@ int swarm_main(const Arguments& arguments) {
   }
   const std::optional<OutputFile> junit = output(arguments, "junit");
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
-  const std::string file_arguments = search ? swarm_file_arguments(arguments) : "";
+  const std::string file_arguments = search ? swarm_file_arguments(arguments, *search) : "";
   announce(arguments, fmt::format("kraftsim swarm{} --seeds {}-{}{}", file_arguments, range.first, range.last,
                                   search ? "" : said_coordination(arguments) + engine_arguments(arguments)));
   if (search) warn(arguments, search->scenario());
