@@ -19,6 +19,16 @@ const kraft_host::KraftCluster& kraft(const cluster::ControlPlane& plane) {
   return static_cast<const kraft_host::KraftCluster&>(plane);
 }
 
+/// The oracle counts them like controllers without an intact disk.
+std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
+  std::vector<cluster::NodeId> nodes;
+  for (const kraft_host::Host& host : kraft.hosts()) {
+    if (cluster::is_coordinator(host.id) && kraft.refuses_to_start(host)) nodes.push_back(host.id);
+  }
+  if (nodes.empty()) return {};
+  return "the release or voter list of " + cluster::names(nodes, Coordination::kKraft) + " does not fit its disk, so ";
+}
+
 }  // namespace
 
 std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed, cluster::ControlPlane& plane,
@@ -45,7 +55,7 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   auto candidates = check::candidates(kraft(plane), committed);
   check::Core core = check::choose_core(scenario.liveness->core, candidates, brokers, rng);
   if (!core.unrecoverable.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: " + core.unrecoverable);
+    judge.end(Verdict::kInconclusive, "unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
     return std::nullopt;
   }
   // A broker in a controller's process is healed, or stays away, with it.

@@ -10,6 +10,7 @@
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/supervision_reader.hpp"
+#include "sim/scenario/upgrade_checks.hpp"
 #include "sim/scenario/versions.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 
@@ -162,6 +163,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   exceptions(spec);
   spec.combined = kraft && cluster_.boolean("combined");
   share_files(spec);
+  releases(spec);
   read_supervision(cluster_, spec, problems);
   for (const ObjectView& machine : cluster_.objects("machines")) {
     const std::set<NodeId> nodes = nodes_of(machine, "nodes", spec);
@@ -198,7 +200,7 @@ NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, Ke
                       : ensemble               ? cluster::ensemble_id(number)
                                                : cluster::coordinator_id(number),
                 .rack = {},
-                .config = settings_of(release(coordination), coordination, role),
+                .config = {},
                 .disk = surroundings_.disk,
                 .service = surroundings_.service};
   const std::vector<ObjectView::Item> racks = view.items("racks");
@@ -225,6 +227,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     const bool broker = cluster::is_broker(ids->front());
     auto& among = broker ? spec.brokers : spec.coordinators;
     NodeSpec& node = *std::ranges::find(among, ids->front(), &NodeSpec::id);
+    if (is_release(view.text("kafka"))) node.release = view.text("kafka");
     if (view.has("rack")) node.rack = view.text("rack");
     if (view.has("clock")) {
       const ObjectView clock = view.object("clock");
@@ -237,6 +240,25 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
     if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");
   }
+}
+
+/// Adds the defaults of each node's release to its explicit settings. A combined node has one release.
+void ClusterBuilder::releases(ClusterSpec& spec) const {
+  for (NodeSpec& controller : spec.coordinators) {
+    const auto partner = partner_of(spec, controller.id);
+    if (!partner) continue;
+    NodeSpec& broker = *std::ranges::find(spec.brokers, *partner, &NodeSpec::id);
+    if (controller.release.empty()) controller.release = broker.release;
+    broker.release = controller.release;
+  }
+  for (auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (NodeSpec& node : *nodes) {
+      const std::string own = node.release.empty() ? spec.release : node.release;
+      cluster::set_release(node, own, spec.coordination, key_role(node.id, spec.coordination));
+    }
+  }
+  const std::string level = cluster_.text("metadata_version");
+  if (std::ranges::count(metadata_versions(), level) > 0) spec.metadata_version = level;
 }
 
 /// One process has one server.properties and one meta.properties; what is said of the controller comes first.
@@ -323,7 +345,12 @@ std::vector<cluster::QuorumChange> ClusterBuilder::quorum_changes() const {
     cluster::QuorumChange& change = changes.emplace_back();
     change.kind = what;
     change.at = view.duration("at");
-    if (what == What::kFinalizeVersion) {
+    if (what == What::kUnregisterBroker) {
+      change.broker = cluster::broker_id(view.count("broker"));
+    } else if (what == What::kFinalizeVersion && view.has("metadata_version")) {
+      change.kind = What::kFinalizeMetadataVersion;
+      change.metadata_version = view.text("metadata_version");
+    } else if (what == What::kFinalizeVersion) {
       change.kraft_version = static_cast<std::int16_t>(view.count("kraft_version"));
     } else {
       change.controller = cluster::coordinator_id(view.count("controller"));
@@ -333,6 +360,7 @@ std::vector<cluster::QuorumChange> ClusterBuilder::quorum_changes() const {
     add(item, "add_voter", What::kAddVoter);
     add(item, "remove_voter", What::kRemoveVoter);
     add(item, "finalize", What::kFinalizeVersion);
+    add(item, "unregister", What::kUnregisterBroker);
   }
   return changes;
 }

@@ -49,6 +49,7 @@ class ClusterBuilder {
   [[nodiscard]] cluster::NodeSpec node(std::string_view of, cluster::Coordination coordination, cluster::KeyRole role,
                                        std::int32_t number) const;
   void exceptions(cluster::ClusterSpec& spec) const;
+  void releases(cluster::ClusterSpec& spec) const;
   void share_files(cluster::ClusterSpec& spec) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;

@@ -147,7 +147,7 @@ void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& pr
   check_throttles(root, spec, problems);
   check_peers(root, spec, problems);
   for (const ObjectView& load : root.objects("workload")) {
-    if (!load.has("finalize") || engine_can_finalize(spec.release)) continue;
+    if (!load.object("finalize").has("kraft_version") || engine_can_finalize(spec.release)) continue;
     load.wrong(problems, "finalize",
                fmt::format("expected Kafka {} or later to upgrade kraft.version on a Kafka engine, got {}",
                            kFirstReleaseToUpgradeQuorum, external::full_release(spec.release)));

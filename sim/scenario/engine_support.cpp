@@ -72,11 +72,8 @@ std::optional<std::string> refuse_damage(const cluster::DamageFault& fault, cons
 
 std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluster::NodeChange& change,
                                          const cluster::ClusterSpec& spec) {
-  if (!change.kafka.empty() && uses_external_engine(spec)) {
-    return "\"kafka\" requires the native engine on every controller: an external engine runs one release";
-  }
   for (const NodeSpec* node : kafka_nodes_among(whom, spec)) {
-    if (change.changes_installation()) {
+    if (change.voters || change.delete_quorum_state) {
       return fmt::format("\"voters\" and \"delete_quorum_state\" require native nodes, but '{}' can hit {} on engine "
                          "\"{}\"", line(whom), cluster::name(node->id, spec.coordination), line(node->engine));
     }

@@ -66,7 +66,8 @@ std::string why_disabled(const Configured& node, std::string_view key) {
 
 std::string why_not_on_controller(const Configured& controller, std::string_view key) {
   const cluster::ClusterSpec& spec = *controller.spec;
-  if (key == "controller.quorum.auto.join.enable" && spec.kraft_version == 0 && spec.workload.quorum_changes.empty()) {
+  if (key == "controller.quorum.auto.join.enable" && spec.kraft_version == 0 &&
+      std::ranges::none_of(spec.workload.quorum_changes, &cluster::QuorumChange::is_for_raft)) {
     return "the quorum is static (kraft.version 0)";
   }
   if (key == "eligible.leader.replicas.version" && spec.coordination == Coordination::kMigration) {

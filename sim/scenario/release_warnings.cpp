@@ -25,6 +25,21 @@ std::string missing_in(std::string_view release, std::string_view feature, std::
                      feature, since, release);
 }
 
+/// A controller outside the quorum that does not list itself as a voter.
+bool has_plain_observer(const cluster::ClusterSpec& spec) {
+  return std::any_of(spec.coordinators.end() - spec.observers, spec.coordinators.end(), [](const auto& node) {
+    return !node.voters || std::ranges::count(*node.voters, node.id, &cluster::VoterAddress::id) == 0;
+  });
+}
+
+/// From then on the controller itself refuses what the nodes' releases do not support.
+bool changes_release_by(const ObjectView& root, kraft::Duration time) {
+  return std::ranges::any_of(root.objects("faults"), [&](const ObjectView& fault) {
+    const bool upgrades = fault.object("restart").has("kafka") || fault.object("rolling_restart").has("kafka");
+    return upgrades && !fault.has("when") && !fault.has("between") && fault.duration("at") < time;
+  });
+}
+
 }  // namespace
 
 std::string key_missing_in_release(const ObjectView& root, const Configured& configured, std::string_view key) {
@@ -41,13 +56,16 @@ void warn_of_release(const ObjectView& root, const Scenario& scenario, Problems&
     if (view.has(field) && !message.empty()) view.wrong(problems, field, std::move(message));
   };
   const ObjectView controllers = root.object("cluster").object("controllers");
-  for (const char* field : {"kraft_version", "observers"}) {
-    if (controllers.count(field) > 0) uses(controllers, field, "a dynamic quorum (KIP-853)", "3.9");
+  if (controllers.count("kraft_version") > 0) uses(controllers, "kraft_version", "a dynamic quorum (KIP-853)", "3.9");
+  if (has_plain_observer(scenario.spec(Coordination::kKraft))) {
+    uses(controllers, "observers", "a dynamic quorum (KIP-853)", "3.9");
   }
   const ObjectView brokers = root.object("cluster").object("brokers");
   if (brokers.count("log_dirs") > 1) uses(brokers, "log_dirs", "JBOD with KRaft (KIP-858)", "3.7");
   for (const ObjectView& load : root.objects("workload")) {
     for (const char* field : {"add_voter", "remove_voter"}) uses(load, field, "changing the voters (KIP-853)", "3.9");
+    const ObjectView finalize = load.object("finalize");
+    if (!finalize.has("kraft_version") || changes_release_by(root, finalize.duration("at"))) continue;
     uses(load, "finalize", "upgrading a static quorum to kraft.version 1", kFirstReleaseToUpgradeQuorum);
   }
 }

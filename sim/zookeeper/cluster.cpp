@@ -10,6 +10,8 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/cluster/node_change.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/data/recovery_step.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
 #include "sim/zookeeper/reasons.hpp"
@@ -201,9 +203,9 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
   const Time now = world_->local_now(node);
   if (const auto settings = settings_.find(node); settings != settings_.end()) {
     if (cluster::is_broker(node)) {
-      brokers_.at(node).configure(broker_config(settings->second));
+      brokers_.at(node).configure(broker_config(settings->second.config));
     } else {
-      servers_.at(node).configure(server_config(settings->second));
+      servers_.at(node).configure(server_config(settings->second.config));
     }
   }
   if (const auto server = servers_.find(node); server != servers_.end()) {
@@ -215,7 +217,7 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     brokers_.at(node).set_restart_policy(world_->is_supervised(node), world_->start_delay());
     const auto settings = settings_.find(node);
     const auto spec = std::ranges::find(spec_->brokers, node, &cluster::NodeSpec::id);
-    const cluster::ConfigValues& config = settings == settings_.end() ? spec->config : settings->second;
+    const cluster::ConfigValues& config = settings == settings_.end() ? spec->config : settings->second.config;
     replica_configs_[node] = data::replica_config(config);
     data_->configure(node, config);
     if (data_->must_load_logs(*world_, node, config)) {
@@ -559,14 +561,23 @@ std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Coun
   return states;
 }
 
-void ZookeeperCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
+cluster::NodeSpec& ZookeeperCluster::reconfigured(NodeId id) {
   const auto [known, first] = settings_.try_emplace(id);
   for (const auto* nodes : {&spec_->coordinators, &spec_->brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
-      if (first && node.id == id) known->second = node.config;
+      if (first && node.id == id) known->second = node;
     }
   }
-  for (const auto& [key, value] : settings) known->second[key] = value;
+  return known->second;
+}
+
+void ZookeeperCluster::configure(NodeId id, const cluster::ConfigValues& settings) {
+  cluster::set_explicitly(reconfigured(id), settings);
+}
+
+void ZookeeperCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
+  if (change.kafka.empty() || !cluster::is_broker(id)) return;
+  cluster::set_release(reconfigured(id), change.kafka, spec_->coordination, cluster::KeyRole::kBroker);
 }
 
 std::vector<NodeId> ZookeeperCluster::resolve(const cluster::Target& target, kraft::Rng& rng) const {

@@ -54,6 +54,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
+  void reinstall(NodeId node, const cluster::NodeChange& change) override;
   [[nodiscard]] bool ready() const override { return ready_; }
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
@@ -106,6 +107,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::optional<NodeId> leader() const;
 
  private:
+  [[nodiscard]] cluster::NodeSpec& reconfigured(NodeId id);
   void started(NodeId node, Effects& fx);
   void ended(NodeId node);
   void arrived(NodeId node, NodeId from, const Packet& packet, Effects& fx);
@@ -138,7 +140,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   cluster::Common<data::DataPlane> data_;
   std::map<NodeId, Time> timers_;             // as the world has them
   std::map<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
-  std::map<NodeId, cluster::ConfigValues> settings_;  // of the nodes that were given others
+  std::map<NodeId, cluster::NodeSpec> settings_;  // of the nodes that were given others
   std::map<NodeId, data::ReplicaConfig> replica_configs_;  // with which the brokers last started
   std::map<std::string, TopicNumber> topics_;
   std::int32_t last_topic_ = 0;
