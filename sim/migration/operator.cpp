@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/process_control.hpp"
 #include "sim/migration/cluster.hpp"
 
 namespace kraftsim::migration {
@@ -105,10 +106,10 @@ void Operator::add_roll_back(const cluster::ClusterSpec& spec) {
 
 void Operator::look(MigrationCluster& cluster) {
   while (!tasks_.empty()) {
-    if (stage_ == 0) put_off_active(cluster);
+    if (!has_begun_) put_off_active(cluster);
     const Task task = tasks_.front();
-    if (stage_ == 0 && task.what == What::kRestartBroker && !cluster.all_in_sync()) return;
-    if (stage_ == 0) {
+    if (!has_begun_ && task.what == What::kRestartBroker && !cluster.all_in_sync()) return;
+    if (!has_begun_) {
       since_ = cluster.world().now();
       std::vector<NodeId> ends;
       for (const cluster::NodeSpec& node : cluster.spec().coordinators) {
@@ -125,11 +126,12 @@ void Operator::look(MigrationCluster& cluster) {
       }
     }
     if (!work(cluster, task)) {
-      stage_ = std::max(stage_, 1);
+      has_begun_ = true;
       return;
     }
     tasks_.pop_front();
-    stage_ = 0;
+    has_begun_ = false;
+    restart_.reset();
   }
 }
 
@@ -145,24 +147,13 @@ void Operator::stop(MigrationCluster& cluster, NodeId node) {
   const std::size_t process = cluster.world().boot(node);
   const auto [last, is_first] = stopped_.try_emplace(node, process);
   if (!is_first && std::exchange(last->second, process) == process) return;
-  cluster.stop_cleanly(node);
+  cluster::shut_down(cluster, node);
 }
 
 bool Operator::restart(MigrationCluster& cluster, NodeId node) {
-  const Time now = cluster.world().now();
-  const bool down = cluster.world().process(node) == world::ProcessState::kDown;
-  if (stage_ <= 1) stage_ = 2;
-  if (stage_ == 2 && !down) {
-    stop(cluster, node);
-  } else if (stage_ == 2) {
-    stage_ = 3;
-    since_ = now;
-    pause_ = cluster.spec().migration.restart.sample(rng_);
-  } else if (stage_ == 3 && now >= since_ + pause_) {
-    stage_ = 4;
-    cluster.world().start(node);
-  }
-  return stage_ >= 4;
+  if (!restart_) restart_.emplace(node, cluster::NodeRestart::Options{.restores_power = true});
+  restart_->advance(cluster, [&] { return cluster.spec().migration.restart.sample(rng_); });
+  return restart_->is_done();
 }
 
 bool Operator::work(MigrationCluster& cluster, const Task& task) {
@@ -196,7 +187,7 @@ bool Operator::work(MigrationCluster& cluster, const Task& task) {
     case What::kStopControllers: {
       bool all = true;
       for_controllers([&](NodeId node) {
-        if (cluster.world().process(node) == world::ProcessState::kDown) return;
+        if (!cluster.world().exists(node) && !cluster.world().awaits_restart(node)) return;
         stop(cluster, node);
         all = false;
       });
@@ -204,7 +195,7 @@ bool Operator::work(MigrationCluster& cluster, const Task& task) {
     }
     case What::kAwaitDualWrite: return cluster.writes_to_both();
     case What::kDeleteController:
-      if (stage_ == 0) cluster.delete_controller();
+      if (!has_begun_) cluster.delete_controller();
       return cluster.has_deleted();
   }
   return true;

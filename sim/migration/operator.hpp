@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/base/rng.hpp"
+#include "sim/cluster/node_restart.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::migration {
@@ -58,9 +59,9 @@ class Operator {
   bool work(MigrationCluster& cluster, const Task& task);
 
   std::deque<Task> tasks_;
-  std::int32_t stage_ = 0;  // of the first
-  Time since_{};            // that stage
-  Duration pause_{};        // of the process that is being restarted
+  bool has_begun_ = false;  // the first task
+  Time since_{};
+  std::optional<cluster::NodeRestart> restart_;  // of the first task
   std::map<NodeId, std::size_t> stopped_;  // which process of each node was told to stop last
   kraft::Rng rng_;
 };
