@@ -118,6 +118,20 @@ void bind_simulation(py::module_& module) {
            },
            py::arg("time_ns"))
       .def("run_until_it_holds", &run_until_it_holds, py::arg("latest_ns"), py::arg("condition"))
+      .def("run_until_condition",
+           [](Live& live, const std::string& condition, std::int64_t latest_ns) {
+             return live.away([&](Simulation& simulation, const auto& stop) {
+               return simulation.run_until_condition(condition, latest_ns, stop);
+             });
+           },
+           py::arg("condition"), py::arg("latest_ns"))
+      .def("metrics", [](const Live& live) { return live.see().metrics(); }, "As JSON.")
+      .def("metric",
+           [](const Live& live, const std::string& name, const std::optional<std::string>& node) {
+             return live.see().metric(name, node);
+           },
+           py::arg("name"), py::arg("node"))
+      .def("partitions", [](const Live& live) { return live.see().partitions(); }, "As JSON.")
       .def("step", [](Live& live) {
         if (!live.see().uses_external_engine()) return live.take().step();
         return live.away([](Simulation& simulation, const auto&) { return simulation.step(); });

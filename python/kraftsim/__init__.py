@@ -30,15 +30,16 @@ from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
 from .shrinking import Shrunk, materialise, shrink
 from .simulate import Metric, metrics, run, sweep
-from .simulation import Node, Simulation
+from .simulation import Node, Partition, Simulation
 from .swarms import Swarm, swarm
 from .sweeps import Sweep, Unfinished, merge
 from .tables import Table, Timeline
 from .testing import CheckFailed, NotHeld, check
 
-__all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "Interrupted", "Metric", "Node", "NotHeld",
-           "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep", "Table", "Timeline", "Unfinished",
-           "check", "compare", "explain", "load", "materialise", "merge", "metrics", "run", "shrink", "swarm", "sweep",
-           "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report", "RunDiff", "Tuning", "calibrate", "diff",
-           "explain_sweep", "import_cluster", "plan_migration", "replay", "tune", "CheckFailed",
-           "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess", "EngineError", "engine"]
+__all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "Interrupted", "Metric", "Node",
+           "NotHeld", "Partition", "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep",
+           "Table", "Timeline", "Unfinished", "check", "compare", "explain", "load", "materialise", "merge", "metrics",
+           "run", "shrink", "swarm", "sweep", "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report",
+           "RunDiff", "Tuning", "calibrate", "diff", "explain_sweep", "import_cluster", "plan_migration", "replay",
+           "tune", "CheckFailed", "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess",
+           "EngineError", "engine"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from . import _core
 from .arguments import Duration, nanoseconds, plain
@@ -29,10 +29,24 @@ class Node(NamedTuple):
     fenced: bool | None          #: brokers only: whether the controller last reported the broker as fenced
 
 
-class _Nodes(dict[str, Node]):
-    """Nodes by name, "broker 1". A lookup also accepts the target that a fault would name, "broker:1"."""
+class Partition(NamedTuple):
+    """A partition according to the committed metadata. A broker that has just failed is still listed."""
 
-    def __missing__(self, key: str) -> Node:
+    topic: str                 #: the name of the topic
+    partition: int             #: the index within the topic
+    leader: str | None         #: the leader, such as "broker 1", or None if the partition is offline
+    replicas: tuple[str, ...]  #: the assigned brokers
+    isr: tuple[str, ...]       #: the in-sync replicas
+    min_isr: int               #: the smallest ISR that accepts acks=all writes
+
+
+_Value = TypeVar("_Value")
+
+
+class _Nodes(dict[str, _Value]):
+    """Values by node name, "broker 1". A lookup also accepts the target that a fault would name, "broker:1"."""
+
+    def __missing__(self, key: str) -> _Value:
         node = self.get(key)
         if node is None:
             raise KeyError(f"unknown node {key!r}; expected one of {', '.join(self)}")
@@ -113,6 +127,29 @@ class Simulation:
         """The current state of every controller, ZooKeeper server and broker, by name: "broker 1" or "broker:1"."""
         return _Nodes({name: Node(**node) for name, node in self._state["nodes"].items()})
 
+    def metrics(self) -> dict[str, dict[str, int]]:
+        """Returns Kafka's metrics by name and node, such as `metrics()["UnderReplicatedPartitions"]["broker 1"]`.
+
+        A node that is down, or does not have a metric, is absent. `kraftsim list jmx` describes the metrics.
+        """
+        return {name: _Nodes(values) for name, values in json.loads(self._live.metrics()).items()}
+
+    def metric(self, name: str, node: str | None = None) -> int | None:
+        """Returns one of Kafka's metrics, or None if it is not reported at this moment.
+
+        - name: the short name, such as "UnderReplicatedPartitions", or the full JMX or Prometheus name.
+        - node: the reporting node, such as "broker 1". By default ActiveControllerCount and the ReplicaManager metrics
+          are summed over the nodes that report them, and the others are read from the active controller.
+
+        Raises ValueError for an unknown metric or node.
+        """
+        return self._live.metric(name, None if node is None else _target(node))
+
+    def partitions(self) -> list[Partition]:
+        """Returns the leader, replicas and ISR of every partition."""
+        rows = json.loads(self._live.partitions())
+        return [Partition(**{**row, "replicas": tuple(row["replicas"]), "isr": tuple(row["isr"])}) for row in rows]
+
     @property
     def _state(self) -> dict[str, Any]:
         return json.loads(self._live.state)
@@ -123,18 +160,24 @@ class Simulation:
         return Scenario(self._scenario._text, self._scenario._path, tuple(self._live.settings), self._scenario._home)
 
     # ---- going on ----
-    def run_until(self, end: Duration | Callable[[Simulation], object], *, most: Duration | None = None) -> bool:
+    def run_until(self, end: Duration | Mapping[str, Any] | Callable[[Simulation], object], *,
+                  most: Duration | None = None) -> bool:
         """Advances the simulation to a given time, or until a condition is true.
 
-        - end: a time since the scenario's time 0 ("12s", a timedelta or nanoseconds), or a predicate. A predicate is
-          called with the simulation after each event, and the simulation stops when it returns a true value.
-        - most: the maximum simulated time to wait for a predicate. Default: until the run ends.
+        - end: a time since the scenario's time 0 ("12s", a timedelta or nanoseconds), a condition or a predicate. A
+          condition has the format of a fault's "when", such as `{"node": "broker:1", "state": "in_sync"}`. A predicate
+          is called with the simulation after each event, and the simulation stops when it returns a true value.
+        - most: the maximum simulated time to wait for a condition or predicate. Default: until the run ends.
 
-        Returns True if `end` was reached, and False if the run ended or `most` elapsed first. Ctrl-C stops the
-        simulation, which can then be continued. Raises ValueError for an invalid duration.
+        Returns True if `end` was reached, and False if the run ended, or `most` or the condition's "timeout" elapsed
+        first. Ctrl-C stops the simulation, which can then be continued. Raises ValueError for an invalid duration, and
+        ScenarioError for an invalid condition.
         """
+        latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
+        if isinstance(end, Mapping):
+            condition = json.dumps(_with_targets(plain(end)), allow_nan=False)
+            return self._told(self._live.run_until_condition(condition, latest_ns))
         if callable(end):
-            latest_ns = 2**63 - 1 if most is None else self.time_ns + nanoseconds("most", most)
             return self._told(self._live.run_until_it_holds(latest_ns, lambda: bool(end(self))))
         if most is not None:
             raise ValueError(f"most: requires a predicate as end, got the time {end!r}")
@@ -151,8 +194,8 @@ class Simulation:
 
         `fault` has the format of an entry in a scenario's "faults", such as
         `{"pause": {"node": "controller:1", "for": "8s"}}`; `kraftsim list faults` lists the types. The fault is
-        injected immediately unless it has an "at" time. "every", "times" and "until" work as in a scenario. Nodes can
-        also be named as in `nodes`, such as "controller 1".
+        injected immediately unless it has an "at" time. "when", "every", "times" and "until" work as in a scenario.
+        Nodes can also be named as in `nodes`, such as "controller 1".
 
         Raises ScenarioError if the fault is invalid, or if its time is in the past or after the end of the scenario.
         """

@@ -84,10 +84,11 @@ void Simulation::run_to(Time until, const Stop& stop) {
   wall_ += std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
 }
 
-void Simulation::run_until(std::int64_t time_ns, const Stop& stop) {
-  const bool ever = Duration(time_ns) < kraft::kNever - zero();
-  run_to(ever ? zero() + Duration(time_ns) : kraft::kNever, stop);
+Time Simulation::absolute(std::int64_t time_ns) const {
+  return Duration(time_ns) < kraft::kNever - zero() ? zero() + Duration(time_ns) : kraft::kNever;
 }
+
+void Simulation::run_until(std::int64_t time_ns, const Stop& stop) { run_to(absolute(time_ns), stop); }
 
 std::string Simulation::step() {
   run_.trace();
@@ -140,6 +141,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
                                            : Override{fmt::format("/faults/{}", faults_), written});
   ++faults_;
   run_.add(fault);
+  if (fault.condition) return fmt::format("when {}: {}", line(*fault.condition), line(fault.action));
   if (strikes > next_) return fmt::format("at {}: {}", kraft::line(fault.at.time_since_epoch()), line(fault.action));
   run_to(next_ + kNext, stop);
   const cluster::Injected* done = run_->last_stroke();

@@ -48,9 +48,20 @@ class Simulation {
   [[nodiscard]] std::optional<std::string> active_controller() const;
   /// {"time_ns", "over", "broken", "active_controller", "nodes": {"controller 1": {...}}}.
   [[nodiscard]] std::string state() const;
+  /// Kafka's metrics by node: {"UnderReplicatedPartitions": {"broker 1": 0, ...}, ...}.
+  [[nodiscard]] std::string metrics() const;
+  /// The value on `node` ("broker:1"), or the cluster's value as a condition sees it; none if it is not reported.
+  /// Throws std::invalid_argument for an unknown metric or node.
+  [[nodiscard]] std::optional<std::int64_t> metric(const std::string& name,
+                                                   const std::optional<std::string>& node = {}) const;
+  /// By the committed metadata: [{"topic", "partition", "leader", "replicas", "isr", "min_isr"}, ...].
+  [[nodiscard]] std::string partitions() const;
 
   /// Runs to this moment, or to its end if that comes first.
   void run_until(std::int64_t time_ns, const Stop& stop = {});
+  /// Runs until a condition holds, which is JSON like the "when" of a fault. False if its timeout, `latest_ns` or the
+  /// end of the run comes first. Throws ScenarioError.
+  bool run_until_condition(const std::string& condition, std::int64_t latest_ns, const Stop& stop = {});
   /// One event: what happened, as a trace has it. Empty: the run is over.
   std::string step();
   /// A fault as a scenario has it. Without a time it strikes now, and what it did is returned. Throws ScenarioError.
@@ -69,8 +80,10 @@ class Simulation {
 
  private:
   [[nodiscard]] Time zero() const { return run_->began().value_or(Time{}); }
+  [[nodiscard]] Time absolute(std::int64_t time_ns) const;
   void run_to(Time until, const Stop& stop);
   [[nodiscard]] cluster::Fault read_fault(const std::string& text) const;
+  [[nodiscard]] cluster::Condition read_condition(const std::string& text) const;
 
   Source source_;
   std::shared_ptr<const Scenario> scenario_;  // as it was at the beginning; copies share it
