@@ -46,8 +46,8 @@ KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
 KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
 KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
-KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, processes, restarted, steps, waits, node, before_restart,
-              obstacle, waited, reason, planned);
+KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, nodes, processes, restarted, steps, waits, node,
+              before_restart, obstacle, waited, reason, planned);
 KRAFTSIM_KEPT(measure::RecoveryTimes, log_recovery, catch_up, log_recovery_open, catch_up_open);
 KRAFTSIM_KEPT(measure::Sessions, expired, connects_most, writes_ns, last_write, write_gap);
 KRAFTSIM_KEPT(measure::Stretch, node, what, epoch, from, to);

@@ -93,9 +93,10 @@ class Line {
     const Settled& settled = (*faults_)[fault];
     const Roles now = roles_in(run_.plane());
     parts_.follow(settled.roles, now);
-    cluster::Fault again = settled.fault;
+    cluster::Fault again = settled.to_rerun();
     Rename rename(parts_);
     cluster::go_over(again.action, rename);
+    if (again.condition) rename.targets(cluster::kNode, again.condition->nodes);
     run_.add(std::move(again));
   }
   [[nodiscard]] Roles roles() const { return roles_in(run_.plane()); }
@@ -105,7 +106,7 @@ class Line {
   std::optional<RunResult> finish(std::size_t from, const std::set<std::size_t>& without) {
     for (std::size_t i = from; i < faults_->size(); ++i) {
       if (without.contains(i)) continue;
-      if (!go_to((*faults_)[i].fault.at)) return {};
+      if (!go_to((*faults_)[i].to_rerun().at)) return {};
       strike(i);
     }
     RunOptions options;
@@ -149,7 +150,7 @@ class ForkSource {
       injected_ = 0;
     }
     for (; injected_ < faults_.size(); ++injected_) {
-      if (!shared_->go_to(faults_[injected_].fault.at)) return {};
+      if (!shared_->go_to(faults_[injected_].to_rerun().at)) return {};
       if (injected_ == fault) break;
       shared_->strike(injected_);
     }
@@ -218,8 +219,8 @@ std::optional<RunResult> look_again(const Scenario& scenario, Coordination coord
     Line line(scenario, coordination, seed, faults, options);
     std::size_t next = 0;
     const auto go_to = [&](Time at) {
-      for (; next < faults.size() && faults[next].fault.at <= at; ++next) {
-        if (!line.go_to(faults[next].fault.at)) return false;
+      for (; next < faults.size() && faults[next].to_rerun().at <= at; ++next) {
+        if (!line.go_to(faults[next].to_rerun().at)) return false;
         faults[next].roles = line.roles();
       }
       return line.go_to(at);

@@ -31,7 +31,11 @@ struct Roles {
 struct Settled {
   cluster::Fault fault;
   std::vector<cluster::NodeId> nodes{};  // whom it struck
-  Roles roles{};                         // just before
+  Roles roles{};                         // just before it was due
+  std::optional<cluster::NodeId> controller{};  // the active controller when it struck
+  std::optional<cluster::Fault> armed{};  // a conditional fault from the start of its wait, as reruns inject it
+
+  [[nodiscard]] const cluster::Fault& to_rerun() const { return armed ? *armed : fault; }
 };
 
 /// Whose part each node plays in another run.

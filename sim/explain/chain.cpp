@@ -79,6 +79,7 @@ class Chain {
       const Settled& fault = faults_[root];
       if (fault.fault.at <= effect_.at) last = std::max(last, fault.fault.at);
       add(fault.fault.at, event_of_fault(fault), fault.nodes, words(fault, run_.coordination));
+      if (holds_alternative<cluster::RollingRestartFault>(fault.fault.action)) last = std::max(last, tell_roll(fault));
     }
     begins_ = roots.empty() ? last_move() : last;
     tell_story(roots);
@@ -101,6 +102,25 @@ class Chain {
   }
 
  private:
+  /// Adds the last restart before the effect, and the one before it if that node was not serving yet. Returns the time
+  /// of the first that it adds.
+  Time tell_roll(const Settled& fault) {
+    const auto roll = std::ranges::find(run_.measures.rolls, fault.fault.at, &measure::RollResult::from);
+    if (roll == run_.measures.rolls.end()) return {};
+    const auto end = std::ranges::upper_bound(roll->steps, effect_.at, {}, &cluster::RollStep::stopped);
+    if (end == roll->steps.begin()) return {};
+    auto first = std::prev(end);
+    if (first != roll->steps.begin() && !std::prev(first)->serving) --first;
+    for (const Entry& entry : run_.measures.story) {
+      const auto is_its_step = [&](const cluster::RollStep& step) {
+        return step.stopped == entry.at && std::ranges::count(entry.nodes, step.node) > 0;
+      };
+      if (entry.kind != measure::Kind::kFault || std::none_of(first, end, is_its_step)) continue;
+      add(entry.at, event_at(entry.at, entry.nodes), entry.nodes, entry.text);
+    }
+    return first->stopped;
+  }
+
   // ---- finding things in the trace ----
 
   [[nodiscard]] Time since_zero(Time at) const { return at - zero_; }
@@ -159,7 +179,7 @@ class Chain {
       const Duration length = cluster::length(fault.action);
       const bool stands = fault.at <= until && (length == Duration{} || fault.at + length >= since);
       const bool touches = std::ranges::count(settled.nodes, from) + std::ranges::count(settled.nodes, node) > 0;
-      if (!stands || !touches) continue;
+      if (!stands || !touches || holds_alternative<cluster::RollingRestartFault>(fault.action)) continue;
       const std::string text = words(settled, run_.coordination);
       why = ", because " + text.substr(0, text.find(';'));
     }
@@ -433,8 +453,8 @@ std::string words(const Settled& fault, Coordination coordination) {
                          .nodes = fault.nodes,
                          .at = fault.fault.at,
                          .ended = {},
-                         .controller = fault.roles.controller,
-                         .ensemble_leader = zookeeper ? fault.roles.leader : std::nullopt},
+                         .controller = fault.armed ? fault.controller : fault.roles.controller,
+                         .ensemble_leader = zookeeper && !fault.armed ? fault.roles.leader : std::nullopt},
                         coordination);
 }
 

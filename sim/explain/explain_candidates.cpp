@@ -156,13 +156,30 @@ bool may_cause(const Settled& fault, const Effect& effect) {
 
 std::vector<Settled> faults_of(const RunResult& run) {
   std::vector<Settled> faults;
+  const auto is_of_roll = [&](const measure::Struck& struck) {
+    return struck.planned && std::ranges::count(run.measures.rolls, struck.planned, &measure::RollResult::planned) > 0;
+  };
+  auto roll = run.measures.rolls.begin();
   auto struck = run.measures.faults.begin();
   for (const cluster::Fault& fault : run.faults) {
-    while (struck != run.measures.faults.end() && (struck->nodes.empty() || struck->at != fault.at)) ++struck;
     Settled settled{.fault = fault};
-    if (struck != run.measures.faults.end()) settled.nodes = (struck++)->nodes;
+    if (!run.armed_faults.empty() && run.armed_faults[faults.size()].condition) {
+      settled.armed = run.armed_faults[faults.size()];
+    }
+    if (holds_alternative<cluster::RollingRestartFault>(fault.action)) {
+      settled.nodes = (roll++)->nodes;
+    } else {
+      struck = std::find_if(struck, run.measures.faults.end(), [&](const measure::Struck& each) {
+        return !each.nodes.empty() && each.at == fault.at && !is_of_roll(each);
+      });
+      if (struck != run.measures.faults.end()) {
+        settled.controller = struck->controller;
+        settled.nodes = (struck++)->nodes;
+      }
+    }
     faults.push_back(std::move(settled));
   }
+  std::ranges::stable_sort(faults, {}, [](const Settled& each) { return each.to_rerun().at; });
   return faults;
 }
 

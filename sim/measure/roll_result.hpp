@@ -20,6 +20,7 @@ struct RollResult {
   kraft::Time from{};
   std::optional<kraft::Time> to{};  // none: it is unfinished
   Outcome outcome = Outcome::kUnfinished;
+  std::vector<kraft::NodeId> nodes{};      // all its targets
   std::int64_t processes = 0;              // to restart
   std::vector<kraft::NodeId> restarted{};  // one id per process that has passed the gate; the broker of a combined node
   std::vector<cluster::RollStep> steps{};

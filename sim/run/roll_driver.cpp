@@ -10,6 +10,7 @@ using cluster::Roll;
 RollDriver::RollDriver(const cluster::Injected& injected, std::size_t planned, const cluster::ClusterSpec& spec,
                        const world::World& world)
     : roll_(get<cluster::RollingRestartFault>(injected.action), injected.nodes, spec, world),
+      nodes_(injected.nodes),
       planned_(planned),
       coordination_(spec.coordination),
       began_(world.now()),
@@ -69,6 +70,7 @@ measure::RollResult RollDriver::result(const cluster::ControlPlane& plane) const
   measure::RollResult result{.fault = roll.plan().text(),
                              .from = began_,
                              .to = ended_,
+                             .nodes = nodes_,
                              .processes = static_cast<std::int64_t>(roll.processes()),
                              .restarted = roll.passed(),
                              .steps = roll.steps(),

@@ -35,6 +35,7 @@ class RollDriver {
   std::size_t record_restart(cluster::FaultAction action, world::World& world, measure::Recorder& recorder);
 
   cluster::Roll roll_;
+  std::vector<cluster::NodeId> nodes_;
   std::size_t planned_;
   cluster::Coordination coordination_;
   kraft::Time began_;

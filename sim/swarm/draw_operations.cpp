@@ -15,7 +15,7 @@ void draw_operations(std::uint64_t seed, const GeneratedScenario& scenario) {
   sometimes("swarm storage", draw_storage);
   sometimes("swarm supervision", draw_supervision);
   sometimes("swarm dns", draw_dns);
-  // sometimes("swarm roll", draw_roll);
+  sometimes("swarm roll", draw_roll);
   sometimes("swarm releases", draw_releases);
 }
 

@@ -35,7 +35,7 @@ constexpr std::uint64_t kLeastEventBudget = 4'096;
 /// The act of a fault: its member that is an object.
 Document* act_of(Document& fault) {
   for (auto& member : fault.items()) {
-    if (member.value().is_object()) return &member.value();
+    if (member.value().is_object() && member.key() != "when") return &member.value();
   }
   return nullptr;
 }
@@ -109,6 +109,7 @@ bool renumber_targets(Document& value, bool brokers, std::int64_t count, const R
 bool only_reduces(const Pointer& pointer) {
   const std::string text = pointer.to_string();
   const std::string& name = pointer.back();
+  if (text.find("/rolling_restart/") != std::string::npos || text.find("/when/") != std::string::npos) return false;
   if (text.starts_with("/faults/")) return name != "restart_after" && name != "times" && name != "until";
   if (text.starts_with("/workload/")) {
     return pointer.parent_pointer() == Pointer("/workload") || name == "producers" || name == "consumers" ||
@@ -212,9 +213,12 @@ class Shrinker {
     if (candidate.erase("liveness") > 0) fails(candidate);
   }
 
-  /// A time that is drawn can be made neither rounder nor earlier: with one, faults are written as they struck.
+  /// A time that is drawn or awaited can be made neither rounder nor earlier: with one, faults are written as they
+  /// struck. A failed expectation keeps its conditions, which are part of the procedure under test.
   void write_out_times() {
-    const auto is_drawn = [](const Document& fault) { return fault.contains("between"); };
+    const auto is_drawn = [this](const Document& fault) {
+      return fault.contains("between") || (!expectation_ && fault.contains("when"));
+    };
     if (std::ranges::none_of(best_["faults"], is_drawn)) return;
     Document written = best_;
     written["faults"] = Document::array();
@@ -347,6 +351,7 @@ class Shrinker {
     Document faults = Document::array();
     for (Document fault : document["faults"]) {
       Document* act = act_of(fault);
+      if (fault.contains("when") && !renumber_targets(fault["when"], brokers, count, renumber)) continue;
       if (act == nullptr || renumber_targets(*act, brokers, count, renumber)) faults.push_back(std::move(fault));
     }
     fewer["faults"] = faults;

@@ -25,7 +25,7 @@ std::set<std::string> kinds_of(const Document& document) {
   std::set<std::string> kinds;
   for (const Document& fault : document["faults"]) {
     for (const auto& member : fault.items()) {
-      if (member.value().is_object()) kinds.insert(member.key());
+      if (member.value().is_object() && member.key() != "when") kinds.insert(member.key());
     }
   }
   return kinds;

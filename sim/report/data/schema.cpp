@@ -110,6 +110,24 @@ Json with_availability(Json schema) {
   return schema;
 }
 
+Json with_rolling_restarts(Json schema) {
+  const Json step = object({{"node", text()},
+                            {"stopped_ns", count()},
+                            {"killed", flag()},
+                            {"started_ns", maybe(count())},
+                            {"serving_ns", maybe(count())}});
+  schema["properties"]["rolling_restarts"] = list_of(object({{"fault", text()},
+                                                             {"outcome", text()},
+                                                             {"from_ns", count()},
+                                                             {"to_ns", maybe(count())},
+                                                             {"nodes", count()},
+                                                             {"done", count()},
+                                                             {"blocked_at", maybe(text())},
+                                                             {"reason", maybe(text())},
+                                                             {"steps", list_of(step)}}));
+  return schema;
+}
+
 Json known_bug_of_run() {
   return object({{"name", text()},
                  {"summary", text()},

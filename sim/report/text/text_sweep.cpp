@@ -41,6 +41,7 @@ std::string faults_text(const scenario::Scenario& scenario) {
   std::string text;
   for (const cluster::Fault& fault : scenario.faults) {
     text += fmt::format("{}{} at {}", text.empty() ? "Faults: " : "; ", line(fault.action), line(fault.at));
+    if (fault.condition) text += " or later, when " + line(*fault.condition);
   }
   if (text.empty()) return text;
   text += '.';

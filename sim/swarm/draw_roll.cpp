@@ -1,0 +1,80 @@
+// Generates rolling restarts, and faults that wait for a condition. A ZooKeeper scenario must be live after its faults,
+// so there every wait is bounded and ends in progress, and the run is extended by that bound.
+#include <chrono>
+#include <utility>
+
+#include "sim/support/duration_text.hpp"
+#include "sim/swarm/draw_operations.hpp"
+#include "sim/swarm/drawn_faults.hpp"
+
+namespace kraftsim::scenario {
+namespace roll_draws {
+namespace {
+
+using kraft::Duration;
+
+Document draw_condition(Dice& dice, const GeneratedScenario& scenario) {
+  const std::uint64_t with_brokers = scenario.brokers > 0 ? 1 : 0;
+  const auto state = [](const char* node, const char* name) { return Document{{"node", node}, {"state", name}}; };
+  const auto metric = [](const char* name, const char* comparison, int limit) {
+    return Document{{"metric", name}, {comparison, limit}};
+  };
+  Document when = dice.weighted<Document>({{state("coordinator:1", "down"), 2},
+                                           {state("coordinators", "caught_up"), 2},
+                                           {metric("ActiveControllerCount", "equals", 0), 2},
+                                           {metric("ActiveControllerCount", "equals", 1), 1},
+                                           {state("broker:1", "fenced"), with_brokers},
+                                           {state("brokers", "in_sync"), with_brokers},
+                                           {metric("UnderReplicatedPartitions", "above", 0), with_brokers}});
+  if (dice.chance(1, 4)) when["for"] = duration_value(dice.in_ms(Duration(0), scenario.timeout / 2));
+  if (dice.chance(1, 2)) when["delay"] = duration_value(dice.in_ms(Duration(0), scenario.timeout / 2));
+  when["timeout"] = duration_value(dice.in_ms(scenario.timeout, scenario.timeout * 4));
+  if (scenario.coordination == cluster::Coordination::kZookeeper || dice.chance(1, 2)) when["on_timeout"] = "inject";
+  return when;
+}
+
+Document draw_rolling_restart(Dice& dice, const GeneratedScenario& scenario) {
+  const std::uint64_t with_brokers = scenario.brokers > 0 ? 2 : 0;
+  const std::uint64_t may_block = scenario.coordination == cluster::Coordination::kKraft ? 1 : 0;
+  const auto up_to_timeout = [&] { return duration_value(dice.in_ms(std::chrono::milliseconds(1), scenario.timeout)); };
+  Document roll;
+  roll["node"] = dice.weighted<const char*>({{"coordinators", 3}, {"*", 2}, {"brokers", with_brokers}});
+  roll["order"] = dice.weighted<const char*>({{"active_controller_last", 3}, {"id", 1}, {"reverse", 1}, {"rack", 1}});
+  roll["gate"] = dice.weighted<const char*>({{"in_sync", 4 * may_block + 1}, {"min_isr", 2}, {"port", 1}, {"none", 1}});
+  if (may_block == 0 || dice.chance(1, 2)) roll["grace"] = up_to_timeout();
+  if (may_block == 0 || dice.chance(1, 2)) roll["down_nodes"] = "restart";
+  if (dice.chance(1, 2)) roll["downtime"] = up_to_timeout();
+  if (dice.chance(1, 3)) roll["wait"] = up_to_timeout();
+  if (dice.chance(may_block, 3)) roll["timeout"] = duration_value(scenario.timeout * 5);
+  return roll;
+}
+
+}  // namespace
+}  // namespace roll_draws
+
+void draw_roll(Dice& dice, const GeneratedScenario& scenario) {
+  using kraft::Duration;
+  Document& document = scenario.document;
+  Duration extension{};
+  if (dice.chance(1, 2)) {
+    const Duration at = dice.in_ms(Duration(0), scenario.horizon / 2);
+    Document when = roll_draws::draw_condition(dice, scenario);
+    const char* const node = dice.weighted<const char*>({{"coordinator:leader", 2}, {"coordinator:any", 1}});
+    const Duration downtime = dice.in_ms(scenario.timeout / 4, scenario.timeout * 2);
+    document["faults"].push_back({{"at", duration_value(at)},
+                                  {"when", std::move(when)},
+                                  {"crash", {{"node", node}, {"restart_after", duration_value(downtime)}}}});
+    extension += scenario.timeout * 7;
+  }
+  if (extension == Duration{} || dice.chance(2, 3)) {
+    const Duration at = dice.in_ms(Duration(0), scenario.horizon / 2);
+    DrawnFaults(document, scenario.horizon)
+        .add(at, "rolling_restart", roll_draws::draw_rolling_restart(dice, scenario));
+    extension += (scenario.timeout * 5 + std::chrono::seconds(5)) * (scenario.coordinators + scenario.brokers);
+  }
+  if (scenario.coordination != cluster::Coordination::kZookeeper) return;
+  const Duration duration = *parse_duration(document["duration"].get<std::string>()).value;
+  document["duration"] = duration_value(duration + extension);
+}
+
+}  // namespace kraftsim::scenario
