@@ -406,7 +406,7 @@ std::string result_schema() {
         {"entry", entry()},
         {"failover", failover()},
         {"markers", markers()},
-        {"run", with_availability(with_engine(run(), known_bug_of_run()))},
+        {"run", with_rolling_restarts(with_availability(with_engine(run(), known_bug_of_run())))},
         {"metric", metric()},
         {"side", with_engine(side(), known_bug_of_side())}}}};
   Json assessment = assessment_schema(schema["$defs"]);
