@@ -131,6 +131,8 @@ CASES = {
     "metadata.log.max.snapshot.interval.ms": (2000, "snapshot"),
     "metadata.max.retention.bytes": (1, "retention"),
     "metadata.max.retention.ms": (1, "retention"),
+    "metadata.log.segment.bytes": (8 << 20, "steady"),
+    "metadata.log.segment.ms": (1000, "steady"),
     "metadata.log.clean.interval.ms": (1000, "cleaning"),
     "metadata.max.idle.interval.ms": (100, "steady"),
     "broker.session.timeout.ms": (5000, "broker crash", "controller pause"),
