@@ -79,6 +79,7 @@ struct LeftDuringRecovery {
   std::vector<kraft::NodeId> starting{};     // brokers that had not loaded their logs yet
   std::vector<kraft::NodeId> catching_up{};  // brokers that had
   std::int64_t backlog = 0;                  // of their replicas of those partitions
+  std::optional<kraft::Duration> remaining{};  // of their catch-up, if it was making progress
 };
 
 /// The produce rate exceeds what the observed broker can replicate. In-sync followers are assumed to keep up anyway.

@@ -33,7 +33,7 @@ struct RecoverySpec {
   bool produce_rate_stated = false;
 
   // ---- machines ----
-  Duration process_start = std::chrono::seconds(5);   // from the start of the JVM until Kafka's first request
+  Duration process_start = std::chrono::seconds(3);   // from the start of the JVM until Kafka's first request
   std::int64_t page_cache = 4000 * kMegabyte;         // of each broker
   std::int64_t disk_bandwidth = 400 * kMegabyte;      // of each log directory; see `disk_bandwidth_of`
   std::int64_t network_bandwidth = 1250 * kMegabyte;  // of each broker's interface, in each direction
@@ -42,7 +42,7 @@ struct RecoverySpec {
   // ---- Kafka's speed ----
   Duration log_load = std::chrono::milliseconds(5);       // per log and thread, after a clean shutdown
   Duration log_recovery = std::chrono::milliseconds(20);  // the same after an unclean one, without reading segments
-  std::int64_t recovery_rate = 200 * kMegabyte;           // at which one recovery thread validates segments
+  std::int64_t recovery_rate = 800 * kMegabyte;           // at which one recovery thread validates segments
   std::int64_t fetcher_rate = 100 * kMegabyte;            // at which one replica fetcher thread copies
 
   /// The produce rate of each partition, rounded up.

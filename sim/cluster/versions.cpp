@@ -90,6 +90,8 @@ const std::vector<VersionChange>& version_changes() {
   constexpr std::string_view kStrictMinIsr =
       "The high watermark stops while the ISR is below min.insync.replicas, which is capped at the replication factor. "
       "Before, consumers kept reading, and a topic with too few replicas rejected every acks=all write.";
+  constexpr std::string_view kRecoveryThreads =
+      "Two threads per log directory load and recover logs at start-up. Before, one did.";
   constexpr std::string_view kBackoff = "Client retry backoff grows from 100 ms to 1 s. Before, it was constant.";
   constexpr std::string_view kDiscovery =
       "Clients learn of a new leader from the error response and retry at once. Before, they backed off and refreshed "
@@ -132,6 +134,8 @@ const std::vector<VersionChange>& version_changes() {
        "A voter runs a pre-vote before it starts a new epoch. Before, a voter that could not reach a healthy leader "
        "deposed it. Also, when one of three controllers failed, the other two became candidates together and split the "
        "vote, which added a second to the failover (14 of 14 trials on Kafka 3.9.1)."},
+      {"KIP-1030", "4.0", kKraft, kBroker, "num.recovery.threads.per.data.dir", 1, kRecoveryThreads},
+      {"KIP-1030", "4.0", kZookeeper, kBroker, "num.recovery.threads.per.data.dir", 1, kRecoveryThreads},
       {"KAFKA-17793", "4.0", kKraft, kController, "controller.sessions.outlive.fencing", 0,
        "A broker's session outlives its clean shutdown: if it restarts within 9 s, it cannot register until the "
        "session expires. Before, it registered immediately."},

@@ -272,6 +272,7 @@ void RecoveryModel::note_departure(kraft::Time now, const std::vector<const Coho
     if (state.in_isr || (!catches_up && !broker.is_starting)) continue;
     departure = &departures_.try_emplace(departed, cluster::LeftDuringRecovery{.since = now}).first->second;
     add_once(catches_up ? departure->catching_up : departure->starting, broker.id);
+    if (catches_up) departure->remaining = std::max(departure->remaining, broker.catch_up->remaining);
     departure->backlog = std::min(departure->backlog + state.lag / kMillibytesPerByte, cluster::kSaturated);
   }
   if (departure != nullptr) ++(after.leader ? departure->under_min_isr : departure->offline);

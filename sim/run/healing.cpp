@@ -7,6 +7,7 @@
 #include "sim/check/liveness/core_choice.hpp"
 #include "sim/check/liveness/liveness.hpp"
 #include "sim/cluster/heal.hpp"
+#include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/run/due.hpp"
 
@@ -36,7 +37,8 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   const cluster::ClusterSpec& spec = scenario.spec(Coordination::kKraft);
   world::World& world = plane.world();
   result_.began = world.now();
-  const Duration starts = 2 * world.start_delay();  // a process that is starting may exit once more
+  // A process that is starting may exit once more.
+  const Duration starts = 2 * (world.start_delay() + cluster::log_recovery_allowance(kraft(plane).spec()));
   result_.bound = scenario.liveness->bound.value_or(check::liveness_bound(kraft(plane).spec()) + starts);
   std::vector<cluster::NodeId> all;
   std::vector<cluster::NodeId> brokers;

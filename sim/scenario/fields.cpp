@@ -9,6 +9,7 @@
 #include "sim/measure/jmx.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/fault_fields.hpp"
+#include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
 #include "sim/scenario/versions.hpp"
@@ -117,6 +118,9 @@ ObjectType scenario() {
           {.name = "service", .kind = Kind::kService, .what = "Overrides the profile's service times (CPU time per "
                                                               "operation)."},
           pauses(),
+          {.name = "recovery", .kind = Kind::kObject, .of = "recovery",
+           .what = "Turns the recovery model on and overrides its constants. {} assumes typical sizes and rates. "
+                   "Without the model, topics are empty and processes start instantly."},
           {.name = "raft_paper", .kind = Kind::kObject, .of = "raft_paper",
            .what = "Uses the election algorithm of the Raft papers instead of Kafka's (kraft only)."},
           {.name = "workload", .kind = Kind::kObject, .shape = Shape::kList, .of = "workload",
@@ -160,6 +164,8 @@ ObjectType profile() {
           {.name = "disk", .kind = Kind::kObject, .of = "disk", .required = true, .what = "Disks."},
           {.name = "service", .kind = Kind::kService, .required = true,
            .what = "Service times (CPU time per operation)."},
+          {.name = "recovery", .kind = Kind::kObject, .of = "recovery_profile",
+           .what = "Constants of the recovery model."},
           pauses(),
       }};
 }
@@ -331,6 +337,7 @@ ObjectType topics() {
            .what = "Replication factor. Must not exceed the number of brokers."},
           {.name = "min_insync_replicas", .kind = Kind::kInteger, .fallback = "0", .min = 0, .max = kMostBrokers,
            .what = "Topic-level min.insync.replicas. 0 uses the brokers' value."},
+          topic_size_field(),
       }};
 }
 
@@ -549,6 +556,7 @@ std::vector<ObjectType> workload_objects() {
                     "replicas. As in Kafka, -1 means all."},
            {.name = "every", .kind = Kind::kDuration, .fallback = "250ms", .min = 1,
             .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
+           produce_rate_field(),
            {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of consumers. Each reads every partition in use."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
@@ -679,7 +687,8 @@ const std::vector<ObjectType>& object_types() {
                                   brokers(),  node(),       machine(),        node_clock(),  topics(),
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
                                   liveness(), replay(),   migration(),   pauses_object(), dns()};
-    for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects()}) {
+    for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
+                      recovery_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
     }
     return types;

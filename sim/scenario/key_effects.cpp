@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/recovery_costs.hpp"
 #include "sim/data/config.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -90,6 +91,10 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
     if (broker.value(key) == applies) return {};
     return fmt::format("with eligible leader replicas, the cluster-wide value of {} overrides it", applies);
   }
+  if (std::ranges::count(cluster::recovery_config_keys(), key, &cluster::ConfigKey::name) > 0) {
+    return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
+  }
+  if (spec.recovery && key == data::kReplicaLagKey) return {};
   if (spec.workload.data_clients.empty() &&
       std::ranges::count(data::config_keys(), key, &cluster::ConfigKey::name) > 0) {
     return "replication is simulated only when the workload has producers or consumers";

@@ -17,6 +17,7 @@
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/overrides.hpp"
 #include "sim/scenario/profiles.hpp"
+#include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/release_warnings.hpp"
 #include "sim/scenario/usage_warnings.hpp"
 #include "sim/scenario/warnings.hpp"
@@ -95,6 +96,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
                                 : profile(Value{}, std::nullopt, problems);
   Scenario scenario = build(*root, surroundings ? &*surroundings : nullptr, options.only, problems);
   if (options.side_files) add_checkpoint(*root, file.parent_path(), options.checkpoint.get(), scenario, problems);
+  read_recovery(*root, surroundings ? &*surroundings : nullptr, scenario, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
   if (options.simulation_warnings) {

@@ -11,7 +11,7 @@ void draw_operations(std::uint64_t seed, const GeneratedScenario& scenario) {
     Dice dice(seed, stream);
     if (dice.chance(1, 2)) draw(dice, scenario);
   };
-  // sometimes("swarm recovery", draw_recovery);
+  sometimes("swarm recovery", draw_recovery);
   sometimes("swarm storage", draw_storage);
   sometimes("swarm supervision", draw_supervision);
   sometimes("swarm dns", draw_dns);

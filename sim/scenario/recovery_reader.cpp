@@ -1,0 +1,183 @@
+// A profile supplies the constants of its hardware, but only the scenario turns the model on.
+#include "sim/scenario/recovery_reader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "sim/cluster/fault_words.hpp"
+#include "sim/cluster/recovery_costs.hpp"
+#include "sim/scenario/object_view.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+// These limits keep the model's arithmetic within 64 bits.
+constexpr std::int64_t kLargestSize = 1'000'000'000'000'000;
+constexpr std::int64_t kLargestTotalSize = 100 * kLargestSize;
+constexpr std::int64_t kHighestRate = 10'000'000'000'000;
+constexpr std::int64_t kMostRecoveryPartitions = 10'000'000;
+constexpr kraft::Duration kLongestRecoveryStep = std::chrono::hours(24);
+
+std::vector<Field> hardware_fields() {
+  return {
+      {.name = "process_start",
+       .kind = Kind::kDuration,
+       .what = "Time from the start of a JVM until Kafka or ZooKeeper runs. Applies to every restarted node."},
+      {.name = "page_cache",
+       .kind = Kind::kSize,
+       .min = 1,
+       .max = kLargestSize,
+       .what = "Page cache of each broker. It absorbs appends to a stalled disk, and holds the recent records that "
+               "followers fetch."},
+      {.name = "disk_bandwidth",
+       .kind = Kind::kRate,
+       .what = "Sequential throughput of each log directory. A broker's `disk.bandwidth` takes precedence."},
+      {.name = "network_bandwidth",
+       .kind = Kind::kRate,
+       .what = "Bandwidth of each broker's network interface, per direction. The bandwidth of each link also applies."},
+      {.name = "disk_concurrency",
+       .kind = Kind::kInteger,
+       .fallback = "16",
+       .min = 1,
+       .max = 10'000,
+       .what = "Number of recovery threads that one log directory can keep busy. More threads do not help."},
+      {.name = "log_load",
+       .kind = Kind::kDuration,
+       .what = "Time that one thread needs to load one log after a clean shutdown."},
+      {.name = "log_recovery",
+       .kind = Kind::kDuration,
+       .what = "Time that one thread needs for one log after an unclean shutdown, excluding the validation of its "
+               "segments."},
+      {.name = "recovery_rate", .kind = Kind::kRate, .what = "Rate at which one recovery thread validates segments."},
+      {.name = "fetcher_rate", .kind = Kind::kRate, .what = "Rate at which one replica fetcher thread copies records."},
+      {.name = "source", .what = "Source of these values."},
+  };
+}
+
+std::optional<std::int64_t> bounded_rate(const ObjectView& view, std::string_view name, Problems& problems) {
+  const auto rate = view.rate(name);
+  if (rate <= kHighestRate) return rate;
+  view.wrong(problems, name,
+             fmt::format("expected a rate of at most {}/s, got {}/s", cluster::about_bytes(kHighestRate),
+                         cluster::about_bytes(*rate)));
+  return std::nullopt;
+}
+
+void read_hardware(const ObjectView& view, cluster::RecoverySpec& spec, Problems& problems) {
+  const auto read_rate = [&](std::string_view name, std::int64_t& rate) {
+    rate = bounded_rate(view, name, problems).value_or(rate);
+  };
+  const auto read_duration = [&](std::string_view name, kraft::Duration& duration) {
+    duration = view.maybe_duration(name).value_or(duration);
+    if (!view.has(name) || duration <= kLongestRecoveryStep) return;
+    view.wrong(problems, name, fmt::format("expected a duration of at most 24h, got {}", kraft::line(duration)));
+  };
+  read_duration("process_start", spec.process_start);
+  read_duration("log_load", spec.log_load);
+  read_duration("log_recovery", spec.log_recovery);
+  read_rate("disk_bandwidth", spec.disk_bandwidth);
+  read_rate("network_bandwidth", spec.network_bandwidth);
+  read_rate("recovery_rate", spec.recovery_rate);
+  read_rate("fetcher_rate", spec.fetcher_rate);
+  spec.page_cache = view.size("page_cache").value_or(spec.page_cache);
+  if (view.has("disk_concurrency")) spec.disk_concurrency = view.count("disk_concurrency");
+}
+
+/// The groups of `cluster.topics` come first in `topics`, then the topics of a checkpoint.
+void read_sizes(const ObjectView& scenario, const std::vector<cluster::TopicSpec>& topics, cluster::RecoverySpec& spec,
+                Problems& problems) {
+  const std::vector<ObjectView> groups = scenario.object("cluster").objects("topics");
+  const auto fallback = scenario.object("recovery").size("partition_size");
+  std::int64_t total = 0;
+  for (std::size_t i = 0; i < topics.size(); ++i) {
+    const auto of_topic = i < groups.size() ? groups[i].size("size") : std::nullopt;
+    const auto bytes = of_topic ? std::optional(*of_topic / std::max(1, topics[i].partitions)) : fallback;
+    spec.partition_sizes.push_back(
+        {.bytes = bytes.value_or(cluster::kDefaultPartitionSize), .stated = bytes.has_value()});
+    const std::int64_t partitions = std::int64_t{topics[i].count} * topics[i].partitions;
+    spec.partitions += partitions;
+    total = std::min(total + cluster::scaled(spec.partition_sizes.back().bytes, partitions), cluster::kSaturated);
+  }
+  if (total > kLargestTotalSize) {
+    scenario.object("cluster").wrong(problems, "topics",
+                                     fmt::format("expected topics of at most {} in total, got at least {}",
+                                                 cluster::about_bytes(kLargestTotalSize), cluster::about_bytes(total)));
+  }
+  if (spec.partitions > kMostRecoveryPartitions) {
+    scenario.object("cluster").wrong(problems, "topics",
+                                     fmt::format("expected at most {} partitions with the recovery model, got {}",
+                                                 kMostRecoveryPartitions, spec.partitions));
+  }
+}
+
+std::optional<std::int64_t> stated_produce_rate(const ObjectView& scenario, Problems& problems) {
+  std::optional<std::int64_t> total;
+  for (const ObjectView& load : scenario.objects("workload")) {
+    if (const auto rate = bounded_rate(load.object("clients"), "rate", problems)) total = total.value_or(0) + *rate;
+  }
+  const auto fallback = bounded_rate(scenario.object("recovery"), "produce_rate", problems);
+  return total ? total : fallback;
+}
+
+}  // namespace
+
+Field topic_size_field() {
+  return {.name = "size",
+          .kind = Kind::kSize,
+          .max = kLargestSize,
+          .what =
+              "Size of one copy of each topic, such as \"10GB\", divided evenly among its partitions. Retention "
+              "keeps it constant. Turns the recovery model on."};
+}
+
+Field produce_rate_field() {
+  return {.name = "rate",
+          .kind = Kind::kRate,
+          .what =
+              "Total rate at which these producers write, such as \"10MB/s\", spread evenly over all partitions of "
+              "the initial topics. The rates of several groups add up. Turns the recovery model on."};
+}
+
+std::vector<ObjectType> recovery_objects() {
+  ObjectType scenario{
+      .name = "recovery",
+      .what =
+          "The recovery model: process start-up, log recovery and replica catch-up take time. Constants default to "
+          "the profile's, and every report states the values in use.",
+      .fields = {{.name = "partition_size",
+                  .kind = Kind::kSize,
+                  .max = kLargestSize,
+                  .what = "Size of each partition of the topics that have no `size`, including those of a checkpoint. "
+                          "Defaults to 100MB."},
+                 {.name = "produce_rate",
+                  .kind = Kind::kRate,
+                  .what = "Total produce rate, used if no clients have a `rate`. Defaults to 1MB/s per broker."}}};
+  for (Field& field : hardware_fields()) scenario.fields.push_back(std::move(field));
+  return {std::move(scenario),
+          {.name = "recovery_profile",
+           .what = "Constants of the recovery model. They apply only to scenarios that turn the model on.",
+           .fields = hardware_fields()}};
+}
+
+void read_recovery(const Value& root, const Value* profile, Scenario& scenario, Problems& problems) {
+  if (scenario.clusters.empty()) return;
+  const ObjectView view(object_type("scenario"), &root, {}, root.place);
+  const std::optional<std::int64_t> produce_rate = stated_produce_rate(view, problems);
+  const bool has_sizes = std::ranges::any_of(view.object("cluster").objects("topics"),
+                                             [](const ObjectView& topics) { return topics.has("size"); });
+  if (!view.has("recovery") && !produce_rate && !has_sizes) return;
+
+  const cluster::ClusterSpec& first = scenario.clusters.front();  // every metadata mode has its brokers and topics
+  cluster::RecoverySpec spec{
+      .produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker),
+      .produce_rate_stated = produce_rate.has_value()};
+  read_hardware(ObjectView(object_type("profile"), profile, {}, root.place).object("recovery"), spec, problems);
+  read_hardware(view.object("recovery"), spec, problems);
+  read_sizes(view, first.topics, spec, problems);
+  const auto shared = std::make_shared<const cluster::RecoverySpec>(std::move(spec));
+  for (cluster::ClusterSpec& each : scenario.clusters) each.recovery = shared;
+}
+
+}  // namespace kraftsim::scenario
