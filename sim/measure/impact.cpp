@@ -15,6 +15,7 @@
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/narrative.hpp"
 #include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/recovery_impact.hpp"
 #include "sim/measure/storage_impact.hpp"
 #include "sim/measure/supervision_impact.hpp"
 #include "sim/measure/watched_faults.hpp"
@@ -278,6 +279,7 @@ ImpactRow rolling_restart_row(const Measures& measures) {
 ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& spec) {
   Clauses effects = partition_effects(measures);
   append_clauses(effects, acks_all_effects(measures));
+  append_clauses(effects, departure_effects(measures));
   // An interactive simulation can create topics that the scenario does not declare.
   const bool has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty() ||
                           has_entry(measures, Kind::kIsrShrunk) || measures.unavailable.partitions_most > 0;
@@ -460,6 +462,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   Clauses brokers = broker_exits(measures);
   append_clauses(brokers, broker_effects(measures));
   append_clauses(brokers, blocked_append_effects(measures));
+  append_clauses(brokers, recovery_effects(measures));
   add_if_affected(ImpactArea::kBrokers, brokers);
   rows.push_back(partitions_row(measures, spec));
   rows.push_back(producers_row(measures));

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/measure/lower_bounds.hpp"
+#include "sim/measure/recovery_impact.hpp"
 #include "sim/measure/storage_impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/measure/watched_faults.hpp"
@@ -262,6 +263,13 @@ constexpr std::array kMetrics{
     Metric{"metadata_lost", Unit::kCount, "run",
            "committed metadata records (ZooKeeper: transactions) that were lost", "",
            [](const Measures& m, std::size_t) { return Value(m.metadata_lost); }},
+    Metric{"log_recovery", Unit::kNanoseconds, "run",
+           "longest time that a broker loaded or recovered its logs; requires the recovery model", "",
+           log_recovery_time}.open_if(log_recovery_so_far),
+    Metric{"catch_up", Unit::kNanoseconds, "run",
+           "longest time that a broker copied the records it lacked, once its logs were loaded; requires the recovery "
+           "model",
+           "", catch_up_time}.open_if(catch_up_so_far),
     Metric{"supervisor_restarts", Unit::kCount, "run", "restarts of processes by their supervisor", "",
            [](const Measures& m, std::size_t) { return m.supervisor_restarts; }},
     Metric{"probe_kills", Unit::kCount, "run", "processes terminated by a failed startup or liveness probe", "",

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <string>
 
+#include "sim/measure/narrative/recovery_entries.hpp"
+
 namespace kraftsim::measure {
 namespace {
 
@@ -174,10 +176,23 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   for (const IsrChange& change : last_copies_destroyed(seen)) erased.push_back(change.broker);
   note("untracked_records", erased, "the records on the erased or failed disk of ",
        "Lost records are counted only in partitions that producers use, and only once these have a new leader.", false);
-  note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean shutdown of ",
-       "It can keep a real broker offline for minutes.", false);
-  note("replica_catch_up", restarted_brokers(seen, false), "replica catch-up after the restart of ",
-       "Real replicas stay out of the ISR until they have fetched the records they missed.", false);
+  if (!seen.recovery.is_modelled) {
+    note("log_recovery", restarted_brokers(seen, true), "log recovery after the unclean shutdown of ",
+         "It can keep a real broker offline for minutes. To simulate it, set cluster.topics[].size or add "
+         "\"recovery\": {}.",
+         false);
+    note("replica_catch_up", restarted_brokers(seen, false), "replica catch-up after the restart of ",
+         "Real replicas stay out of the ISR until they have fetched the records they missed. To simulate that, set "
+         "workload[].clients.rate or add \"recovery\": {}.",
+         false);
+  } else if (!seen.recovery.overloads.empty()) {
+    const auto& overload = seen.recovery.overloads.front();
+    note("throughput", {overload.broker}, "the throughput limit of ",
+         "Replication needs " + cluster::about_bytes(overload.what.needed) + "/s, but is limited by " +
+             bottleneck_text(overload.what.bottleneck, seen.coordination) +
+             ". Real producers would be throttled, or followers would leave the ISR.",
+         true);
+  }
   return gaps;
 }
 

@@ -12,6 +12,7 @@
 #include "sim/measure/narrative/narrative_builder.hpp"
 #include "sim/measure/narrative/outage_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
+#include "sim/measure/narrative/recovery_entries.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
 #include "sim/measure/narrative/roll_entries.hpp"
 #include "sim/measure/narrative/storage_entries.hpp"
@@ -47,6 +48,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   tell_brokers();
   add_failed_registrations(*this);
   add_isr_changes(*this);
+  add_recovery_entries(*this);
   add_leader_elections(*this);
   add_partition_outages(*this);
   add_client_outages(*this);

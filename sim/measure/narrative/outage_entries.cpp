@@ -9,6 +9,7 @@
 
 #include "sim/data/config.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
+#include "sim/measure/narrative/recovery_entries.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -77,6 +78,8 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
     why += fmt::format("; this ends when {} {} the ISR{}", narrative.names(shrink->nodes),
                        shrink->nodes.size() == 1 ? "leaves" : "leave", setting_of(shrink->reasons));
     std::ranges::copy(shrink->reasons, std::back_inserter(reasons));
+  } else if (reasons.empty() && (clients.reads || clients.acks == cluster::Acks::kAll)) {
+    why += catch_up_stall_text(narrative, longest.from);
   }
   std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
   if (!longest.over) {

@@ -52,12 +52,15 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kRollCompleted:
     case Kind::kRegistrationFailed:
     case Kind::kWritesCached:
+    case Kind::kLogLoading:
+    case Kind::kCatchUp:
     case Kind::kProbeFailed:
     case Kind::kStartLimitReached:
     case Kind::kUncleanElection:
     case Kind::kDamageFound: return 2;
     case Kind::kCrashLoop:
     case Kind::kAppendsBlocked:
+    case Kind::kLeftDuringRecovery:
     case Kind::kDiskFull:
     case Kind::kNeverStruck:
     case Kind::kRollIncomplete:
