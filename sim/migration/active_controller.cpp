@@ -71,6 +71,7 @@ void MigrationCluster::report_rollback() {
   const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
   if (lost.topics > 0 || lost.partitions > 0) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
+  if (spec_->tracks_partitions()) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
   last_image_ = {};
 }
 
@@ -115,7 +116,7 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
                    std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
                    std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
-                   std::is_same_v<What, cluster::LeadersMoved>;
+                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::PartitionsChanged>;
           },
           observation.fact);
       if (auto* done = get_if<cluster::OperationDone>(&observation.fact)) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/report/assumptions.hpp"
 #include "sim/run/sweep_expect.hpp"
 
 namespace kraftsim::report {
@@ -21,6 +22,12 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
       }
     }
   }
+  const auto assumed = [](const Summary& summary) { return assumptions_text(*summary.side->scenario); };
+  const auto first = std::ranges::find_if(sides, [&](const Summary& summary) { return !assumed(summary).empty(); });
+  if (first == sides.end()) return sentences;
+  const std::string text = assumed(*first);
+  const bool is_shared = std::ranges::all_of(sides, [&](const Summary& summary) { return assumed(summary) == text; });
+  sentences.push_back(is_shared ? text : text + " These are the values of " + shown_label(*first->side) + ".");
   return sentences;
 }
 

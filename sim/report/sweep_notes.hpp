@@ -19,7 +19,7 @@ inline constexpr std::string_view kLowerBoundNote =
 /// The same with the values of the side's grid point.
 [[nodiscard]] std::string shown_label(const Side& side);
 
-/// The caveats of all sides, losses first.
+/// The caveats of all sides, losses first, and then the sizes that they assume.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);
 
 struct SidesDiffer {

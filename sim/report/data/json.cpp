@@ -10,6 +10,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/report/assumptions.hpp"
 #include "sim/report/data/availability_json.hpp"
 #include "sim/report/data/engine_json.hpp"
 #include "sim/report/data/roll_json.hpp"
@@ -36,7 +37,9 @@ Json build_json(const Build& build) {
 }
 
 Json scenario_json(const scenario::Scenario& scenario) {
-  return {{"name", scenario.name}, {"hash", kraft::hex(scenario.hash)}};
+  Json json{{"name", scenario.name}, {"hash", kraft::hex(scenario.hash)}};
+  if (const std::vector<std::string> assumed = assumptions(scenario); !assumed.empty()) json["assumptions"] = assumed;
+  return json;
 }
 
 Json quantiles_json(const measure::Sorted& samples) {

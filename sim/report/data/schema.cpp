@@ -398,7 +398,7 @@ std::string result_schema() {
       {"oneOf", Json::array({run_object, sweep()})},
       {"$defs",
        {{"build", object({{"version", text()}, {"commit", text()}, {"compiler", text()}})},
-        {"scenario", object({{"name", text()}, {"hash", digest}})},
+        {"scenario", object({{"name", text()}, {"hash", digest}, {"assumptions", list_of(text())}}, {"assumptions"})},
         {"value", value_or_null},
         {"digest", digest},
         {"seed", seed},

@@ -31,6 +31,10 @@ function gapsOf(run) {
   return (run.not_modelled ?? []).map(({mechanism, text}) => noteOf("warn", "Not modelled", text, {gap: mechanism}));
 }
 
+function assumptionsOf(assumptions) {
+  return assumptions ? [noteOf("", "Assumed", assumptions.join(" "))] : [];
+}
+
 function lowerBoundsOf(run, metrics) {
   const open = metrics.filter(({name}) => name in run.lower_bounds);
   if (open.length === 0) return [];
@@ -123,7 +127,7 @@ function impactOf(run) {
       element("tbody", {}, ...rows));
 }
 
-function overviewOf(run, cluster, seed, metrics) {
+function overviewOf(run, cluster, seed, metrics, assumptions) {
   const verdict = VERDICTS[run.verdict];
   return element("section", {className: "overview card", data: {verdict: run.verdict}},
       element("div", {className: "overview-head", data: {tone: verdict.tone}},
@@ -133,5 +137,6 @@ function overviewOf(run, cluster, seed, metrics) {
           factsOf(run, cluster, run.seed ?? seed)),
       element("div", {className: "notes"}, ...failureOf(run), ...knownBugsOf(run)),
       figuresOf(run, metrics), impactOf(run),
-      element("div", {className: "notes"}, ...gapsOf(run), ...lowerBoundsOf(run, metrics)));
+      element("div", {className: "notes"}, ...assumptionsOf(assumptions), ...gapsOf(run),
+          ...lowerBoundsOf(run, metrics)));
 }

@@ -8,6 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/measure/impact.hpp"
+#include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
@@ -212,7 +213,7 @@ std::string impact_section(const scenario::Scenario& scenario, const RunResult& 
     const bool affected = row.status == measure::ImpactStatus::kAffected;
     text += "  " + (affected ? paint.doubtful(label) : label) + paragraph(row.text, width + 4).substr(2 + label.size());
   }
-  const std::string caveats = not_modelled_text(run.measures);
+  const std::string caveats = paragraph(assumptions_text(scenario)) + not_modelled_text(run.measures);
   return caveats.empty() ? text : text + '\n' + caveats;
 }
 
