@@ -5,11 +5,13 @@
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
 #include "sim/experiment/summary.hpp"
+#include "sim/report/assumptions.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/text/story_text.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::python {
 namespace {
@@ -38,7 +40,8 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   if (result.trace.enabled()) frames.push_back(report::trace_frame(result));
   return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
                         report::reproduce_line(scenario, result), shown(std::move(frames)),
-                        report::not_modelled_text(result.measures) + report::story_text(result.measures.story),
+                        report::paragraph(report::assumptions_text(scenario)) +
+                            report::not_modelled_text(result.measures) + report::story_text(result.measures.story),
                         result.trace.enabled() ? report::packed_events(result) : "", engine_facts(result));
 }
 

@@ -187,6 +187,11 @@ class Run:
         return self._facts["lower_bounds"]
 
     @property
+    def assumptions(self) -> list[str]:
+        """The sizes and rates that the recovery model assumed, as sentences. Empty if the model is off."""
+        return list(self.to_dict()["scenario"].get("assumptions", []))
+
+    @property
     def not_modelled(self) -> list[dict[str, str]]:
         """Kafka behaviour that this run depends on but is not modelled, as dicts with the keys mechanism and text."""
         return self._facts["not_modelled"]
@@ -349,6 +354,8 @@ class Run:
             parts.append(f"<p>{html.escape(self.detail)}</p>")
         parts += [f"<p>{html.escape(text)}</p>" for text in self._known_bug_texts]
         parts += ["<p><b>Impact</b></p>", _html_table(self._impact_rows)]
+        if self.assumptions:
+            parts.append(f"<p>Assumed: {html.escape(' '.join(self.assumptions))}</p>")
         parts += [f"<p>Not modelled: {html.escape(gap['text'])}</p>" for gap in self.not_modelled]
         if self.story:
             parts += ["<p><b>Timeline</b></p>",
