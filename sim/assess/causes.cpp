@@ -65,8 +65,9 @@ class CauseFinder {
     for (const measure::PartitionLoss& loss : measures_.availability->losses) {
       const bool is_unclean = loss.cause == measure::LossCause::kUncleanElection;
       add(is_unclean ? CauseKind::kUncleanElection : CauseKind::kUnflushedData,
-          fmt::format("{}: {} with replication {} and min.insync.replicas {}", title(loss.cause),
-                      partitions(loss.group.partitions), loss.group.replicas, loss.group.min_isr));
+          fmt::format("{}{}: {} with replication {} and min.insync.replicas {}", title(loss.cause),
+                      is_unclean ? " (unclean.leader.election.enable)" : "", partitions(loss.group.partitions),
+                      loss.group.replicas, loss.group.min_isr));
     }
     if (causes_.empty()) add_entry(CauseKind::kOther, measure::Kind::kRecordsLost);
   }

@@ -15,7 +15,7 @@ namespace kraftsim::assess {
 namespace {
 
 constexpr std::size_t kMostListedTopics = 10;
-/// A process that is killed at the end of its grace period fails just as its restart begins.
+/// An outage that is caused by an exit may begin slightly after it.
 constexpr Duration kRestartSlack = std::chrono::milliseconds(500);
 
 struct Window {
@@ -26,17 +26,19 @@ struct Window {
   }
 };
 
-/// The end of the failure, or the time that each process of a rolling restart takes to start.
+/// The end of the failure, or the time from each exit of a rolling restart until that process runs again.
 std::vector<Window> absence_windows(const Evidence& evidence) {
   if (!evidence.of.representative.has(FailureKind::kRollingRestart)) {
     const Time end(evidence.schedule.first_end);
     return {{.from = end - std::max<Duration>(evidence.timing.noise, kRestartSlack), .to = end}};
   }
   std::vector<Window> windows;
-  for (const measure::Struck& restart : evidence.run.result.measures.faults) {
-    if (!restart.to) continue;
-    const Time running = *restart.to + evidence.subject.spec().recovery->process_start;
-    windows.push_back({.from = std::max(restart.at, running - kShortestRestart) + kRestartSlack, .to = running});
+  for (const measure::RollResult& roll : evidence.run.result.measures.rolls) {
+    for (const cluster::RollStep& step : roll.steps) {
+      if (!step.started) continue;
+      const Time running = *step.started + evidence.subject.spec().recovery->process_start;
+      windows.push_back({.from = std::min(*step.started, running - kShortestRestart) + kRestartSlack, .to = running});
+    }
   }
   return windows;
 }
@@ -173,7 +175,7 @@ Outcome evaluate(const Evidence& evidence) {
     if (roll.outcome != measure::RollResult::Outcome::kCompleted && outcome.problem.empty()) {
       outcome.blocked_roll = "the rolling restart " + measure::outcome_text(roll, evidence.subject.mode());
     }
-    outcome.killed_during_roll = evidence.run.witnessed.log_recovery > Duration::zero();
+    outcome.killed_during_roll = std::ranges::any_of(roll.steps, &cluster::RollStep::killed);
   }
 
   Figures& figures = outcome.trial.figures;
