@@ -155,10 +155,6 @@ struct TopicImpact {
   bool lasting = false;    // some of its partitions were unavailable until the fault ended
   bool with_loss = false;  // some lost acknowledged data
 };
-std::int64_t affected = 0;  // partitions, as in Figures
-std::int64_t lasting = 0;
-std::int64_t with_loss = 0;
-};
 
 /// One simulated run of a row.
 struct Trial {
