@@ -1,5 +1,5 @@
-// Adds `supervision` and the controllers' `disk.size` to the scenario. A key is stated for a role if all its nodes
-// agree on it, and otherwise for each node.
+// Adds `supervision`, `ephemeral` and the controllers' `disk.size` to the scenario. A key is stated for a role if all
+// its nodes agree on it, and otherwise for each node.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,6 +21,7 @@ struct Role {
   std::string node{};   // the prefix of a node's name
   std::string title{};  // in the report
   std::vector<NodeSupervision> supervision{};
+  std::vector<bool> is_ephemeral{};
 };
 
 /// `objects` has one object for each node of the role.
@@ -70,6 +71,15 @@ void write_supervision(const Role& role, Document& cluster, Document& nodes, Imp
   }
 }
 
+/// `all` is the target that names every node of the role.
+void write_ephemeral(const Role& role, const char* all, Document& cluster) {
+  const auto count = std::ranges::count(role.is_ephemeral, true);
+  if (count > 0 && std::cmp_equal(count, role.is_ephemeral.size())) return cluster["ephemeral"].push_back(all);
+  for (std::size_t i = 0; i < role.is_ephemeral.size(); ++i) {
+    if (role.is_ephemeral[i]) cluster["ephemeral"].push_back(fmt::format("{}:{}", role.node, i + 1));
+  }
+}
+
 void write_disk_sizes(const std::vector<const QuorumNode*>& controllers, const Role& role, Document& cluster,
                       Document& nodes, ImportReport& report) {
   std::vector<Document> disks;
@@ -104,6 +114,7 @@ void Importer::write_runtime(Document& cluster) {
   const auto add = [](Role& role, const QuorumNode* node, ProcessRole process) {
     role.supervision.push_back(node == nullptr ? NodeSupervision{}
                                                : node_supervision(node->runtime, node->settings, process));
+    role.is_ephemeral.push_back(node != nullptr && node->has_ephemeral_storage);
   };
 
   if (with_zookeeper_) {
@@ -111,14 +122,18 @@ void Importer::write_runtime(Document& cluster) {
     for (const Deployment::ZookeeperServer& server : deployment_.zookeeper) {
       if (server.is_observer) continue;
       servers.supervision.push_back(node_supervision(server.runtime, server.settings, ProcessRole::kZookeeper));
+      servers.is_ephemeral.push_back(server.ephemeral_storage.has_value());
     }
     servers.supervision.resize(voters_.value);
+    servers.is_ephemeral.resize(voters_.value);
+    imported_runtime::write_ephemeral(servers, "coordinators", cluster);
     imported_runtime::write_supervision(servers, cluster, exceptions_, report_);
   } else if (!is_combined_) {
     Role role{"controllers", "controller", "controller"};
     const std::vector<const QuorumNode*> nodes = nodes_of(controllers_, voters_.value);
     for (const QuorumNode* node : nodes) add(role, node, ProcessRole::kController);
     imported_runtime::write_supervision(role, cluster, exceptions_, report_);
+    imported_runtime::write_ephemeral(role, "coordinators", cluster);
     imported_runtime::write_disk_sizes(nodes, role, cluster, exceptions_, report_);
   }
   Role role{"brokers", "broker", "broker"};
@@ -127,6 +142,7 @@ void Importer::write_runtime(Document& cluster) {
     add(role, node, has_controller ? ProcessRole::kCombined : ProcessRole::kBroker);
   }
   imported_runtime::write_supervision(role, cluster, exceptions_, report_);
+  imported_runtime::write_ephemeral(role, "brokers", cluster);
 }
 
 }  // namespace kraftsim::tools

@@ -43,6 +43,7 @@ void take_settings(QuorumNode& node, Deployment::Node& file) {
   node.hosts = std::move(file.hosts);
   node.origin = file.origin;
   node.runtime = std::move(file.runtime);
+  node.has_ephemeral_storage = file.ephemeral_storage.has_value();
 }
 
 /// Throws FileError if Kafka would not start on it.

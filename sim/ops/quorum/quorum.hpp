@@ -62,6 +62,7 @@ struct QuorumNode {
   std::vector<std::string> hosts{};  // see Deployment::Node
   Origin origin{};                   // of the node in its deployment
   NodeRuntime runtime{};
+  bool has_ephemeral_storage = false;  // see Deployment::Node
 
   [[nodiscard]] bool is_member() const { return membership == Membership::kMember; }
   /// Describes what is newer than this kraftsim in its files; empty if nothing is.

@@ -104,6 +104,7 @@ Document mode_json(const AssessmentReport& report, const assess::ModeAssessment&
   return {{"coordination", line(mode.mode)},
           {"verdict", line(mode.verdict)},
           {"reasons", mode.reasons},
+          {"caveats", mode.caveats},
           {"cluster",
            {{"voters", mode.cluster.voters},
             {"brokers", mode.cluster.brokers},

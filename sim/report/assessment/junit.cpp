@@ -40,7 +40,7 @@ TestCase row_case(const AssessmentReport& report, const assess::ModeAssessment& 
       break;
     case RowStatus::kInconclusive:
       test.outcome = Outcome::kError;
-      test.message = "inconclusive: " + row.problem;
+      test.message = "inconclusive: " + (row.problem.empty() ? "the cluster had not recovered" : row.problem);
       break;
   }
   return test;

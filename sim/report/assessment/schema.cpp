@@ -102,6 +102,7 @@ Json assessed_mode() {
   return object({{"coordination", {{"enum", Json::array({"kraft", "zookeeper"})}}},
                  {"verdict", assessment_verdict()},
                  {"reasons", texts()},
+                 {"caveats", said(texts(), "what the verdict does not cover")},
                  {"cluster", object({{"voters", count()},
                                      {"brokers", count()},
                                      {"combined", flag()},

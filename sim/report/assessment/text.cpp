@@ -177,7 +177,7 @@ std::string verdict_text(const AssessmentReport& report, const Paint& paint) {
       text += fmt::format("  - {}and {} more\n", prefix, count_text(mode.reasons.size() - kMostReasons));
     }
   }
-  for (const std::string& caveat : caveats(report)) text += paragraph(printable_text(caveat));
+  for (const std::string& caveat : caveats(report)) text += hanging("Note: ", caveat);
   return text;
 }
 

@@ -114,8 +114,8 @@ void add_new(const std::vector<std::string>& items, std::vector<std::string>& in
 
 RowStatus status_of(const Row& row) {
   if (!row.breaches.empty()) return RowStatus::kFailed;
-  if (!row.gates) return RowStatus::kNotCounted;
-  return row.severity == Severity::kInconclusive ? RowStatus::kInconclusive : RowStatus::kPassed;
+  if (!row.problem.empty() || (row.gates && !row.worst.recovery)) return RowStatus::kInconclusive;
+  return row.gates ? RowStatus::kPassed : RowStatus::kNotCounted;
 }
 
 std::string_view status_mark(RowStatus status) {
@@ -159,14 +159,7 @@ std::string headline(const AssessmentReport& report) {
 std::vector<std::string> caveats(const AssessmentReport& report) {
   std::vector<std::string> lines;
   if (report.result.interrupted) lines.emplace_back("Interrupted: only the completed failures are shown.");
-  if (!report.only.empty()) {
-    lines.push_back(fmt::format("Only the case {} was assessed.", report.only));
-  } else if (!report.kinds.empty()) {
-    std::vector<std::string> titles;
-    titles.reserve(report.kinds.size());
-    for (const assess::FailureKind kind : report.kinds) titles.push_back(title(kind));
-    lines.push_back(fmt::format("Only these failure types were assessed: {}.", joined(titles, ", ")));
-  }
+  for (const assess::ModeAssessment& mode : report.result.modes) add_new(mode.caveats, lines);
   if (const auto& import = report.input.import; import && !import->problems.empty()) {
     lines.push_back(fmt::format("The import found {}, listed below. The verdict covers only the simulated runs.",
                                 count_text(import->problems.size(), "problem", "problems")));

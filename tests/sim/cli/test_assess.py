@@ -85,7 +85,7 @@ def files(tmp_path: Path) -> list[Path]:
 def test_the_verdict_comes_first_and_sets_the_exit_code(write, replication, options, code, word):
     done = kraftsim("assess", write(cluster(replication)), *CRASHES, *options)
     assert (done.returncode, done.stdout.split()[0]) == (code, word)
-    assert "Only these failure types were assessed: crash." in done.stdout
+    assert "Only these failures are assessed: crash." in done.stdout
 
 
 def test_a_cluster_that_is_never_writable_fails_in_every_format(write, tmp_path):
@@ -149,6 +149,11 @@ def test_the_zone_of_dedicated_controllers_counts(tmp_path):
         (tmp_path / f"{node}.properties").write_text(common + text)
     [mode] = result(*sorted(tmp_path.iterdir()), *QUICK, "--only", "rack_loss")["modes"]
     assert [row["stands_for"] for row in mode["rows"] if row["worst"]["quorum_lasting"]] == [["rack:a"]]
+
+
+def test_imported_ephemeral_storage_is_lost():
+    [mode] = result("tests/sim/ops/inputs/strimzi-fragile.yaml", *QUICK, "--only", "disk_loss")["modes"]
+    assert [(row["stands_for"], row["severity"]) for row in mode["rows"]] == [(["controller:1"], "data_loss")]
 
 
 def test_json_follows_the_schema_and_a_suggestion_can_be_pasted(tmp_path):
