@@ -54,7 +54,7 @@ scenario::ImportSummary summary_of(const Imported& imported) {
   for (const Problem& problem : imported.problems) {
     summary.problems.push_back({.code = std::string(code_name(problem.code)),
                                 .severity = std::string(severity_name(problem.severity)),
-                                .message = problem.message,
+                                .message = problem.what,
                                 .text = text(problem)});
   }
   return summary;
