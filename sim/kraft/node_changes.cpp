@@ -14,7 +14,7 @@ void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
   upgrades_.active = true;
   for (const NodeId each : world_->sharing(id)) {
     std::optional<Installation::Pending>& pending = find(each)->installation.pending;
-    if (!pending) pending.emplace();
+    if (!pending) pending = Installation::Pending{};
     if (!change.kafka.empty()) pending->release = change.kafka;
     if (change.voters) pending->voters = cluster::parse_voters(*change.voters);
     pending->deletes_quorum_state = pending->deletes_quorum_state || change.delete_quorum_state;
