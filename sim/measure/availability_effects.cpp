@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/measure/changes.hpp"
 #include "sim/measure/narrative/story.hpp"
+#include "sim/measure/narrative/waves.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::measure {

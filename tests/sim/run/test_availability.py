@@ -1,0 +1,70 @@
+"""The availability and data loss of every partition follow from its leader and ISR."""
+
+import pytest
+from scenario_cli import run
+
+both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+SECOND = 1e9
+
+
+def availability(mode, faults, replication=3, min_isr=2, duration="60s", config=None):
+    topics = [{"count": 5, "partitions": 6, "replication": replication, "min_insync_replicas": min_isr}]
+    cluster = {"topics": topics}
+    if config:
+        cluster["controllers" if mode == "kraft" else "brokers"] = {"config": config}
+    scenario = {"duration": duration, "coordination": mode, "availability": True, "cluster": cluster, "faults": faults}
+    return run(scenario)["availability"]
+
+
+def partitions(groups, **match):
+    return sum(group["partitions"] for group in groups if match.items() <= group.items())
+
+
+@both_modes
+def test_a_healthy_cluster_is_always_available(mode):
+    assert availability(mode, [], duration="10s") == {"partitions": 30, "outages": [], "losses": []}
+
+
+@both_modes
+def test_a_crash_stalls_every_partition_with_a_replica_there_until_the_session_expires(mode):
+    result = availability(mode, [{"at": "5s", "crash": {"node": "broker:1"}}])
+    assert partitions(result["outages"], condition="leader_unavailable") == 10
+    assert partitions(result["outages"], condition="follower_unavailable") == 20
+    session = 9 if mode == "kraft" else 18
+    assert all(session * 0.6 < outage["longest_ns"] / SECOND < session + 3 for outage in result["outages"])
+    assert not partitions(result["outages"], open=True)
+    assert not result["losses"]
+
+
+@both_modes
+def test_too_few_replicas_stay_unavailable(mode):
+    result = availability(mode, [{"at": "5s", "stop": {"node": "broker:1"}}], replication=2)
+    assert partitions(result["outages"], open=True) == 20
+    assert partitions(result["outages"], open=True, condition="under_min_isr", replicas=2, min_isr=2) == 20
+
+
+@both_modes
+@pytest.mark.parametrize(
+    ("crash", "replication", "lost"),
+    [
+        ({"node": "broker:1", "machine": True}, 1, 10),
+        ({"node": "broker:1"}, 1, 0),
+        ({"node": "broker:1", "machine": True}, 2, 0),
+        ({"node": "brokers", "machine": True}, 3, 30),
+    ],
+)
+def test_a_power_loss_destroys_records_only_if_it_hits_every_complete_replica(mode, crash, replication, lost):
+    result = availability(mode, [{"at": "5s", "crash": crash | {"restart_after": "25s"}}], replication, min_isr=1)
+    assert partitions(result["losses"]) == partitions(result["losses"], cause="power_loss") == lost
+
+
+@both_modes
+@pytest.mark.parametrize("unclean", [False, True])
+def test_electing_a_replica_that_fell_behind_loses_records(mode, unclean):
+    faults = [
+        {"at": "1s", "stop": {"node": ["broker:1", "broker:2"], "restart_after": "25s"}},
+        {"at": "20s", "crash": {"node": "broker:3"}},
+    ]
+    result = availability(mode, faults, min_isr=1, config={"unclean.leader.election.enable": unclean})
+    assert partitions(result["losses"], cause="unclean_election") == (30 if unclean else 0)
+    assert partitions(result["outages"], open=True) == (0 if unclean else 30)
