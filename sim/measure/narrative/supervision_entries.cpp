@@ -49,6 +49,14 @@ std::string needed_text(const Chronicle& seen, const SupervisorEvent& failure) {
   if (failure.obstacle == ProbeObstacle::kJvmStart) {
     return fmt::format(", but JVM start-up takes {} (recovery.process_start)", about(seen.start_delay));
   }
+  if (failure.obstacle != ProbeObstacle::kLogLoading) return {};
+  for (const RecoveryLog::Loading& loading : seen.recovery.loadings) {
+    if (loading.broker != failure.nodes.back() || loading.from < failure.launched || loading.from > failure.at)
+      continue;
+    return fmt::format(", but the start needs at least {}, including {} of log {}",
+                       about(loading.from + loading.first.expected - failure.launched), about(loading.first.expected),
+                       loading.first.unclean ? "recovery" : "loading");
+  }
   return {};
 }
 
@@ -215,8 +223,10 @@ enum class Folding : std::uint8_t { kNever, kRepeats, kAlways };
 
 Folding folding(Kind kind) {
   constexpr std::array kOfTheLoop{Kind::kProcessEnded, Kind::kStopped};
-  constexpr std::array kOfEachRun{Kind::kDamageFound, Kind::kGaveUp,      Kind::kBrokersFenced,     Kind::kBrokersBack,
-                                  Kind::kIsrShrunk,   Kind::kIsrExpanded, Kind::kRegistrationFailed};
+  constexpr std::array kOfEachRun{Kind::kDamageFound,        Kind::kGaveUp,    Kind::kBrokersFenced,
+                                  Kind::kBrokersBack,        Kind::kIsrShrunk, Kind::kIsrExpanded,
+                                  Kind::kRegistrationFailed, Kind::kDiskFull,  Kind::kIncompatibleNode,
+                                  Kind::kLogLoading,         Kind::kCatchUp};
   if (std::ranges::count(kOfTheLoop, kind) > 0) return Folding::kAlways;
   return std::ranges::count(kOfEachRun, kind) > 0 ? Folding::kRepeats : Folding::kNever;
 }
