@@ -6,6 +6,8 @@
 #include <boost/preprocessor/stringize.hpp>
 #include <boost/preprocessor/variadic/to_seq.hpp>
 
+#include "sim/cluster/obstacle_names.hpp"
+#include "sim/measure/watched_faults.hpp"
 #include "sim/run/run.hpp"
 
 namespace kraftsim::report {

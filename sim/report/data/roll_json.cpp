@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/cluster/obstacle_names.hpp"
 #include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::report {
@@ -28,6 +29,7 @@ void add_rolling_restarts_key(const measure::Measures& measures, scenario::Docum
          {"nodes", roll.processes},
          {"done", roll.restarted.size()},
          {"blocked_at", roll.node ? Document(cluster::name(*roll.node, measures.coordination)) : Document()},
+         {"obstacle", roll.reason.empty() ? Document() : Document(line(roll.obstacle.kind))},
          {"reason", roll.reason.empty() ? Document() : Document(roll.reason)},
          {"steps", std::move(steps)}});
   }

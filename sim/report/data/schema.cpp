@@ -123,6 +123,7 @@ Json with_rolling_restarts(Json schema) {
                                                              {"nodes", count()},
                                                              {"done", count()},
                                                              {"blocked_at", maybe(text())},
+                                                             {"obstacle", maybe(text())},
                                                              {"reason", maybe(text())},
                                                              {"steps", list_of(step)}}));
   return schema;
