@@ -65,7 +65,7 @@ std::string count(std::size_t number, std::string_view what) {
   return fmt::format("{} {}", digits, what);
 }
 
-std::string name_of(const fs::path& path) { return to_valid_utf8(path.filename().string()); }
+std::string label_of(const fs::path& path) { return to_valid_utf8(path.filename().string()); }
 
 class Calibration {
  public:
@@ -82,7 +82,7 @@ class Calibration {
   Calibrated make() {
     std::vector<std::string> files;
     for (const auto& file : {options_.round_trips, options_.syncs, options_.gc_log}) {
-      if (file) files.push_back(name_of(*file));
+      if (file) files.push_back(label_of(*file));
     }
     profile_["description"] =
         fmt::format("Calibrated from {}; other values are from the {} profile.", fmt::join(files, ", "), options_.base);
@@ -115,7 +115,7 @@ class Calibration {
   void add_remarks(const fs::path& path, const Samples& samples) {
     for (const std::string& note : samples.notes) result_.findings.back() += " " + to_valid_utf8(note);
     for (const std::string& warning : samples.warnings) {
-      result_.warnings.push_back(fmt::format("{}: {}", name_of(path), warning));
+      result_.warnings.push_back(fmt::format("{}: {}", label_of(path), warning));
     }
   }
 
@@ -126,7 +126,7 @@ class Calibration {
   }
 
   Document points_of(const fs::path& path, const Samples& samples, std::string_view what) {
-    const std::string name = name_of(path);
+    const std::string name = label_of(path);
     if (!samples.count) {
       result_.findings.push_back(fmt::format("{}, percentiles of an unknown number of {}.", name, what));
       result_.warnings.push_back(fmt::format(
@@ -183,7 +183,7 @@ class Calibration {
     const GcLog log = read_gc_log(paths);
     const std::vector<LoggedPause>& logged = log.pauses;
     const std::string name =
-        name_of(path) + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1) : "");
+        label_of(path) + (paths.size() > 1 ? fmt::format(" and {} more", paths.size() - 1) : "");
     if (logged.size() < kFewestSamples) {
       throw FileError(fmt::format("{}: too few GC pauses, got {}; provide a log that covers several hours",
                                   path.string(), count(logged.size(), "pauses")));
