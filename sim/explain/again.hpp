@@ -30,6 +30,7 @@ struct Roles {
 /// A fault as it struck: nothing about it is left to chance.
 struct Settled {
   cluster::Fault fault;
+  bool is_supervised = false;  // the run has a supervisor
   std::vector<cluster::NodeId> nodes{};  // whom it struck
   Roles roles{};                         // just before it was due
   std::optional<cluster::NodeId> controller{};  // the active controller when it struck

@@ -14,6 +14,7 @@
 
 #include "sim/measure/narrative/chronicle.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
+#include "sim/measure/narrative/supervised_fault_words.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -448,7 +449,8 @@ class Chain {
 
 std::string words(const Settled& fault, Coordination coordination) {
   const bool zookeeper = coordination == Coordination::kZookeeper;
-  return measure::words({.text = line(fault.fault.action),
+  const auto describe_fault = fault.is_supervised ? measure::words_under_supervision : measure::words;
+  return describe_fault({.text = line(fault.fault.action),
                          .action = fault.fault.action,
                          .nodes = fault.nodes,
                          .at = fault.fault.at,

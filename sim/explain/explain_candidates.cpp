@@ -162,7 +162,7 @@ std::vector<Settled> faults_of(const RunResult& run) {
   auto roll = run.measures.rolls.begin();
   auto struck = run.measures.faults.begin();
   for (const cluster::Fault& fault : run.faults) {
-    Settled settled{.fault = fault};
+    Settled settled{.fault = fault, .is_supervised = run.measures.supervisor_restarts.has_value()};
     if (!run.armed_faults.empty() && run.armed_faults[faults.size()].condition) {
       settled.armed = run.armed_faults[faults.size()];
     }

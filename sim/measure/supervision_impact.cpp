@@ -46,9 +46,10 @@ std::vector<std::string> supervision_effects(const Measures& measures) {
     if (loops.entries == 0) continue;
     const char* const up_to = loops.entries > 1 ? "up to " : "";
     clauses.push_back(fmt::format(
-        "crash loop of {} {} ({}{} exits{}{})", names(loops),
+        "crash loop of {} {}, with {}{} exits{}", names(loops),
         open ? until_the_end(measures.cut_short, loops.longest) : fmt::format("for {}{}", up_to, about(loops.longest)),
-        up_to, grouped(loops.most_exits), loops.causes.empty() ? "" : ": ", fmt::join(loops.causes, ", ")));
+        up_to, grouped(loops.most_exits),
+        loops.causes.empty() ? "" : fmt::format(" ({})", fmt::join(loops.causes, ", "))));
   }
   if (const SupervisionTally limit = tally_supervision(measures, Kind::kStartLimitReached); limit.entries > 0) {
     clauses.push_back(fmt::format("restarts of {} stopped at the start limit", names(limit)));

@@ -409,7 +409,9 @@ bool World::handle(StartDue& due) {
         note_launch(at(each), ProcessChange::Kind::kStartFailed);
       }
       remark("cannot read its disk");
-      return false;
+      // A supervisor must learn of the failure now, not with the next happening.
+      return process.supervised &&
+             tell(process, process.threads.front(), {.event = current_, .what = Crashed{due.node}});
     }
   }
   process.start_wanted = false;

@@ -17,6 +17,7 @@
 #include "sim/measure/narrative/roll_entries.hpp"
 #include "sim/measure/narrative/storage_entries.hpp"
 #include "sim/measure/narrative/summary_sentence.hpp"
+#include "sim/measure/narrative/supervised_fault_words.hpp"
 #include "sim/measure/narrative/supervision_entries.hpp"
 #include "sim/measure/narrative/upgrade_entries.hpp"
 
@@ -68,6 +69,7 @@ std::vector<Entry> NarrativeBuilder::story() {
 }
 
 void NarrativeBuilder::tell_faults() {
+  const auto describe_fault = seen_.is_supervised ? words_under_supervision : words;
   for (const FaultSeen& fault : seen_.faults) {
     std::optional<Duration> lasted;
     if (fault.ended) lasted = *fault.ended - fault.at;
@@ -76,7 +78,7 @@ void NarrativeBuilder::tell_faults() {
     told = add({.at = fault.at,
                 .kind = Kind::kFault,
                 .nodes = fault.nodes,
-                .text = (fault.nodes.empty() ? "" : "fault: ") + words(fault, seen_.coordination),
+                .text = (fault.nodes.empty() ? "" : "fault: ") + describe_fault(fault, seen_.coordination),
                 .cause = {},
                 .duration = lasted});
     if (!fault.ended || *lasted < std::chrono::seconds(1)) continue;

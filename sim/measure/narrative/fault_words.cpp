@@ -5,12 +5,15 @@
 
 #include "sim/cluster/fault_words.hpp"
 #include "sim/measure/fault_seen.hpp"
+#include "sim/measure/narrative/supervised_fault_words.hpp"
 
 namespace kraftsim::measure {
 
 using cluster::Coordination;
 
-std::string words(const FaultSeen& fault, Coordination coordination) {
+namespace {
+
+std::string fault_sentence(const FaultSeen& fault, Coordination coordination, bool supervised) {
   if (!fault.action || fault.nodes.empty()) return fault.text;
   const std::array offices{
       std::pair(fault.controller, "the active controller"),
@@ -19,13 +22,27 @@ std::string words(const FaultSeen& fault, Coordination coordination) {
   for (const auto& [holder, office] : offices) {
     if (fault.nodes.front() == holder) role = std::string(", ") + office + ",";
   }
-  std::string text = cluster::tell(*fault.action, cluster::Telling(fault.nodes, coordination, role));
+  const cluster::Telling telling(fault.nodes, coordination, role);
+  const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
+  const bool left_to_supervisor =
+      supervised && crash != nullptr && !crash->machine && crash->restart_after == cluster::Span();
+  std::string text = left_to_supervisor ? crash->told(telling) : cluster::tell(*fault.action, telling);
   // Not every fault names those whom it strikes one by one.
   for (const auto& [holder, office] : offices) {
     if (!holder || std::ranges::count(fault.nodes, *holder) == 0 || text.find(office) != std::string::npos) continue;
     text += "; " + cluster::name(*holder, coordination) + " is " + office;
   }
   return text;
+}
+
+}  // namespace
+
+std::string words(const FaultSeen& fault, Coordination coordination) {
+  return fault_sentence(fault, coordination, /*supervised=*/false);
+}
+
+std::string words_under_supervision(const FaultSeen& fault, Coordination coordination) {
+  return fault_sentence(fault, coordination, /*supervised=*/true);
 }
 
 std::string words_of_end(const FaultSeen& fault, Coordination coordination) {

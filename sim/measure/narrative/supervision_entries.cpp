@@ -131,8 +131,8 @@ std::string ending_text(const Narrative& narrative, const CrashLoop& loop, Durat
   std::string text;
   if (loop.given_up != nullptr)
     text = fmt::format("{} gives up {}. ", manager(*loop.given_up), give_up_text(*loop.given_up));
-  if (loop.recovered) return text + "The process serves again after " + about(length);
-  return text + "The process does not recover " + until_the_end(narrative.seen(), length);
+  if (loop.recovered) return text + fmt::format("The process serves again {} after its first exit", about(length));
+  return text + fmt::format("The process has not recovered when the run ends, {} later", about(length));
 }
 
 void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<NodeId>& nodes) {
@@ -151,7 +151,7 @@ void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<Nod
       {.at = at,
        .kind = Kind::kCrashLoop,
        .nodes = nodes,
-       .text = fmt::format("crash loop of {} under {}, {} exits {} apart: {}. {}", narrative.names(nodes),
+       .text = fmt::format("crash loop of {} under {} ({} exits, {} apart): {}. {}", narrative.names(nodes),
                            manager(*loop.runs.front().exit), grouped(std::ssize(loop.runs)), period_text(loop), causes,
                            ending_text(narrative, loop, length)),
        .cause = narrative.cause(std::max(loop.runs.front().exit->launched, narrative.began()), victims, {Kind::kFault}),
@@ -219,16 +219,29 @@ std::optional<Entry> entry_of(const Narrative& narrative, const SupervisorEvent&
   return std::nullopt;
 }
 
-enum class Folding : std::uint8_t { kNever, kRepeats, kAlways };
+/// Which entries of a kind a crash loop replaces.
+enum class Folding : std::uint8_t {
+  kNever,
+  kLaterStarts,  // all but the first of the loop, which includes the start before its first exit
+  kRepeats,      // all but the first from its first exit on
+  kAlways,
+};
 
 Folding folding(Kind kind) {
-  constexpr std::array kOfTheLoop{Kind::kProcessEnded, Kind::kStopped};
-  constexpr std::array kOfEachRun{Kind::kDamageFound,        Kind::kGaveUp,    Kind::kBrokersFenced,
-                                  Kind::kBrokersBack,        Kind::kIsrShrunk, Kind::kIsrExpanded,
-                                  Kind::kRegistrationFailed, Kind::kDiskFull,  Kind::kIncompatibleNode,
-                                  Kind::kLogLoading,         Kind::kCatchUp};
-  if (std::ranges::count(kOfTheLoop, kind) > 0) return Folding::kAlways;
-  return std::ranges::count(kOfEachRun, kind) > 0 ? Folding::kRepeats : Folding::kNever;
+  constexpr std::array kOfStarts{Kind::kDamageFound, Kind::kRegistrationFailed, Kind::kIncompatibleNode,
+                                 Kind::kLogLoading};
+  constexpr std::array kOfRuns{Kind::kGaveUp,      Kind::kBrokersFenced, Kind::kBrokersBack, Kind::kIsrShrunk,
+                               Kind::kIsrExpanded, Kind::kDiskFull,      Kind::kCatchUp};
+  if (kind == Kind::kProcessEnded || kind == Kind::kStopped) return Folding::kAlways;
+  if (std::ranges::count(kOfStarts, kind) > 0) return Folding::kLaterStarts;
+  return std::ranges::count(kOfRuns, kind) > 0 ? Folding::kRepeats : Folding::kNever;
+}
+
+bool is_in_first_run(const std::vector<CrashLoop>& loops, const Entry& entry) {
+  return std::ranges::any_of(loops, [&](const CrashLoop& loop) {
+    return entry.at >= loop.runs.front().exit->launched && entry.at < loop.from() &&
+           share_a_node(entry.nodes, loop.nodes());
+  });
 }
 
 }  // namespace supervision
@@ -268,6 +281,9 @@ std::vector<Entry> fold_crash_loops(std::vector<Entry> story, const std::vector<
         (folding == Folding::kAlways || !shown.emplace(entry.kind, entry.nodes).second)) {
       folded.push_back(i);
       continue;
+    }
+    if (folding == Folding::kLaterStarts && supervision::is_in_first_run(loops, entry)) {
+      shown.emplace(entry.kind, entry.nodes);
     }
     place[i] = kept.size();
     kept.push_back(entry);
