@@ -56,7 +56,9 @@ void RollingRestartFault::keys(Keys& keys) {
       metadata_version);
 }
 
-std::string RollingRestartFault::text() const { return "rolling restart of " + line(node) + with_change(change); }
+std::string RollingRestartFault::text() const {
+  return "rolling restart of " + (names_everything(node.targets) ? "all nodes" : line(node)) + with_change(change);
+}
 
 std::string RollingRestartFault::told(const Telling& of) const {
   if (step == 0) return of.they("is restarted", "are restarted one at a time") + with_change(change);

@@ -81,6 +81,11 @@ void NarrativeBuilder::tell_faults() {
                 .text = (fault.nodes.empty() ? "" : "fault: ") + describe_fault(fault, seen_.coordination),
                 .cause = {},
                 .duration = lasted});
+    if (fault.is_of_roll()) {
+      const auto& roll = get<cluster::RollingRestartFault>(*fault.action);
+      entries_[*told].count = roll.step;
+      entries_[*told].total = roll.steps;
+    }
     if (!fault.ended || *lasted < std::chrono::seconds(1)) continue;
     if (std::string text = words_of_end(fault, seen_.coordination); !text.empty()) {
       if (!fault.started.empty()) text += start_delay_text(seen_);

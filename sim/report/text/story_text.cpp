@@ -20,10 +20,21 @@ using measure::kKinds;
 constexpr std::size_t kMostLines = 14;  // beside the one for the rest
 constexpr kraft::Duration kLossPause = std::chrono::seconds(5);  // a longer pause ends a series of lost records
 
+/// The restart of node `count` of `total` by a rolling restart.
+bool is_roll_step(const Entry& entry) { return entry.kind == measure::Kind::kFault && entry.total; }
+
+/// A broker that restarts quickly cannot register until its previous session has expired.
+bool is_routine_in_a_roll(const std::vector<Entry>& story, const Entry& entry) {
+  constexpr kraft::Duration kUsualSession = std::chrono::seconds(20);
+  return entry.kind == measure::Kind::kRegistrationFailed && !entry.open && entry.duration < kUsualSession &&
+         entry.cause && is_roll_step(story[*entry.cause]);
+}
+
 /// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
 /// ends something, come last.
 int importance(const std::vector<Entry>& story, std::size_t index) {
   using measure::Kind;
+  if (is_routine_in_a_roll(story, story[index])) return 0;
   switch (story[index].kind) {
     case Kind::kFault: {
       const auto is_effect = [&](const Entry& entry) { return entry.cause == index && entry.kind != Kind::kFaultOver; };
@@ -102,7 +113,14 @@ std::vector<bool> choose(const std::vector<Entry>& story) {
   for (std::size_t i = 0; i < story.size(); ++i) {
     shown[i] = story[i].kind == measure::Kind::kMove || story[i].kind == measure::Kind::kMoveState;
   }
+  // So do those of a rolling restart, which take some of the lines from the other entries.
+  constexpr std::int64_t kMostRollSteps = 20;
   std::size_t left = kMostLines;
+  for (std::size_t i = 0; i < story.size(); ++i) {
+    if (!is_roll_step(story[i]) || story[i].total > kMostRollSteps) continue;
+    shown[i] = true;
+    if (left > kMostLines * 3 / 4) --left;
+  }
   for (const std::size_t i : order) {
     for (std::optional<std::size_t> next = i; next && left > 0 && !shown[*next]; next = story[*next].cause) {
       shown[*next] = true;
