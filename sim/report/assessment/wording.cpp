@@ -98,9 +98,9 @@ void add_effects(std::string_view label, const std::vector<assess::Effect>& effe
   }
 }
 
-std::int64_t rows_with(const assess::Assessment& result, RowStatus status) {
+template <class Predicate> std::int64_t count_rows(const assess::Assessment& result, Predicate matches) {
   std::int64_t count = 0;
-  for (const assess::ModeAssessment& mode : result.modes) count += std::ranges::count(mode.rows, status, status_of);
+  for (const assess::ModeAssessment& mode : result.modes) count += std::ranges::count_if(mode.rows, matches);
   return count;
 }
 
@@ -140,14 +140,11 @@ std::string_view verdict_word(Verdict verdict) {
 
 std::string headline(const AssessmentReport& report) {
   const assess::Assessment& result = report.result;
-  const std::int64_t failed = rows_with(result, RowStatus::kFailed);
-  const std::int64_t passed = rows_with(result, RowStatus::kPassed);
-  const std::int64_t counted = failed + passed + rows_with(result, RowStatus::kInconclusive);
+  const std::int64_t failed = count_rows(result, [](const Row& row) { return !row.breaches.empty(); });
+  const std::int64_t counted = count_rows(result, [](const Row& row) { return row.gates; });
   switch (result.verdict) {
-    case Verdict::kPass:
-      return fmt::format("the cluster tolerates {} of {} towards the verdict", passed,
-                         plural(counted, "failure that counts", "failures that count"));
-    case Verdict::kInconclusive: return "no completed failure fails the assessment, but the result is incomplete";
+    case Verdict::kPass: return "the cluster tolerates every failure that counts towards the verdict";
+    case Verdict::kInconclusive: return "the runs do not show whether the cluster tolerates every failure";
     case Verdict::kFail:
       return fmt::format("the cluster does not tolerate {} of {} towards the verdict", failed,
                          plural(counted, "failure that counts", "failures that count"));
@@ -160,6 +157,12 @@ std::vector<std::string> caveats(const AssessmentReport& report) {
   std::vector<std::string> lines;
   if (report.result.interrupted) lines.emplace_back("Interrupted: only the completed failures are shown.");
   for (const assess::ModeAssessment& mode : report.result.modes) add_new(mode.caveats, lines);
+  const std::int64_t uncounted =
+      count_rows(report.result, [](const Row& row) { return !row.gates && row.severity >= Severity::kLastingOutage; });
+  if (uncounted > 0 && report.result.verdict == Verdict::kPass) {
+    lines.push_back(fmt::format("{} a lasting outage or data loss. See --fail-on-stalls and --fail-on-pairs.",
+                                plural(uncounted, "other failure causes", "other failures cause")));
+  }
   if (const auto& import = report.input.import; import && !import->problems.empty()) {
     lines.push_back(fmt::format("The import found {}, listed below. The verdict covers only the simulated runs.",
                                 count_text(import->problems.size(), "problem", "problems")));
