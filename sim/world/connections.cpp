@@ -137,8 +137,8 @@ bool World::handle(Handshake& attempt) {
   }
   const bool has_moved = connection.dialled.address != server.address;
   if (has_moved) {
-    const Time next_attempt = attempt.sent + attempt.retry_after;
-    note_failure(NameProblem::kOldAddress, std::max(now_, std::min(next_attempt, attempt.deadline)));
+    const Time next_attempt = std::min(attempt.sent + attempt.retry_after, attempt.deadline);
+    note_failure(NameProblem::kOldAddress, std::max({now_, next_attempt, connection.dialled.expires}));
   }
   if (has_moved || network_.is_cut(connection, Direction::kToServer) ||
       network_.is_cut(connection, Direction::kToClient) ||

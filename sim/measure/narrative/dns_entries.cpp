@@ -109,4 +109,23 @@ std::vector<cluster::Reason> name_failure_reasons(const Chronicle& seen, const s
   return reasons;
 }
 
+std::string client_name_failure_text(const Narrative& narrative, Time from, Time to) {
+  // An outage that DNS causes ends with the failure, give or take a reconnect.
+  const auto distance = [&](const world::NameFailure& failure) {
+    return std::chrono::abs(std::min(failure.until, narrative.facts().end) - to);
+  };
+  const world::NameFailure* nearest = nullptr;
+  for (const world::NameFailure& failure : narrative.seen().name_failures) {
+    const Duration overlap = std::min(failure.until, to) - std::max(failure.at, from);
+    if (cluster::is_coordinator(failure.client) || !cluster::is_broker(failure.server)) continue;
+    if (2 * overlap < to - from || distance(failure) > kAttemptGap) continue;
+    if (nearest == nullptr || distance(failure) < distance(*nearest)) nearest = &failure;
+  }
+  if (nearest == nullptr) return {};
+  const bool is_old = nearest->problem == world::NameProblem::kOldAddress;
+  return fmt::format("; the DNS cache of {} holds {} of {}{}", narrative.name(nearest->client),
+                     is_old ? "the old address" : "a failed lookup", narrative.name(nearest->server),
+                     setting_of({name_reason(narrative.seen().dns, nearest->problem)}));
+}
+
 }  // namespace kraftsim::measure

@@ -15,4 +15,7 @@ void add_name_failures(Narrative& narrative);
 [[nodiscard]] std::vector<cluster::Reason> name_failure_reasons(const Chronicle& seen,
                                                                 const std::vector<NodeId>& servers, Time from, Time to);
 
+/// "; the DNS cache of the clients holds the old address of broker 1 (...)", if that explains a client outage.
+[[nodiscard]] std::string client_name_failure_text(const Narrative& narrative, Time from, Time to);
+
 }  // namespace kraftsim::measure

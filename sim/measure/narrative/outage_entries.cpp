@@ -8,6 +8,7 @@
 #include <set>
 
 #include "sim/data/config.hpp"
+#include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/recovery_entries.hpp"
 
@@ -81,6 +82,7 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   } else if (reasons.empty() && (clients.reads || clients.acks == cluster::Acks::kAll)) {
     why += catch_up_stall_text(narrative, longest.from);
   }
+  why += client_name_failure_text(narrative, longest.from, longest.to);
   std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
   if (!longest.over) {
     length = " " + until_the_end(seen, longest.length());

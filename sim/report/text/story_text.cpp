@@ -65,6 +65,7 @@ int importance(const std::vector<Entry>& story, std::size_t index) {
     case Kind::kWritesCached:
     case Kind::kLogLoading:
     case Kind::kCatchUp:
+    case Kind::kNameFailure:
     case Kind::kProbeFailed:
     case Kind::kStartLimitReached:
     case Kind::kUncleanElection:
