@@ -24,12 +24,12 @@ struct ReplicaState {
   bool is_bounded = false;  // retention keeps the backlog within that size
   std::int64_t lag = 0;     // in millibytes
   bool in_isr = false;
-  bool restarted = false;    // its process has ended since it was last caught up
+  bool is_stale = false;     // since it was last caught up, it has restarted or exceeded replica.lag.time.max.ms
   bool knows_leader = true;  // false: the leader changed while the broker was fenced
   kraft::Time behind_since = kraft::kNever;
 
   /// It must copy its backlog before it is in sync. A running member of the ISR recovers from a short stall at once.
-  [[nodiscard]] bool must_catch_up() const { return lag > 0 && (!in_isr || restarted); }
+  [[nodiscard]] bool must_catch_up() const { return lag > 0 && (!in_isr || is_stale); }
   /// Adds millibytes, or removes them if `change` is negative.
   void add_lag(std::int64_t change);
   friend bool operator==(const ReplicaState&, const ReplicaState&) = default;

@@ -192,7 +192,7 @@ void RecoveryModel::ended(world::World& world, NodeId id) {
   }
   backlogs_.for_cohorts_on(id, [&](Cohort& cohort) {
     ReplicaState& state = cohort.state;
-    state.restarted = true;
+    state.is_stale = true;
     state.add_lag(dropped);
     if (how.wipe) state.lag = std::max(state.lag, cluster::scaled(state.size, kMillibytesPerByte));
   });

@@ -123,7 +123,7 @@ class RecoveryModel::Replication {
   static void catch_up(Cohort& cohort, const Broker& follower) {
     ReplicaState& state = cohort.state;
     state.lag = 0;
-    state.restarted = false;
+    state.is_stale = false;
     state.behind_since = kraft::kNever;
     need(cohort, !state.in_isr && follower.serves ? Cohort::Change::kJoin : Cohort::Change::kNone);
   }
@@ -140,6 +140,7 @@ class RecoveryModel::Replication {
           cluster::Reason{
               .request = "Fetch", .key = kReplicaLagKey, .timeout = leader->lag_time_max, .peer = state.broker});
     }
+    state.is_stale = true;
     need(cohort, Cohort::Change::kLeave);
   }
 

@@ -104,6 +104,7 @@ void Recorder::begin(Time at) {
   ensemble_.begin(at);
   unserved_.begin(at);
   if (availability_) availability_->begin(at);
+  RecoveryLog recovery{.is_modelled = chronicle_.recovery.is_modelled, .overloads = chronicle_.recovery.overloads};
   chronicle_ = {.coordination = chronicle_.coordination,
                 .controllers = std::move(chronicle_.controllers),
                 .servers = std::move(chronicle_.servers),
@@ -119,6 +120,7 @@ void Recorder::begin(Time at) {
                 .start_delay = chronicle_.start_delay,
                 .supervisor_events = std::move(chronicle_.supervisor_events),
                 .process_runs = std::move(chronicle_.process_runs)};
+  chronicle_.recovery = std::move(recovery);
 }
 
 // ---- faults, processes, links ----
