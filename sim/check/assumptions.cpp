@@ -88,8 +88,10 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
 }
 
 std::optional<std::string> assertion_exemption(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
-  if (const auto broken = broken_by_operator(plane, spec)) return broken->message;
-  if (plane.forgetful().empty() && plane.misled().empty() && !cluster::disagree_about_voters(spec)) return std::nullopt;
+  if (plane.forgetful().empty() && plane.misled().empty() && !cluster::disagree_about_voters(spec) &&
+      !broken_by_operator(plane, spec)) {
+    return std::nullopt;
+  }
   const auto broken = broken_assumption(plane, spec);
   return broken ? broken->message : "a disk lost synced writes";
 }

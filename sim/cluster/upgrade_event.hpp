@@ -53,13 +53,23 @@ struct NotCountedAsVoter {
   std::vector<NodeId> voters{};  // the leader's
 };
 
+/// The node learns of a leader that is not in its controller.quorum.voters, which its release cannot follow.
+struct UnlistedLeader {
+  std::string release{};
+  NodeId leader{};
+  std::vector<NodeId> configured{};
+  bool halts = false;  // otherwise it has no address for the leader
+};
+
 /// The node starts with a new controller.quorum.voters.
 struct VotersRewritten {
   std::shared_ptr<const ClusterSpec> spec{};  // with the list of each node's last start
 };
 
 struct UpgradeEvent {
-  kraft::Variant<FinalizationRefused, LevelUnsupported, QuorumStateMismatch, NotCountedAsVoter, VotersRewritten> what;
+  kraft::Variant<FinalizationRefused, LevelUnsupported, QuorumStateMismatch, NotCountedAsVoter, UnlistedLeader,
+                 VotersRewritten>
+      what;
 };
 
 }  // namespace kraftsim::cluster

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/metadata/feature_control.hpp"
+#include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/versions.hpp"
 
 namespace kraftsim::kraft_host {
@@ -28,9 +29,12 @@ Upgrades::Upgrades(const cluster::ClusterSpec& spec)
   const auto differs = [&](const cluster::NodeSpec& node) {
     return !node.release.empty() && node.release != spec.release;
   };
-  active = cluster::tracks_releases(spec) &&
-           (!spec.metadata_version.empty() || std::ranges::any_of(spec.coordinators, differs) ||
-            std::ranges::any_of(spec.brokers, differs));
+  if (!cluster::tracks_releases(spec)) return;
+  // Later releases treat a node with another voter list like any other.
+  const bool checks_voters =
+      cluster::version_number(spec.release) <= cluster::version_number(cluster::kReleaseThatChecksLeader);
+  active = !spec.metadata_version.empty() || std::ranges::any_of(spec.coordinators, differs) ||
+           std::ranges::any_of(spec.brokers, differs) || (checks_voters && cluster::disagree_about_voters(spec));
 }
 
 }  // namespace kraftsim::kraft_host

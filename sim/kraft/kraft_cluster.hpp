@@ -198,6 +198,8 @@ class KraftCluster final : public cluster::ControlPlane {
   /// False if the process has refused to start.
   [[nodiscard]] bool install(Host& host);
   void record_voters(Host& host);
+  void check_leader(Host& host);
+  [[nodiscard]] bool lacks_address(const Host& host, NodeId peer) const;
   void note_uncounted_voter(const Host& host, NodeId leader);
   void emit_upgrade(NodeId node, cluster::UpgradeEvent&& event);
 

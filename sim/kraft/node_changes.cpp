@@ -9,6 +9,18 @@
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
+namespace {
+
+/// A node without an address for its last leader starts as Unattached (QuorumState.initialize).
+void forget_unlisted_leader(Host& host, const kraft::raft::VoterSet& configured, Time now) {
+  kraft::raft::QuorumStateData state = host.disk.contents().quorum_state;
+  if (!state.leader_id || *state.leader_id == host.id || configured.contains(*state.leader_id)) return;
+  state.leader_id.reset();
+  host.disk.perform({kraft::raft::WriteQuorumState{state}}, true, now);
+  ++host.installation.deleted_quorum_states;
+}
+
+}  // namespace
 
 void KraftCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
   upgrades_.active = true;
@@ -93,7 +105,12 @@ bool KraftCluster::install(Host& host) {
     }
   }
   auto mismatch = quorum_state_mismatch(host);
-  if (!mismatch) return true;
+  if (!mismatch) {
+    const bool is_static = spec_->kraft_version == 0 && upgrades_.kraft_version == 0;
+    if (is_static && (host.spec->voters || !upgrades_.other_voters.empty()))
+      forget_unlisted_leader(host, configured_voters(*host.spec), world_->now());
+    return true;
+  }
   world_->note(host.id, "it cannot start with its controller.quorum.voters");
   emit_upgrade(host.id, {*std::move(mismatch)});
   report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
@@ -118,6 +135,30 @@ bool KraftCluster::refuses_to_start(const Host& host) const {
   const cluster::NodeSpec next = next_spec(host);
   return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) ||
          unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version);
+}
+
+/// Before Kafka 3.9, controller.quorum.voters is the only source of addresses.
+bool KraftCluster::lacks_address(const Host& host, NodeId peer) const {
+  const HostedReplica& replica = *host.replica();
+  return !replica.voters().contains(peer) && !host.spec->release.empty() &&
+         replica.voter_history().latest().kraft_version == 0 && spec_->kraft_version == 0 &&
+         cluster::version_number(host.spec->release) <= cluster::version_number(cluster::kReleaseThatChecksLeader);
+}
+
+/// QuorumState.transitionToFollower throws up to Kafka 3.7, and a fault of the Raft client is fatal.
+void KraftCluster::check_leader(Host& host) {
+  const std::optional<NodeId> leader = host.replica()->leader_id();
+  if (!leader || leader == host.process.known_leader || *leader == host.id || !lacks_address(host, *leader)) return;
+  const bool halts =
+      cluster::version_number(host.spec->release) <= cluster::version_number(cluster::kLastReleaseToCheckVoters);
+  emit_upgrade(host.id, {cluster::UnlistedLeader{.release = host.spec->release,
+                                                 .leader = *leader,
+                                                 .configured = host.replica()->voters().ids(),
+                                                 .halts = halts}});
+  if (!halts) return;
+  world_->note(host.id, "its leader is not in controller.quorum.voters");
+  report(host.id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .key = "controller.quorum.voters"});
+  world_->crash(host.id);
 }
 
 void KraftCluster::note_uncounted_voter(const Host& host, NodeId leader) {

@@ -176,7 +176,8 @@ void KraftCluster::settle_raft(Host& host) {
   world_->set_timer({host.id, kRaftThread}, effects.wake_at);
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
   if (effects.persist) perform(host, std::move(*effects.persist));
-  if (is_gone(host)) return;  // its disk ended it
+  if (upgrades_.active && !is_gone(host)) check_leader(host);
+  if (is_gone(host)) return;  // its disk or its leader ended it
   if (ended) {
     // Whoever waits for the controller's answer gets one before the process goes.
     if (news && host.controller() != nullptr) step_main(host, std::move(*news));
@@ -263,7 +264,8 @@ void KraftCluster::request(Host& host, NodeId to, world::PayloadRef payload, wor
   if (asked == nullptr) return;
   const std::string_view api = node::api_name(static_cast<const KraftPayload&>(*payload).message());
   host.process.awaited[{to, channel}] = api;
-  if (!cluster::finds(*spec_, *host.spec, *asked->spec) && host.replica()->leader_id() != to) {
+  if ((!cluster::finds(*spec_, *host.spec, *asked->spec) && host.replica()->leader_id() != to) ||
+      (upgrades_.active && lacks_address(host, to))) {
     using Kind = cluster::Reason::Kind;
     const bool foreign = host.spec->cluster_id != asked->spec->cluster_id;
     return report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,

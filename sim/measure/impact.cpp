@@ -18,6 +18,7 @@
 #include "sim/measure/recovery_impact.hpp"
 #include "sim/measure/storage_impact.hpp"
 #include "sim/measure/supervision_impact.hpp"
+#include "sim/measure/upgrade_impact.hpp"
 #include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {
@@ -419,6 +420,7 @@ std::string line(ImpactArea area) {
     case ImpactArea::kDataLoss: return "data_loss";
     case ImpactArea::kMigration: return "migration";
     case ImpactArea::kRollingRestart: return "rolling_restart";
+    case ImpactArea::kCompatibility: return "compatibility";
     case ImpactArea::kMetadataDisk: return "metadata_disk";
     case ImpactArea::kRestarts: return "restarts";
   }
@@ -436,6 +438,7 @@ std::string title(ImpactArea area) {
     case ImpactArea::kDataLoss: return "Data loss";
     case ImpactArea::kMigration: return "Migration";
     case ImpactArea::kRollingRestart: return "Rolling restart";
+    case ImpactArea::kCompatibility: return "Compatibility";
     case ImpactArea::kMetadataDisk: return "Metadata disk";
     case ImpactArea::kRestarts: return "Restarts";
   }
@@ -472,6 +475,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
   if (auto row = metadata_disk_row(measures)) rows.push_back(*std::move(row));
   if (!measures.rolls.empty()) rows.push_back(rolling_restart_row(measures));
+  add_if_affected(ImpactArea::kCompatibility, upgrade_effects(measures));
   return rows;
 }
 

@@ -30,6 +30,7 @@ std::string ids(const std::vector<NodeId>& nodes) {
 struct Finding {
   std::string text{};
   std::string summary{};
+  std::string key = "controller.quorum.voters";
 };
 
 Finding finding(const cluster::LevelUnsupported& level) {
@@ -39,7 +40,8 @@ Finding finding(const cluster::LevelUnsupported& level) {
   const Advice advice(level.is_too_old ? Remedy::kFinalizeBeforeUpgrade : Remedy::kRestoreRelease, {level.supported});
   return {.text = fmt::format("{}: {} ({})", level.halts ? "halts" : "cannot register (UNSUPPORTED_VERSION)", cause,
                               line(advice)),
-          .summary = fmt::format("could not run Kafka {} with {} {}", level.release, level.feature, level.finalized)};
+          .summary = fmt::format("could not run Kafka {} with {} {}", level.release, level.feature, level.finalized),
+          .key = level.feature};
 }
 
 Finding finding(const cluster::QuorumStateMismatch& mismatch) {
@@ -67,6 +69,13 @@ Finding finding(const cluster::NotCountedAsVoter& uncounted) {
                               "is {}, so it does not count towards a majority",
                               ids(uncounted.voters)),
           .summary = "only observed, because the leader's controller.quorum.voters did not list it"};
+}
+
+Finding finding(const cluster::UnlistedLeader& unlisted) {
+  return {.text = fmt::format("{}: the leader {} is not in its controller.quorum.voters {}, which Kafka {} requires",
+                              unlisted.halts ? "halts" : "cannot fetch metadata", line(unlisted.leader),
+                              ids(unlisted.configured), unlisted.release),
+          .summary = "could not follow a leader outside controller.quorum.voters"};
 }
 
 std::optional<Finding> finding_in(const UpgradeSeen& seen) {
@@ -145,7 +154,8 @@ void add_incompatible_nodes(Narrative& narrative) {
                    .nodes = {seen.node},
                    .text = narrative.name(seen.node) + " " + found->text,
                    .cause = narrative.cause(at, {.nodes = {seen.node}}, {Kind::kFault}),
-                   .duration = {}});
+                   .duration = {},
+                   .reasons = {{.kind = cluster::Reason::Kind::kRejection, .key = found->key}}});
   }
 }
 
