@@ -60,6 +60,20 @@ std::vector<NodeId> brokers_with_unmodelled_delays(const Chronicle& seen, Time e
   return brokers;
 }
 
+std::vector<NodeId> brokers_with_absorbed_stalls(const Chronicle& seen, Time end) {
+  constexpr Duration kJournalCommitInterval = std::chrono::seconds(5);  // of ext4
+  std::vector<NodeId> brokers;
+  for (std::size_t i = 0; i < seen.overloads.size(); ++i) {
+    const DiskOverload& overload = seen.overloads[i];
+    const bool is_long =
+        overload.what.disk_rate == 0 && overload.to.value_or(end) - overload.from > kJournalCommitInterval;
+    if (is_long && std::ranges::count(seen.blocked_appends, i, &BlockedAppends::overload) == 0) {
+      brokers.push_back(overload.broker);
+    }
+  }
+  return brokers;
+}
+
 bool wipes(const FaultSeen& fault) {
   const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
   return crash != nullptr && crash->wipe;
@@ -131,11 +145,11 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
   }
   if (std::ranges::any_of(seen.faults, changes_release)) {
     const bool kraft = seen.coordination == cluster::Coordination::kKraft;
-    gaps.push_back({.mechanism = "release_differences",
-                    .text = std::string("differences between releases other than those in `kraftsim list versions`, "
-                                        "such as removed configuration keys and client APIs, ") +
-                            (kraft ? "and the record formats of each metadata.version."
-                                   : "and inter.broker.protocol.version.")});
+    gaps.push_back(
+        {.mechanism = "release_differences",
+         .text = std::string("differences between releases other than those in `kraftsim list versions`, "
+                             "such as removed configuration keys and client APIs, ") +
+                 (kraft ? "and the record formats of each metadata.version." : "and inter.broker.protocol.version.")});
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
@@ -147,7 +161,10 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
                     .text = what + cluster::names(brokers, seen.coordination) + ". " + consequence,
                     .hides_client_outages = hides_client_outages});
   };
-  if (seen.has_page_caches) {
+  if (seen.recovery.is_modelled) {
+    note("file_system_stall", brokers_with_absorbed_stalls(seen, end),
+         "the file system's journal and segment rolls on ",
+         "With a stalled disk they can block appends before the page cache is full.", false);
     note("data_disk", brokers_with_unmodelled_delays(seen, end), "the latency of appends to the slow disk of ",
          "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.", true);
   } else {

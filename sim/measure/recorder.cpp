@@ -74,7 +74,6 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
   chronicle_.recovery.is_modelled = spec.recovery != nullptr;
-  chronicle_.has_page_caches = spec.recovery != nullptr;
   chronicle_.dns = spec.connection.dns;
   if (spec.availability) availability_.emplace();
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
@@ -114,7 +113,6 @@ void Recorder::begin(Time at) {
                 .partners = std::move(chronicle_.partners),
                 .dns = chronicle_.dns,
                 .has_topics = chronicle_.has_topics,
-                .has_page_caches = chronicle_.has_page_caches,
                 .has_zookeeper_disk_size = chronicle_.has_zookeeper_disk_size,
                 .is_supervised = chronicle_.is_supervised,
                 .start_delay = chronicle_.start_delay,

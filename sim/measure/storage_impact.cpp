@@ -69,7 +69,7 @@ std::vector<std::string> full_disk_effects(const Measures& measures) {
     if (disk.filled) nodes.push_back(disk.node);
   }
   for (const Entry& entry : measures.story) {  // the summary is written before `disks` is set
-    if (entry.kind == Kind::kDiskFull) nodes.push_back(entry.nodes.front());
+    if (entry.kind == Kind::kDiskFull) nodes.insert(nodes.end(), entry.nodes.begin(), entry.nodes.end());
   }
   nodes = ascending(std::move(nodes));
   if (nodes.empty()) return {};

@@ -179,7 +179,6 @@ struct Chronicle {
   std::map<NodeId, NodeId> partners{};  // the two of a process, each to the other
   world::DnsProfile dns{};
   bool has_topics = false;
-  bool has_page_caches = false;           // the recovery model is on
   bool has_zookeeper_disk_size = false;  // a capacity that is not enforced
   bool is_supervised = false;  // any node is
   Duration start_delay{};      // of a JVM, as far as a start has shown it

@@ -10,6 +10,8 @@ namespace {
 
 using cluster::about_bytes;
 
+constexpr Duration kFillTogether = std::chrono::seconds(2);
+
 std::string overload_rates_text(const cluster::DiskOverloaded& what) {
   return fmt::format("recovery.page_cache: {}, receiving {}/s{}", about_bytes(what.page_cache),
                      about_bytes(what.inbound_rate),
@@ -32,7 +34,7 @@ void add_absorbed_overload(Narrative& narrative, const DiskOverload& overload) {
   narrative.add({.at = overload.from,
                  .kind = Kind::kWritesCached,
                  .nodes = {overload.broker},
-                 .text = fmt::format("the page cache of {} absorbs its appends {}; they would block after {} ({})",
+                 .text = fmt::format("the page cache of {} absorbs its appends {}; they would block within {} ({})",
                                      narrative.name(overload.broker),
                                      overload.to ? "for " + about(length) : until_the_end(narrative.seen(), length),
                                      about(overload.what.full_after), overload_rates_text(overload.what)),
@@ -84,20 +86,29 @@ void add_overloaded_disks(Narrative& narrative) {
   for (const BlockedAppends& blocked : seen.blocked_appends) add_blocked_appends(narrative, blocked);
 }
 
+/// All nodes store the same log, so disks of one size fill together and are reported as one.
 void add_full_disks(Narrative& narrative) {
-  for (const FullDisk& full : narrative.seen().full_disks) {
-    const cluster::DiskFilled& what = full.what;
+  const std::vector<FullDisk>& disks = narrative.seen().full_disks;
+  for (auto next = disks.begin(); next != disks.end();) {
+    const FullDisk& first = *next;
+    const cluster::DiskFilled& what = first.what;
+    std::vector<NodeId> nodes;
+    for (; next != disks.end() && next->what.capacity == what.capacity && next->at - first.at < kFillTogether; ++next) {
+      nodes.push_back(next->node);
+    }
+    const bool one = nodes.size() == 1;
     const std::string snapshots = what.snapshots == 0 ? ""
                                                       : fmt::format(" and {} in {}", about_bytes(what.snapshot_bytes),
                                                                     plural(what.snapshots, "snapshot", "snapshots"));
-    narrative.add({.at = full.at,
-                   .kind = Kind::kDiskFull,
-                   .nodes = {full.node},
-                   .text = fmt::format("the metadata disk of {} is full (disk.size: {}) with {} of log{}; {}",
-                                       narrative.name(full.node), about_bytes(what.capacity),
-                                       about_bytes(what.log_bytes), snapshots, why_not_cleaned(what)),
-                   .cause = {},
-                   .duration = {}});
+    narrative.add(
+        {.at = first.at,
+         .kind = Kind::kDiskFull,
+         .nodes = nodes,
+         .text = fmt::format("the metadata {} of {} {} full (disk.size: {}) with {} of log{}; {}",
+                             one ? "disk" : "disks", narrative.names(nodes), one ? "is" : "are",
+                             about_bytes(what.capacity), about_bytes(what.log_bytes), snapshots, why_not_cleaned(what)),
+         .cause = {},
+         .duration = {}});
   }
 }
 

@@ -12,6 +12,7 @@
 #include "sim/measure/tables.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/data/availability_json.hpp"
+#include "sim/report/data/disk_json.hpp"
 #include "sim/report/data/engine_json.hpp"
 #include "sim/report/data/roll_json.hpp"
 #include "sim/report/sweep_notes.hpp"
@@ -413,6 +414,7 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
     list.push_back(one_run_json(scenario, run));
     add_engine_keys(scenario, run, list.back());
     add_availability_key(run.measures, list.back());
+    add_metadata_disks_key(run.measures, list.back());
     add_rolling_restarts_key(run.measures, list.back());
   }
   return dump({{"kraftsim", build_json(build)},

@@ -110,6 +110,17 @@ Json with_availability(Json schema) {
   return schema;
 }
 
+Json with_metadata_disks(Json schema) {
+  schema["properties"]["metadata_disks"] = list_of(object({{"node", text()},
+                                                           {"capacity_bytes", count()},
+                                                           {"peak_bytes", count()},
+                                                           {"filled", flag()},
+                                                           {"log_bytes_per_hour", maybe(count())},
+                                                           {"full_after_ns", maybe(count())},
+                                                           {"bounded_at_bytes", maybe(count())}}));
+  return schema;
+}
+
 Json with_rolling_restarts(Json schema) {
   const Json step = object({{"node", text()},
                             {"stopped_ns", count()},
@@ -407,7 +418,7 @@ std::string result_schema() {
         {"entry", entry()},
         {"failover", failover()},
         {"markers", markers()},
-        {"run", with_rolling_restarts(with_availability(with_engine(run(), known_bug_of_run())))},
+        {"run", with_rolling_restarts(with_availability(with_engine(with_metadata_disks(run()), known_bug_of_run())))},
         {"metric", metric()},
         {"side", with_engine(side(), known_bug_of_side())}}}};
   Json assessment = assessment_schema(schema["$defs"]);
