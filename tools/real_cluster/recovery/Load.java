@@ -64,8 +64,8 @@ public class Load {
 
     static Producer<byte[], byte[]> producer() {
         var serializer = new ByteArraySerializer();
-        return new KafkaProducer<>(
-            Map.<String, Object>of("bootstrap.servers", servers, "acks", "all", "linger.ms", 40), serializer, serializer);
+        Map<String, Object> config = Map.of("bootstrap.servers", servers, "acks", "all", "linger.ms", 40);
+        return new KafkaProducer<>(config, serializer, serializer);
     }
 
     static void fill(long bytes) {
@@ -98,12 +98,13 @@ public class Load {
         acknowledged++;
     }
 
-    /** The producer's counters since the previous report. A stall is a gap between acknowledgements of one partition. */
+    /** The counters since the previous report. A stall is a gap between acknowledgements of one partition. */
     static synchronized String report() {
         for (long last : lastAck) {
             if (last != 0) longestStall = Math.max(longestStall, System.currentTimeMillis() - last);
         }
-        String result = "\"longest_stall_ms\":" + longestStall + ",\"errors\":" + errors + ",\"acknowledged\":" + acknowledged;
+        String result = "\"longest_stall_ms\":" + longestStall + ",\"errors\":" + errors
+            + ",\"acknowledged\":" + acknowledged;
         longestStall = errors = acknowledged = 0;
         return result;
     }
@@ -120,7 +121,8 @@ public class Load {
                     for (var record : batch) {
                         var bytes = new ByteBufferAccessor(record.value());
                         String event = describe(MetadataRecordSerde.INSTANCE.read(bytes, record.valueSize()).message());
-                        if (event != null) System.out.println("{\"at\":" + record.timestamp() + ",\"event\":" + event + "}");
+                        if (event == null) continue;
+                        System.out.println("{\"at\":" + record.timestamp() + ",\"event\":" + event + "}");
                     }
                 }
             }
@@ -139,6 +141,7 @@ public class Load {
 
     /** The ISR and the leader are null if the record leaves them unchanged. */
     static String partition(int index, List<Integer> isr, int leader) {
-        return "\"partition\",\"index\":" + index + ",\"isr\":" + isr + ",\"leader\":" + (leader == NO_LEADER_CHANGE ? null : leader);
+        return "\"partition\",\"index\":" + index + ",\"isr\":" + isr
+            + ",\"leader\":" + (leader == NO_LEADER_CHANGE ? null : leader);
     }
 }

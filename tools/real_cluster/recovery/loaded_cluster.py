@@ -114,7 +114,8 @@ class Cluster:
         threading.Thread(target=self._read_client, daemon=True).start()
 
     def close(self) -> None:
-        for process in (self._client, *self._processes.values()):
+        processes: list[subprocess.Popen[Any]] = [self._client, *self._processes.values()]
+        for process in processes:
             process.kill()
             process.wait()
 
