@@ -86,7 +86,7 @@ void NarrativeBuilder::tell_faults() {
       entries_[*told].count = roll.step;
       entries_[*told].total = roll.steps;
     }
-    if (!fault.ended || *lasted < std::chrono::seconds(1)) continue;
+    if (!fault.ended || *lasted < std::chrono::seconds(1) || is_ended_by_supervisor(seen_, fault)) continue;
     if (std::string text = words_of_end(fault, seen_.coordination); !text.empty()) {
       if (!fault.started.empty()) text += start_delay_text(seen_);
       add({.at = *fault.ended,

@@ -93,7 +93,11 @@ Reason start_limit_reason(const SupervisorEvent& event) {
 
 std::string failure_text(const Chronicle& seen, const FailedRun& run) {
   if (run.probe != nullptr) return probe_text(seen, *run.probe);
-  if (!run.reasons.empty()) return describe(run.reasons.front(), seen.coordination);
+  if (!run.reasons.empty()) {
+    const Reason& reason = run.reasons.front();
+    const bool is_bare_error = reason.request.empty() && !reason.timeout && !reason.error.empty();
+    return (is_bare_error ? "the process exits with " : "") + describe(reason, seen.coordination);
+  }
   for (const Resignation& resigned : seen.gave_up) {
     if (resigned.at == run.exit->at && resigned.node == run.exit->nodes.front()) return resigned.why;
   }
@@ -129,8 +133,12 @@ std::vector<const FailedRun*> distinct_failures(const CrashLoop& loop) {
 
 std::string ending_text(const Narrative& narrative, const CrashLoop& loop, Duration length) {
   std::string text;
-  if (loop.given_up != nullptr)
-    text = fmt::format("{} gives up {}. ", manager(*loop.given_up), give_up_text(*loop.given_up));
+  const SupervisorEvent& last = *loop.runs.back().exit;
+  if (loop.given_up != nullptr) {
+    text = fmt::format("{} gives up {}. ", manager(last), give_up_text(*loop.given_up));
+  } else if (!loop.recovered && last.at + last.delay > narrative.facts().end) {
+    text = fmt::format("The back-off has reached {}. ", about(last.delay));
+  }
   if (loop.recovered) return text + fmt::format("The process serves again {} after its first exit", about(length));
   return text + fmt::format("The process has not recovered when the run ends, {} later", about(length));
 }
@@ -250,6 +258,16 @@ bool is_in_first_run(const std::vector<CrashLoop>& loops, const Entry& entry) {
 std::string start_delay_text(const Chronicle& seen) {
   if (seen.start_delay == Duration{}) return {};
   return fmt::format("; JVM start-up takes {} (recovery.process_start)", about(seen.start_delay));
+}
+
+bool is_ended_by_supervisor(const Chronicle& seen, const FaultSeen& fault) {
+  if (!fault.ended || !fault.action || !holds_alternative<cluster::PauseFault>(*fault.action)) return false;
+  return std::ranges::all_of(fault.nodes, [&](NodeId node) {
+    return std::ranges::any_of(seen.supervisor_events, [&](const SupervisorEvent& event) {
+      return event.type == SupervisorEvent::Type::kExit && event.at >= fault.at && event.at < *fault.ended &&
+             std::ranges::count(event.nodes, node) > 0;
+    });
+  });
 }
 
 void add_supervision_entries(Narrative& narrative, const std::vector<CrashLoop>& loops) {
