@@ -218,7 +218,7 @@ Command assess_command() {
           "  kraftsim assess my_cluster.json --max-partition-outage 15s --junit assessment.xml\n"
           "  kraftsim assess demo --coordination kraft --only rolling_restart\n"
           "  kraftsim assess demo --coordination kraft --show crash:broker:1 --seeds 2\n"
-          "  kraftsim assess /var/lib/kafka/metadata server.properties --save-scenario my_cluster.json",
+          "  kraftsim assess server.properties /var/lib/kafka/metadata --save-scenario my_cluster.json",
       .options = assess_verb::add_options,
       .run = assess_verb::run_verb,
   };

@@ -53,7 +53,7 @@ struct Detail {
 /// The `assess --show` command that repeats the worst run of a row.
 [[nodiscard]] std::string reproduce_command(const AssessmentReport& report, const assess::ModeAssessment& mode,
                                             const assess::Row& row);
-/// A `run` command of the assessment, preceded by the import that writes its scenario file if there is no such file yet.
+/// A `run` command of the assessment, preceded by the import that writes its scenario file if that was not saved.
 [[nodiscard]] std::string runnable(const AssessmentReport& report, const std::string& command);
 
 /// A titled list at the end of a report.

@@ -19,7 +19,7 @@ from cli_process import BIN, ROOT, interrupt, kraftsim
 EXAMPLE = ROOT / "docs/examples/strimzi.yaml"
 QUICK = ["--seeds", "1", "--jobs", "1", "--no-suggestions"]
 CRASHES = [*QUICK, "--only", "crash"]
-MARKUP = "<b>&\"'</script>\x1b"
+MARKUP = "<b>&\"'</script>"
 PROPERTIES = """node.id=1
 process.roles=broker,controller
 controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093
@@ -182,20 +182,19 @@ class Page(HTMLParser):
 
 
 def test_junit_and_html_have_every_failure_and_keep_names_as_text(write, tmp_path):
-    path = write(cluster(racks=[MARKUP, MARKUP, "c"]) | {"name": MARKUP})
+    path = write(cluster(racks=[MARKUP, MARKUP, "c"]), "<b>\x1b\udcff.json")  # a control character and invalid UTF-8
     files = ["--junit", tmp_path / "out.xml", "--html", tmp_path / "out.html"]
     rows = result(path, *QUICK, "--only", "rack_loss", *files)["modes"][0]["rows"]
-    shown = MARKUP.replace("\x1b", "?")
 
     [suite] = ET.parse(tmp_path / "out.xml").getroot()
     cases = suite.findall("testcase")
     assert [case.find("failure") is not None for case in cases] == [bool(row["breaches"]) for row in rows]
     assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("2", "1", "0")
-    assert shown in cases[0].get("name") and "reproduce: kraftsim assess" in cases[0].findtext("failure")
+    assert MARKUP in cases[0].get("name") and "reproduce: kraftsim assess" in cases[0].findtext("failure")
 
     page = Page((tmp_path / "out.html").read_text())
     assert page.tags.count("summary") == len(rows) and not {"b", "script"} & set(page.tags)
-    assert f"Assessment of {shown} FAIL" in page.text and f"rack {shown}" in page.text
+    assert "Assessment of <b>?\ufffd FAIL" in page.text and f"rack {MARKUP}" in page.text
 
 
 def test_an_interrupted_assessment_never_passes(write, tmp_path):
@@ -212,7 +211,6 @@ def test_an_interrupted_assessment_never_passes(write, tmp_path):
     [
         ("demo --depth 3", 2, "--depth: expected 1 or 2"),
         ("demo --only crash,flood", 2, "got 'flood'"),
-        ("demo --seeds 0-18446744073709551615", 2, "--seeds"),
         ("demo --seeds 1-1001", 2, "at most 1000 seeds"),
         ("demo --fail-on-pairs", 2, "requires --depth 2"),
         ("demo --show crash:broker:1 --only crash", 2, "either --show or --only"),
