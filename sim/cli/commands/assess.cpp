@@ -138,7 +138,8 @@ void print_runs(const report::AssessmentReport& found, const scenario::ReadOptio
       scenario::ReadOptions with_failure = read;
       with_failure.only = mode.mode;
       with_failure.overrides.insert(with_failure.overrides.end(), row.overrides.begin(), row.overrides.end());
-      const scenario::Scenario subject = scenario::read_text(found.input.text, found.input.path, with_failure);
+      scenario::Scenario subject = scenario::read_text(found.input.text, found.input.path, with_failure);
+      subject.description = fmt::format("Run of: {}. The verdict of a run covers only the invariants.", row.title);
       scenario::RunOptions options;
       options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
       const scenario::RunResult run = scenario::run(subject, mode.mode, row.seed, options);

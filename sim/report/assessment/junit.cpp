@@ -94,11 +94,11 @@ std::string suite_xml(const std::string& name, const std::vector<TestCase>& test
 std::string suites_xml(const AssessmentReport& report) {
   std::string xml;
   for (const assess::ModeAssessment& mode : report.result.modes) {
-    xml += suite_xml(fmt::format("assess.{}.{}", report.result.name, line(mode.mode)), mode_cases(report, mode),
+    xml += suite_xml(fmt::format("assess.{}.{}", subject_name(report), line(mode.mode)), mode_cases(report, mode),
                      mode_output(report, mode));
   }
   if (report.result.interrupted) {
-    xml += suite_xml("assess." + report.result.name,
+    xml += suite_xml("assess." + subject_name(report),
                      {{.name = "completion", .outcome = Outcome::kError, .message = "the assessment was interrupted"}},
                      {});
   }

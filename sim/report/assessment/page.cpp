@@ -107,7 +107,7 @@ std::string mode_html(const AssessmentReport& report, const assess::ModeAssessme
 }
 
 std::string page_html(const AssessmentReport& report) {
-  const std::string name = markup_text(report.result.name);
+  const std::string name = markup_text(subject_name(report));
   std::string html = fmt::format(
       "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"

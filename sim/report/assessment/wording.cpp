@@ -128,6 +128,10 @@ std::string_view status_mark(RowStatus status) {
   return {};
 }
 
+std::string subject_name(const AssessmentReport& report) {
+  return report.input.import ? shortened(report.input.operands, 1) : report.result.name;
+}
+
 std::string_view verdict_word(Verdict verdict) {
   switch (verdict) {
     case Verdict::kPass: return "PASS";
@@ -146,7 +150,7 @@ std::string headline(const AssessmentReport& report) {
     case Verdict::kPass: return "the cluster tolerates every failure that counts towards the verdict";
     case Verdict::kInconclusive: return "the runs do not show whether the cluster tolerates every failure";
     case Verdict::kFail:
-      return fmt::format("the cluster does not tolerate {} of {} towards the verdict", failed,
+      return fmt::format("the cluster does not tolerate {} of the {} towards the verdict", failed,
                          plural(counted, "failure that counts", "failures that count"));
     case Verdict::kUnhealthy: return "the cluster is not fully available even without a failure";
   }
@@ -164,8 +168,9 @@ std::vector<std::string> caveats(const AssessmentReport& report) {
                                 plural(uncounted, "other failure causes", "other failures cause")));
   }
   if (const auto& import = report.input.import; import && !import->problems.empty()) {
-    lines.push_back(fmt::format("The import found {}, listed below. The verdict covers only the simulated runs.",
-                                count_text(import->problems.size(), "problem", "problems")));
+    lines.push_back(
+        fmt::format("The import found {} in the files, listed below. The verdict covers only the simulated runs.",
+                    count_text(import->problems.size(), "problem", "problems")));
   }
   return lines;
 }
@@ -179,13 +184,13 @@ std::string scope_text(const assess::Assessment& result, const assess::ModeAsses
   const std::string voters = mode.mode == cluster::Coordination::kKraft
                                  ? plural(size.voters, "voter", "voters")
                                  : plural(size.voters, "ZooKeeper server", "ZooKeeper servers");
-  return fmt::format("{}, {}{}, {}, {}, {}. {} in {}; {}, {}.", voters, plural(size.brokers, "broker", "brokers"),
+  return fmt::format("{}, {}{}, {}, {}, {}. {} ({}), {}, {}.", voters, plural(size.brokers, "broker", "brokers"),
                      size.combined ? " (combined)" : "",
                      size.racks.empty() ? "no racks" : count_text(size.racks.size(), "rack", "racks"),
                      plural(size.topics, "topic", "topics"), partitions_text(size.partitions),
-                     plural(mode.cases, "case", "cases"),
                      count_text(mode.rows.size(), "distinct failure", "distinct failures"),
-                     count_text(result.seeds.size(), "seed", "seeds"), count_text(mode.runs, "run", "runs"));
+                     plural(mode.cases, "case", "cases"), count_text(result.seeds.size(), "seed", "seeds"),
+                     count_text(mode.runs, "run", "runs"));
 }
 
 std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
@@ -263,7 +268,8 @@ std::vector<NoteSection> note_sections(const AssessmentReport& report) {
     add_new(mode.assumptions, assumptions.items);
     add_new(mode.notes, notes.items);
   }
-  std::vector<NoteSection> sections{problems, warnings, assumptions, notes, imported};
+  std::vector<NoteSection> sections{problems, warnings};
+  if (report.only.empty()) sections.insert(sections.end(), {assumptions, notes, imported});
   std::erase_if(sections, [](const NoteSection& section) { return section.items.empty(); });
   return sections;
 }

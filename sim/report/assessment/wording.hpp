@@ -18,6 +18,8 @@ enum class RowStatus : std::uint8_t { kPassed, kFailed, kInconclusive, kNotCount
 /// "ok", "FAIL", "?" and "-".
 [[nodiscard]] std::string_view status_mark(RowStatus status);
 
+/// The scenario's name, or the first of the imported files.
+[[nodiscard]] std::string subject_name(const AssessmentReport& report);
 /// "PASS", "FAIL", "INCONCLUSIVE" or "UNHEALTHY".
 [[nodiscard]] std::string_view verdict_word(assess::Verdict verdict);
 /// The verdict of all modes in one sentence.
@@ -61,7 +63,8 @@ struct NoteSection {
   std::string title{};
   std::vector<std::string> items{};
 };
-/// The problems, warnings, assumptions and notes of all modes and of the import. Empty sections are omitted.
+/// The problems, warnings, assumptions and notes of all modes and of the import. Empty sections are omitted, and
+/// the report of a single case has only the problems and warnings.
 [[nodiscard]] std::vector<NoteSection> note_sections(const AssessmentReport& report);
 
 }  // namespace kraftsim::report::assessment_wording
