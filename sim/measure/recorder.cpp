@@ -103,6 +103,7 @@ void Recorder::begin(Time at) {
   ensemble_.begin(at);
   unserved_.begin(at);
   if (availability_) availability_->begin(at);
+  std::vector<UpgradeSeen> upgrades = std::move(chronicle_.upgrades);  // a conflict can date from the start
   RecoveryLog recovery{.is_modelled = chronicle_.recovery.is_modelled, .overloads = chronicle_.recovery.overloads};
   chronicle_ = {.coordination = chronicle_.coordination,
                 .controllers = std::move(chronicle_.controllers),
@@ -119,6 +120,7 @@ void Recorder::begin(Time at) {
                 .supervisor_events = std::move(chronicle_.supervisor_events),
                 .process_runs = std::move(chronicle_.process_runs)};
   chronicle_.recovery = std::move(recovery);
+  chronicle_.upgrades = std::move(upgrades);
 }
 
 // ---- faults, processes, links ----
