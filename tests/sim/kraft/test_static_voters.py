@@ -74,7 +74,7 @@ def test_a_broker_with_an_old_list_follows_an_unlisted_leader_only_from_3_9_on(s
         {"at": f"{at}s", "restart": {"node": "active_controller", "restart_after": "2s"}} for at in range(10, 40, 5)
     ]
     outcome = simulate(kafka=kafka, faults=faults)
-    assert 3 in {term["node"] for term in outcome.result["timeline"]["controllers"]}
+    assert "controller 3" in {term["controller"] for term in outcome.result["timeline"]["controllers"]}
     effects = [text.split(":")[0] for text in outcome.entries("incompatible_node")]
     assert effects == ([f"broker 1 {effect}"] if effect else [])
 
