@@ -51,7 +51,7 @@ bool Roll::is_held_up(Obstacle obstacle, Time now) {
     longest_for_ = now - obstacle_since_;
     longest_ = first_of_kind_;
   }
-  if (obstacle.kind != obstacle_.kind) {
+  if (obstacle.kind != obstacle_.kind || (obstacle.partitions == 0 && obstacle.nodes != obstacle_.nodes)) {
     obstacle_since_ = now;
     first_of_kind_ = obstacle;
   }

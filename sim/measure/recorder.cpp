@@ -144,6 +144,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   for (const NodeId node : fault.nodes) {
     if (effects.ends_processes && presence_.state(node) != ProcessState::kDown) told_to_end_.insert(node);
   }
+  if (effects.ends_processes && !effects.asks_first) killed_while_stopping(fault.nodes, at);
   if (effects.asks_first) {
     for (const NodeId node : fault.nodes) {
       if (presence_.state(node) == ProcessState::kDown) continue;
