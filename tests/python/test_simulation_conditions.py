@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import pytest
-
 import kraftsim
+import pytest
 
 SECOND = 1_000_000_000
 SCENARIO = {
