@@ -26,7 +26,7 @@ enum class FailureKind : std::uint8_t {
   kCrash,           // kill -9
   kPowerLoss,       // the machine fails: no connection resets, and the page cache is lost
   kPause,           // a long GC pause
-  kIsolation,       // a network partition separates the node from all others and from clients
+  kIsolation,       // a network partition separates the node from all others; clients still reach it
   kDiskStall,       // no write or fsync completes
   kDiskLoss,        // a node with ephemeral storage is replaced and returns with an empty disk
   kRackLoss,        // every machine of a rack loses power

@@ -173,7 +173,12 @@ class CauseFinder {
     add_controller();
     const auto* const timeout =
         first_reason([](const cluster::Reason& each) { return each.client && each.key == data::kRequestTimeoutKey; });
-    if (timeout != nullptr && figures_.client_outage > figures_.partition_outage) {
+    const bool clients_wait_for_end = figures_.client_outage >= evidence_.timing.failure - evidence_.timing.detection;
+    if (clients_wait_for_end && evidence_.of.representative.has(FailureKind::kIsolation)) {
+      add(CauseKind::kOther,
+          "clients that reach the isolated broker use it as the leader until the isolation ends or their metadata "
+          "expires (metadata.max.age.ms)");
+    } else if (timeout != nullptr && figures_.client_outage > figures_.partition_outage) {
       add(CauseKind::kClientTimeout,
           "clients wait for a response until they time out" + measure::setting_of({*timeout}));
     }

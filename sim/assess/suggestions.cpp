@@ -168,24 +168,18 @@ class Reruns {
   Batches& batches_;
 };
 
-/// All changes that address a breach, without those that set something that an earlier one sets. None if that is only
-/// one change.
+/// The changes that address a breach, with the first of any alternatives. None if that is only one change.
 std::optional<Candidate> combine(const std::vector<Candidate>& candidates) {
   Candidate all;
   int parts = 0;
-  std::map<std::string, std::string> values;
-  std::set<std::string> topics;  // groups whose replication has been changed
+  std::set<std::string> pointers;
+  std::set<Part> changed;
   for (const Candidate& candidate : candidates) {
-    const auto conflicts = [&](const scenario::Override& set) {
-      const auto known = values.find(set.pointer);
-      return (known != values.end() && known->second != set.value) ||
-             topics.contains(set.pointer.substr(0, set.pointer.rfind('/')));
-    };
-    if (candidate.row->breaches.empty() || std::ranges::any_of(candidate.overrides, conflicts)) continue;
+    if (candidate.row->breaches.empty()) continue;
+    if (candidate.part != Part::kNone && !changed.insert(candidate.part).second) continue;
     const std::size_t known_overrides = all.overrides.size();
     for (const scenario::Override& set : candidate.overrides) {
-      if (set.pointer.ends_with("/replication")) topics.insert(set.pointer.substr(0, set.pointer.rfind('/')));
-      if (values.emplace(set.pointer, set.value).second) all.overrides.push_back(set);
+      if (pointers.insert(set.pointer).second) all.overrides.push_back(set);
     }
     if (all.overrides.size() == known_overrides) continue;
     all.title += (parts++ == 0 ? "" : ", and ") + candidate.title;
@@ -212,10 +206,11 @@ void suggest_changes(const Subject& subject, const Scope& scope, Survey& before,
   std::ranges::for_each(candidates, test);
   if (std::ranges::none_of(suggestions, &Suggestion::passes)) {
     // One weakness can hide the effect of removing another, so structural changes take part even if they did not help.
-    std::erase_if(candidates, [&](const Candidate& candidate) {
-      return candidate.aim != Aim::kSurvival &&
-             std::ranges::count(suggestions, candidate.title, &Suggestion::title) == 0;
-    });
+    const auto helped = [&](const Candidate& candidate) {
+      return std::ranges::count(suggestions, candidate.title, &Suggestion::title) > 0;
+    };
+    std::erase_if(candidates, [&](const Candidate& each) { return each.aim != Aim::kSurvival && !helped(each); });
+    std::ranges::stable_sort(candidates, std::greater{}, helped);
     if (const auto all = combine(candidates)) test(*all);
   }
   std::ranges::stable_sort(suggestions, std::greater{}, &Suggestion::passes);
