@@ -49,7 +49,7 @@ class Figure:
             f"{median(self.measured_ms):,.0f}",
             f"{min(self.measured_ms):,.0f} to {max(self.measured_ms):,.0f}",
             f"{median(self.simulated_ms):,.0f}",
-            f"{self.difference():+.0%}",
+            f"{round(100 * self.difference()):+d}%",
             f"{TOLERANCE:.0%}{', missed' * self.misses()}" if self.has_tolerance else "None",
         ]
         return f"| {' | '.join(cells)} |"
