@@ -47,6 +47,21 @@ class StatusReader {
   std::int32_t topic_min_isr_ = 0;
 };
 
+/// An ISR expansion and a clean election can commit together. Returns the state between them, without which the new
+/// leader would seem to come from outside the ISR.
+std::optional<kraft::metadata::Partition> expansion_before_election(const kraft::metadata::Partition& before,
+                                                                    const kraft::metadata::Partition& after) {
+  const bool had_leader = before.leader != kraft::records::kNoLeader;
+  if (!had_leader || after.leader == before.leader || after.is_recovering) return std::nullopt;
+  kraft::metadata::Partition between = before;
+  for (const kraft::NodeId member : after.isr) {
+    const bool known = kraft::metadata::contains(before.isr, member) ||
+                       kraft::metadata::contains(before.eligible_leader_replicas, member);
+    if (!known) between.isr.push_back(member);
+  }
+  return between.isr.size() > before.isr.size() ? std::optional(between) : std::nullopt;
+}
+
 }  // namespace
 
 std::vector<cluster::PartitionStatus> partition_statuses(const kraft::metadata::Image& image,
@@ -72,12 +87,15 @@ cluster::PartitionsChanged changed_partitions(const kraft::metadata::Image& befo
   before.topics.diff(after.topics, [&](const kraft::TopicId& id, const Topic* old_topic, const Topic* new_topic) {
     const Topic& was = old_topic == nullptr ? none : *old_topic;
     const Topic& is = new_topic == nullptr ? none : *new_topic;
-    was.partitions.diff(is.partitions, [&](kraft::PartitionId index, const Partition* /*old*/, const Partition* now) {
+    was.partitions.diff(is.partitions, [&](kraft::PartitionId index, const Partition* old, const Partition* now) {
       if (now == nullptr) {
         changed.partitions.push_back({.topic = was.name, .index = index.value()});
-      } else {
-        existing.push_back(reader.read(id, is, index, *now));
+        return;
       }
+      if (const auto between = old == nullptr ? std::nullopt : expansion_before_election(*old, *now)) {
+        existing.push_back(reader.read(id, is, index, *between));
+      }
+      existing.push_back(reader.read(id, is, index, *now));
     });
   });
   // A configuration change can alter min.insync.replicas of any partition.

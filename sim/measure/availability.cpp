@@ -22,7 +22,7 @@ std::string title(PartitionCondition condition) {
     case PartitionCondition::kNoLeader: return "no leader";
     case PartitionCondition::kLeaderUnavailable: return "the leader was unavailable";
     case PartitionCondition::kUnderMinIsr: return "ISR below min.insync.replicas";
-    case PartitionCondition::kFollowerUnavailable: return "an unavailable follower was still in the ISR";
+    case PartitionCondition::kFollowerUnavailable: return "the leader waited for a follower that was unavailable or catching up";
   }
   return {};
 }

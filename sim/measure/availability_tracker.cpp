@@ -54,21 +54,40 @@ void AvailabilityTracker::partitions_changed(const cluster::PartitionsChanged& c
       unused_.pop_back();
     }
     Tracked& partition = partitions_[known->second];
-    // A follower that joins the ISR has the leader's records, even if the leader fails before the change commits.
-    for (const kraft::NodeId member : status.isr) {
-      const bool joins = status.leader && status.leader == partition.status.leader &&
-                         std::ranges::count(partition.status.isr, member) == 0;
-      if (joins && std::ranges::count(partition.complete, member) == 0) partition.complete.push_back(member);
-    }
+    note_isr_change(partition, status);
     partition.status = status;
     changed_.push_back(known->second);
   }
   most_partitions_ = std::max<std::int64_t>(most_partitions_, std::ssize(indexes_));
 }
 
+void AvailabilityTracker::note_isr_change(Tracked& partition, const cluster::PartitionStatus& status) {
+  if (!status.leader || status.leader != partition.status.leader) {
+    partition.awaited.clear();
+    return;
+  }
+  // A follower that joins the ISR has the leader's records, even if the leader fails before the change commits.
+  for (const kraft::NodeId member : status.isr) {
+    if (std::ranges::count(partition.status.isr, member) > 0) continue;
+    if (std::ranges::count(partition.complete, member) == 0) partition.complete.push_back(member);
+    std::erase_if(partition.awaited, [&](const auto& follower) { return follower.first == member; });
+  }
+  for (const kraft::NodeId member : partition.status.isr) {
+    if (std::ranges::count(status.isr, member) > 0) continue;
+    // A follower that still replicates is in a controlled shutdown.
+    const bool runs = health(member).can_follow;
+    if (runs && !replicates(member, *status.leader)) continue;
+    const kraft::Time until = (runs ? now_ : stopped_following_[member]) + awaited_for_;
+    if (until <= now_) continue;
+    partition.awaited.emplace_back(member, until);
+    deadlines_.insert(until);
+  }
+}
+
 void AvailabilityTracker::broker_changed(kraft::NodeId broker, BrokerHealth health, kraft::Time at) {
   if (health == this->health(broker)) return;
   advance(at);
+  if (!health.can_follow && this->health(broker).can_follow) stopped_following_[broker] = at;
   brokers_[broker] = std::move(health);
   all_changed_ = true;
 }
@@ -88,6 +107,7 @@ void AvailabilityTracker::link_blocked(kraft::NodeId client, kraft::NodeId serve
   advance(at);
   const auto [link, is_new] = blocked_links_.try_emplace({client, server}, until);
   link->second = std::max(link->second, until);
+  deadlines_.insert(until);
   all_changed_ = all_changed_ || is_new;
 }
 
@@ -105,11 +125,9 @@ void AvailabilityTracker::storage_lost(kraft::NodeId broker, LossCause cause, kr
 void AvailabilityTracker::advance(kraft::Time at) {
   if (at <= now_) return;
   settle();
-  while (!blocked_links_.empty()) {
-    const auto first = std::ranges::min_element(blocked_links_, {}, [](const auto& link) { return link.second; });
-    if (first->second > at) break;
-    now_ = std::max(now_, first->second);
-    blocked_links_.erase(first);
+  while (!deadlines_.empty() && *deadlines_.begin() <= at) {
+    now_ = std::max(now_, deadlines_.extract(deadlines_.begin()).value());
+    std::erase_if(blocked_links_, [&](const auto& link) { return link.second <= now_; });
     all_changed_ = true;
     if (now_ < at) settle();
   }
@@ -131,7 +149,7 @@ void AvailabilityTracker::settle() {
 void AvailabilityTracker::evaluate(Tracked& partition) {
   const cluster::PartitionStatus& status = partition.status;
   if (status.replicas.empty()) return;
-  const std::optional<PartitionCondition> condition = condition_of(status);
+  const std::optional<PartitionCondition> condition = condition_of(partition);
   enter(partition, condition);
   if (!status.leader || !has_working_leader(condition)) return;
 
@@ -165,7 +183,8 @@ bool AvailabilityTracker::replicates(kraft::NodeId follower, kraft::NodeId leade
          !blocked_links_.contains({follower, leader});
 }
 
-std::optional<PartitionCondition> AvailabilityTracker::condition_of(const cluster::PartitionStatus& status) const {
+std::optional<PartitionCondition> AvailabilityTracker::condition_of(const Tracked& partition) const {
+  const cluster::PartitionStatus& status = partition.status;
   if (!status.leader) return PartitionCondition::kNoLeader;
   const kraft::NodeId leader = *status.leader;
   if (!health(leader).can_lead || blocked_brokers_.contains(leader) ||
@@ -175,6 +194,12 @@ std::optional<PartitionCondition> AvailabilityTracker::condition_of(const cluste
   if (std::ssize(status.isr) < status.min_isr) return PartitionCondition::kUnderMinIsr;
   for (const kraft::NodeId member : status.isr) {
     if (!replicates(member, leader)) return PartitionCondition::kFollowerUnavailable;
+  }
+  for (const auto& [follower, until] : partition.awaited) {
+    const auto stopped = stopped_following_.find(follower);
+    const bool has_returned =
+        stopped != stopped_following_.end() && stopped->second >= until - awaited_for_ && health(follower).can_follow;
+    if (has_returned && now_ < until) return PartitionCondition::kFollowerUnavailable;
   }
   return std::nullopt;
 }

@@ -27,6 +27,10 @@ class AvailabilityTracker {
     friend bool operator==(const BrokerHealth&, const BrokerHealth&) = default;
   };
 
+  /// A leader also waits for a follower that is outside the ISR but was caught up within `awaited_for`, once that
+  /// follower is unfenced (Partition.maybeIncrementLeaderHW). Zero if leaders forget such followers.
+  explicit AvailabilityTracker(kraft::Duration awaited_for) : awaited_for_(awaited_for) {}
+
   /// Outages and losses before this time, which may still be to come, are ignored. Results count from it.
   void begin(kraft::Time at) { began_ = at; }
   void partitions_changed(const cluster::PartitionsChanged& changed, kraft::Time at);
@@ -46,31 +50,36 @@ class AvailabilityTracker {
     std::optional<PartitionCondition> condition{};  // none: available
     kraft::Time outage_from{};
     kraft::Time condition_from{};
-    std::array<kraft::Duration, kPartitionConditions> spent{};   // in the present outage
-    std::vector<kraft::NodeId> complete{};                       // the replicas that have every acknowledged record
-    std::vector<std::pair<kraft::NodeId, LossCause>> damaged{};  // replicas that left `complete` by losing data
-    bool was_available = false;                                  // until then it has no records
+    std::array<kraft::Duration, kPartitionConditions> spent{};     // in the present outage
+    std::vector<kraft::NodeId> complete{};                         // the replicas that have every acknowledged record
+    std::vector<std::pair<kraft::NodeId, LossCause>> damaged{};    // replicas that left `complete` by losing data
+    std::vector<std::pair<kraft::NodeId, kraft::Time>> awaited{};  // followers outside the ISR, and until when
+    bool was_available = false;                                    // until then it has no records
     bool lost_records = false;
   };
   /// The buckets of the start and the end, whether the outage is open, its condition, the replicas and the min ISR.
   using OutageKey = std::tuple<std::int64_t, std::int64_t, bool, PartitionCondition, std::size_t, std::int32_t>;
   using LossKey = std::tuple<LossCause, std::size_t, std::int32_t>;
 
+  void note_isr_change(Tracked& partition, const cluster::PartitionStatus& status);
   void advance(kraft::Time at);
   void settle();
   void evaluate(Tracked& partition);
   [[nodiscard]] const BrokerHealth& health(kraft::NodeId broker) const;
   [[nodiscard]] bool replicates(kraft::NodeId follower, kraft::NodeId leader) const;
-  [[nodiscard]] std::optional<PartitionCondition> condition_of(const cluster::PartitionStatus& status) const;
+  [[nodiscard]] std::optional<PartitionCondition> condition_of(const Tracked& partition) const;
   void enter(Tracked& partition, std::optional<PartitionCondition> condition, bool run_ended = false);
   void record_outage(const Tracked& partition, bool open);
   void record_loss(Tracked& partition, LossCause cause);
 
+  kraft::Duration awaited_for_;
   std::vector<Tracked> partitions_;
   std::map<std::pair<std::string, std::int32_t>, std::size_t> indexes_;  // of existing partitions, into partitions_
   std::vector<std::size_t> unused_;                                      // places of deleted partitions
   std::map<kraft::NodeId, BrokerHealth> brokers_;
   BrokerHealth healthy_;
+  std::map<kraft::NodeId, kraft::Time> stopped_following_;  // when each broker last did
+  std::set<kraft::Time> deadlines_;                         // at which a blocked link or an awaited follower expires
   std::set<kraft::NodeId> blocked_brokers_;
   std::map<std::pair<kraft::NodeId, kraft::NodeId>, kraft::Time> blocked_links_;  // until when, by client and server
 

@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/cluster/upgrade_event.hpp"
+#include "sim/data/config.hpp"
 #include "sim/measure/model_gaps.hpp"
 #include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/stats/statistics.hpp"
@@ -75,7 +76,11 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   chronicle_.clients = spec.workload.data_clients;
   chronicle_.recovery.is_modelled = spec.recovery != nullptr;
   chronicle_.dns = spec.connection.dns;
-  if (spec.availability) availability_.emplace();
+  if (spec.availability) {
+    // In ZooKeeper mode an ISR shrink by the controller starts a new leader epoch, which resets the followers' state.
+    const bool awaits = spec.coordination == cluster::Coordination::kKraft && spec.recovery && !spec.brokers.empty();
+    availability_.emplace(awaits ? data::replica_config(spec.brokers.front().config).lag_time_max : Duration{});
+  }
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
   const auto is_supervised = [](const cluster::NodeSpec& node) { return node.supervision != nullptr; };
   chronicle_.is_supervised =

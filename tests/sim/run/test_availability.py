@@ -68,3 +68,28 @@ def test_electing_a_replica_that_fell_behind_loses_records(mode, unclean):
     result = availability(mode, faults, min_isr=1, config={"unclean.leader.election.enable": unclean})
     assert partitions(result["losses"], cause="unclean_election") == (30 if unclean else 0)
     assert partitions(result["outages"], open=True) == (0 if unclean else 30)
+
+
+def loaded_cluster(faults):
+    return {
+        "duration": "90s",
+        "availability": True,
+        "recovery": {"network_bandwidth": "80MB/s"},
+        "cluster": {"topics": [{"partitions": 12, "replication": 3, "min_insync_replicas": 2, "size": "2400MB"}]},
+        "workload": [{"clients": {"producers": 1, "partitions": 12, "rate": "5MB/s"}}],
+        "faults": faults,
+    }
+
+
+def test_a_leader_waits_for_a_recently_caught_up_follower_as_the_producers_see_it():
+    result = run(loaded_cluster([{"at": "5s", "crash": {"node": "broker:3", "wipe": True, "restart_after": "12s"}}]))
+    (stall,) = (entry for entry in result["story"] if entry["kind"] == "writing_stood" and entry["at_ns"] > 19 * SECOND)
+    late = [outage for outage in result["availability"]["outages"] if outage["from_ns"] > 19 * SECOND]
+    assert partitions(late, condition="follower_unavailable") == 8
+    assert max(outage["longest_ns"] for outage in late) == pytest.approx(stall["duration_ns"], abs=SECOND)
+
+
+@pytest.mark.parametrize("seed", range(1, 6))
+def test_clean_shutdowns_lose_nothing_however_fast_they_follow_each_other(seed):
+    roll = {"rolling_restart": {"node": "brokers", "gate": "port", "order": "id"}}
+    assert not run(loaded_cluster([roll]), "--seed", str(seed))["availability"]["losses"]
