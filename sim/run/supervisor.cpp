@@ -109,7 +109,7 @@ void Supervisor::launched(Unit& unit, world::World& world) const {
   unit.failures = 0;
   if (!std::exchange(unit.restarting, false)) unit.policy.reset_back_off();
   // The initial boot stands for a start long ago.
-  if (world.boot(unit.nodes.front()) > 0 || probes_from_) unit.policy.count_start(*unit.spec, world.now());
+  if (world.now() > Time{}) unit.policy.count_start(*unit.spec, world.now());
   if (!probes_from_ || unit.probe() == nullptr) return;
   plan(unit, world, Task::kProbe, std::max(*probes_from_, world.now() + unit.probe()->initial_delay));
 }

@@ -15,6 +15,7 @@ namespace loops {
 constexpr Duration kHealthyRun = std::chrono::seconds(60);  // serving for this long ends a loop
 
 bool is_killed_by_fault(const Chronicle& seen, const SupervisorEvent& exit) {
+  if (exit.launched == exit.at) return false;  // an immediate restart after the fault was refused
   return std::ranges::any_of(seen.faults, [&](const FaultSeen& fault) {
     return fault.at == exit.at && fault.action && cluster::effects(*fault.action).ends_processes &&
            share_a_node(fault.nodes, exit.nodes);

@@ -20,6 +20,8 @@ using Type = SupervisorEvent::Type;
 
 constexpr Duration kSimultaneous = std::chrono::seconds(10);  // loops that begin this close share an entry
 
+std::string length_text(Duration length) { return length == Duration{} ? "0 s" : about(length); }
+
 std::string_view manager(const SupervisorEvent& event) { return title(event.settings->manager); }
 
 const cluster::ProbeSpec& probe_of(const SupervisorEvent& failure) {
@@ -73,8 +75,8 @@ std::string probe_text(const Chronicle& seen, const SupervisorEvent& failure) {
     return fmt::format("{} ({}: {}{}){}", failed, probe_key(failure), checks,
                        waits ? ", timeout " + about(probe.timeout) : "", needed_text(seen, failure));
   }
-  return fmt::format("{}; it allows {} ({}: initial_delay {}, {}){}", failed, about(probe.budget()), probe_key(failure),
-                     about(probe.initial_delay), checks, needed_text(seen, failure));
+  return fmt::format("{}; it allows {} ({}: initial_delay {}, {}){}", failed, length_text(probe.budget()),
+                     probe_key(failure), length_text(probe.initial_delay), checks, needed_text(seen, failure));
 }
 
 Reason probe_reason(const SupervisorEvent& failure) {
@@ -155,18 +157,19 @@ void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<Nod
   }
   if (loop.given_up != nullptr) reasons.push_back(start_limit_reason(*loop.given_up));
   const Narrative::Victims victims = narrative.with_controller(nodes, at);
-  narrative.add(
-      {.at = at,
-       .kind = Kind::kCrashLoop,
-       .nodes = nodes,
-       .text = fmt::format("crash loop of {} under {} ({} exits, {} apart): {}. {}", narrative.names(nodes),
-                           manager(*loop.runs.front().exit), grouped(std::ssize(loop.runs)), period_text(loop), causes,
-                           ending_text(narrative, loop, length)),
-       .cause = narrative.cause(std::max(loop.runs.front().exit->launched, narrative.began()), victims, {Kind::kFault}),
-       .duration = length,
-       .reasons = std::move(reasons),
-       .open = !loop.recovered,
-       .count = std::ssize(loop.runs)});
+  Narrative::Cause cause = narrative.cause(at, victims, {Kind::kFault});
+  if (!cause) cause = narrative.cause(loop.runs.front().exit->launched, victims, {Kind::kFault});  // a slow failure
+  narrative.add({.at = at,
+                 .kind = Kind::kCrashLoop,
+                 .nodes = nodes,
+                 .text = fmt::format("crash loop of {} under {} ({} exits, {} apart): {}. {}", narrative.names(nodes),
+                                     manager(*loop.runs.front().exit), grouped(std::ssize(loop.runs)),
+                                     period_text(loop), causes, ending_text(narrative, loop, length)),
+                 .cause = cause,
+                 .duration = length,
+                 .reasons = std::move(reasons),
+                 .open = !loop.recovered,
+                 .count = std::ssize(loop.runs)});
 }
 
 bool are_alike(const CrashLoop& a, const CrashLoop& b) {
