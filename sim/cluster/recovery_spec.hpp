@@ -4,6 +4,7 @@
 // Every value is resolved: the scenario's, or else the profile's, or else the default below.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -39,6 +40,9 @@ struct RecoverySpec {
   std::int64_t network_bandwidth = 1250 * kMegabyte;  // of each broker's interface, in each direction
   std::int32_t disk_concurrency = 16;                 // recovery threads that one log directory can keep busy
 
+  /// The part of a link's one-way latency that is spent in JVM threads, and so is not in TCP's round trip.
+  Duration thread_latency{};
+
   // ---- Kafka's speed ----
   Duration log_load = std::chrono::milliseconds(5);       // per log and thread, after a clean shutdown
   Duration log_recovery = std::chrono::milliseconds(20);  // the same after an unclean one, without reading segments
@@ -48,6 +52,10 @@ struct RecoverySpec {
   /// The produce rate of each partition, rounded up.
   [[nodiscard]] std::int64_t partition_rate() const {
     return partitions == 0 ? 0 : (produce_rate + partitions - 1) / partitions;
+  }
+  /// TCP's round trip, given the latencies of both directions together.
+  [[nodiscard]] Duration round_trip(Duration latencies) const {
+    return std::max(Duration{}, latencies - 2 * thread_latency);
   }
   /// Of one log directory. The broker's own `disk.bandwidth` takes precedence.
   [[nodiscard]] std::int64_t disk_bandwidth_of(const NodeSpec& broker) const {

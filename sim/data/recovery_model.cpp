@@ -11,6 +11,8 @@ namespace {
 
 /// The resolution of the model, and the interval at which ISR changes are batched.
 constexpr kraft::Duration kRecoveryTick = std::chrono::milliseconds(250);
+/// A broker that has started without a backlog is in its ISRs within this time.
+constexpr kraft::Duration kRejoinTime = std::chrono::seconds(2);
 
 void add_once(std::vector<NodeId>& nodes, NodeId node) {
   const auto place = std::ranges::lower_bound(nodes, node);
@@ -95,6 +97,7 @@ void RecoveryModel::sample(const cluster::ControlPlane& plane, Broker& broker) {
   const bool listens = plane.startup_phase(broker.id) == cluster::StartupPhase::kListening;
   if (listens && !std::exchange(broker.has_listened, true)) {
     broker.is_fenced = false;
+    broker.listens_since = world.now();
     broker.next_isr_check = world.now() + broker.lag_time_max / 2;
   }
   broker.is_starting = !broker.has_listened && world.exists(broker.id);
@@ -268,11 +271,13 @@ void RecoveryModel::note_departure(kraft::Time now, const std::vector<const Coho
   for (const Cohort* cohort : before) {
     const ReplicaState& state = cohort->state;
     const Broker& broker = at(state.broker);
-    const bool catches_up = broker.catch_up && state.lag > 0;
+    const bool has_just_started = broker.logs == Logs::kLoaded && !broker.is_fenced &&
+                                  (broker.is_starting || now - broker.listens_since <= kRejoinTime);
+    const bool catches_up = (broker.catch_up && state.lag > 0) || has_just_started;
     if (state.in_isr || (!catches_up && !broker.is_starting)) continue;
     departure = &departures_.try_emplace(departed, cluster::LeftDuringRecovery{.since = now}).first->second;
     add_once(catches_up ? departure->catching_up : departure->starting, broker.id);
-    if (catches_up) departure->remaining = std::max(departure->remaining, broker.catch_up->remaining);
+    if (broker.catch_up) departure->remaining = std::max(departure->remaining, broker.catch_up->remaining);
     departure->backlog = std::min(departure->backlog + state.lag / kMillibytesPerByte, cluster::kSaturated);
   }
   if (departure != nullptr) ++(after.leader ? departure->under_min_isr : departure->offline);

@@ -78,6 +78,7 @@ class RecoveryModel {
     kraft::Time loading_since{};
     bool fetches_unregistered = false;
     bool has_listened = false;
+    kraft::Time listens_since{};
     bool is_fenced = false;
     kraft::Time next_isr_check{};
     std::optional<cluster::CatchUp> catch_up{};

@@ -192,7 +192,8 @@ class RecoveryModel::Replication {
     const NodeId follower = transfer.follower->id;
     const NodeId leader = transfer.leader->id;
     const world::LinkCondition link = world_.link_condition(leader, follower);
-    const kraft::Duration round_trip = link.latency + world_.link_condition(follower, leader).latency;
+    const kraft::Duration round_trip =
+        model_.spec_->round_trip(link.latency + world_.link_condition(follower, leader).latency);
     const std::int64_t threads =
         std::clamp<std::int64_t>(transfer.behind > 0 ? transfer.behind : transfer.in_sync, 1, config.fetchers);
     const std::int64_t cpu_percent =

@@ -43,6 +43,10 @@ std::vector<Field> hardware_fields() {
        .min = 1,
        .max = 10'000,
        .what = "Number of recovery threads that one log directory can keep busy. More threads do not help."},
+      {.name = "thread_latency",
+       .kind = Kind::kDuration,
+       .what = "The part of `network.latency` that is spent in JVM threads. It does not count towards the round trip "
+               "that limits a fetcher's TCP connection."},
       {.name = "log_load",
        .kind = Kind::kDuration,
        .what = "Time that one thread needs to load one log after a clean shutdown."},
@@ -75,6 +79,7 @@ void read_hardware(const ObjectView& view, cluster::RecoverySpec& spec, Problems
     view.wrong(problems, name, fmt::format("expected a duration of at most 24h, got {}", kraft::line(duration)));
   };
   read_duration("process_start", spec.process_start);
+  read_duration("thread_latency", spec.thread_latency);
   read_duration("log_load", spec.log_load);
   read_duration("log_recovery", spec.log_recovery);
   read_rate("disk_bandwidth", spec.disk_bandwidth);

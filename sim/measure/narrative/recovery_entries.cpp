@@ -144,6 +144,7 @@ std::vector<Departure> merged_departures(std::vector<Departure> departures) {
     sum.offline += next.what.offline;
     sum.under_min_isr += next.what.under_min_isr;
     sum.backlog = std::min(sum.backlog + next.what.backlog, cluster::kSaturated);
+    sum.remaining = std::max(sum.remaining, next.what.remaining);
     sum.starting.insert(sum.starting.end(), next.what.starting.begin(), next.what.starting.end());
     sum.catching_up.insert(sum.catching_up.end(), next.what.catching_up.begin(), next.what.catching_up.end());
   }
@@ -157,7 +158,9 @@ void add_departure(Narrative& narrative, const Departure& departure) {
                        doing);
   };
   std::vector<std::string> others;
-  if (!what.catching_up.empty()) {
+  if (!what.catching_up.empty() && what.backlog == 0) {
+    others.push_back(still(what.catching_up, "waiting to rejoin the ISR"));
+  } else if (!what.catching_up.empty()) {
     others.push_back(fmt::format("{} ({} behind{})", still(what.catching_up, "catching up"), about_bytes(what.backlog),
                                  what.remaining ? ", about " + about(*what.remaining) + " to go" : ""));
   }
