@@ -79,7 +79,7 @@ class Writer {
       for (const char* key : {"restart_delay", "restart_delay_max"}) set(key, text, delay->origin);
     }
     if (const auto& limit = runtime_.max_restarts) {
-      set("start_limit", std::min(limit->value, kLargestCount - 1) + 1, limit->origin);  // with the first start
+      set("start_limit", std::min(limit->value, kLargestCount), limit->origin);
       result_.document["start_limit_interval"] = duration_text(kLongestDuration);
     }
     // Without its startup probe, a liveness probe would end starts that the real one never sees.

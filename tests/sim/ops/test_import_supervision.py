@@ -202,7 +202,7 @@ DOCKER = {"manager": "docker"}
     ("attributes", "expected", "ignored"),
     [
         ({"restart": "unless-stopped", "stop_grace_period": "1m30.5s"}, DOCKER | {"grace": "90500ms"}, ""),
-        ({"restart": "on-failure:2"}, DOCKER | {"start_limit": 3, "start_limit_interval": "86400s"}, ""),
+        ({"restart": "on-failure:2"}, DOCKER | {"start_limit": 2, "start_limit_interval": "86400s"}, ""),
         (
             {"restart": "no", "deploy": {"restart_policy": {"delay": "5s"}}},
             DOCKER | {"restart_delay": "5s", "restart_delay_max": "5s"},
