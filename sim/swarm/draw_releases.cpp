@@ -2,7 +2,6 @@
 // metadata.version before, between and after them. Voter lists are left alone: a changed one excuses every violation.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -35,24 +34,24 @@ void draw_releases(Dice& dice, const GeneratedScenario& scenario) {
   const bool kraft = scenario.coordination == cluster::Coordination::kKraft;
   const release_draws::UpgradePath path = release_draws::draw_path(dice, scenario.coordination);
   document["kafka"] = path.from;
-  const auto moment = [&] { return dice.in_ms(kraft::Duration(0), scenario.horizon); };
 
   DrawnFaults faults(document, scenario.horizon);
   const auto restart = [&](kraft::Duration at, const std::string& node, const char* release) {
     const kraft::Duration downtime = dice.in_ms(scenario.timeout / 4, scenario.timeout * 2);
     faults.add(at, "restart", {{"node", node}, {"kafka", release}, {"restart_after", duration_value(downtime)}});
   };
+  const bool is_complete = dice.chance(2, 3);
   const auto upgrade = [&](std::string_view role, std::int64_t count) {
     for (std::int64_t number = 1; number <= count; ++number) {
-      if (dice.chance(1, 8)) continue;
-      const kraft::Duration at = dice.in_ms(kraft::Duration(0), scenario.horizon * 2 / 3);
+      if (!is_complete && dice.chance(1, 4)) continue;
+      const kraft::Duration at = dice.in_ms(kraft::Duration(0), scenario.horizon / 3);
       restart(at, fmt::format("{}:{}", role, number), path.to);
     }
   };
-  upgrade("broker", std::min<std::int64_t>(scenario.brokers, 5));
-  if (kraft) upgrade("controller", scenario.coordinators);
-  if (dice.chance(1, 3)) {
-    const kraft::Duration at = moment();
+  upgrade("broker", scenario.brokers);
+  if (kraft) upgrade("controller", scenario.coordinators + document["cluster"]["controllers"].value("observers", 0));
+  if (dice.chance(1, 2)) {
+    const kraft::Duration at = dice.in_ms(scenario.horizon / 2, scenario.horizon);
     restart(at, kraft && dice.chance(1, 2) ? "controller:any" : "broker:any", path.from);
   }
   if (!kraft) return;

@@ -277,7 +277,11 @@ bool permits_something(const ClientQuotaRecord& record, const Image& /*before*/,
 bool has_no_work_left(const UnregisterBrokerRecord& record, const Image& /*before*/, const Image& after) {
   if (after.brokers.contains(record.broker_id)) return true;  // it is back
   return std::ranges::none_of(after.replicas_on(record.broker_id), [&](const TopicPartition& id) {
-    return contains(after.partition(id)->isr, record.broker_id);
+    const Partition& partition = *after.partition(id);
+    // Without ELR an ISR never becomes empty (PartitionChangeBuilder.build).
+    const bool is_kept = partition.isr.size() == 1 && partition.leader == kraft::records::kNoLeader &&
+                         !after.features.contains("eligible.leader.replicas.version");
+    return contains(partition.isr, record.broker_id) && !is_kept;
   });
 }
 
@@ -315,7 +319,8 @@ constexpr RecordPromise kOfRecords[] = {
      of<ConfigRecord, can_be_read>},
     {{"QuotasPositive", "Every client quota is positive.", "ClientQuotaControlManager", kDelta},
      of<ClientQuotaRecord, permits_something>},
-    {{"UnregisteredBrokerIsFree", "An unregistered broker is not in any ISR.",
+    {{"UnregisteredBrokerIsFree",
+      "An unregistered broker is not in any ISR, except as the last member of an offline partition without ELR.",
       "ReplicationControlManager.handleBrokerUnregistered", kDelta},
      of<UnregisterBrokerRecord, has_no_work_left>},
     {{"FailedDirectoryLeadsNothing",
