@@ -150,8 +150,8 @@ std::string headline(const AssessmentReport& report) {
     case Verdict::kPass: return "the cluster tolerates every failure that counts towards the verdict";
     case Verdict::kInconclusive: return "the runs do not show whether the cluster tolerates every failure";
     case Verdict::kFail:
-      return fmt::format("the cluster does not tolerate {} of the {} towards the verdict", failed,
-                         plural(counted, "failure that counts", "failures that count"));
+      return fmt::format("the cluster does not tolerate {} (of {} towards the verdict)",
+                         plural(failed, "failure", "failures"), plural(counted, "that counts", "that count"));
     case Verdict::kUnhealthy: return "the cluster is not fully available even without a failure";
   }
   return {};
