@@ -159,7 +159,8 @@ std::string file_notes_text(const SwarmFacts& facts, const SwarmResult& result) 
   std::string text;
   for (const std::string& note : facts.notes) text += paragraph(note);
   for (const auto& [mechanism, gap] : result.not_modelled) {
-    text += paragraph(fmt::format("Not modelled in {}, for example: {}", count_text(gap.runs, "run", "runs"), gap.text));
+    const std::string runs = count_text(gap.runs, "run", "runs");
+    text += paragraph(fmt::format("Not modelled in {}, for example: {}", runs, gap.text));
   }
   return text + "\n";
 }

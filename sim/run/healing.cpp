@@ -9,6 +9,7 @@
 #include "sim/cluster/heal.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/metadata_disk.hpp"
 #include "sim/run/due.hpp"
 
 namespace kraftsim::scenario {
@@ -28,6 +29,15 @@ std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
   }
   if (nodes.empty()) return {};
   return "the release or voter list of " + cluster::names(nodes, Coordination::kKraft) + " does not fit its disk, so ";
+}
+
+std::vector<cluster::NodeId> filled_disks(const kraft_host::KraftCluster& cluster,
+                                          const std::vector<cluster::NodeId>& core) {
+  std::vector<cluster::NodeId> full;
+  for (const kraft_host::Host& host : cluster.hosts()) {
+    if (host.space && host.space->is_full() && std::ranges::binary_search(core, host.id)) full.push_back(host.id);
+  }
+  return full;
 }
 
 }  // namespace
@@ -90,6 +100,11 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   }
   if (liveness_->look(kraft(plane), judge.known_bugs())) {
     result_.took = world.now() - result_.began;
+    return;
+  }
+  if (const std::vector<cluster::NodeId> full = filled_disks(kraft(plane), liveness_->core()); !full.empty()) {
+    judge.end(Verdict::kInconclusive, "unrecoverable: after the faults ended, the metadata disk filled up on " +
+                                          cluster::names(full, Coordination::kKraft));
     return;
   }
   if (world.now() + kLookEvery <= result_.began + result_.bound) {

@@ -116,7 +116,7 @@ void Run::begin() {
   strokes_.begin(world, start);
   pauses_.begin(world);
   page_caches_.begin(*spec_, *plane_);
-  plane_->measure_disk_growth();
+  disk_growth_from_ = start;
   load_.begin(world, start);
   supervisor_.begin(world, start, seed_);
 }
@@ -125,6 +125,11 @@ bool Run::step_until(Time until) {
   observations_.clear();
   if (is_over()) return false;
   try {
+    if (disk_growth_from_ < until) {
+      if (go_on(disk_growth_from_)) return true;
+      plane_->measure_disk_growth();
+      disk_growth_from_ = kraft::kNever;
+    }
     for (Time due = next_sample(); due < until; due = next_sample()) {
       if (go_on(due)) return true;
       measure::sample(*plane_, due, jmx_);

@@ -134,6 +134,7 @@ class Run {
   bool has_mistakes_;  // in its nodes' files, so that it may never be ready
   std::optional<Time> began_;
   Time ends_at_;
+  Time disk_growth_from_ = kraft::kNever;  // time 0, until it has been reached
   std::uint64_t at_once_ = 0;  // events since the clock last went on
   std::uint64_t process_changes_ = 0;
   bool over_ = false;
