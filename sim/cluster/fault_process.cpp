@@ -40,7 +40,9 @@ void RestartFault::strike(Hand& hand) const {
   if (change.changes_installation()) {
     // Such a change is also how an operator repairs a node that refuses to start.
     for (const std::vector<NodeId>& nodes : hand.sharing(node)) {
-      const auto is_down = [&](NodeId each) { return !hand.world().exists(each) && !hand.world().awaits_restart(each); };
+      const auto is_down = [&](NodeId each) {
+        return !hand.world().exists(each) && !hand.world().awaits_restart(each);
+      };
       if (!std::ranges::all_of(nodes, is_down)) continue;
       for (const NodeId each : nodes) hand.stroke().absences.emplace_back(each, hand.world().boot(each));
       hand.struck(nodes);
