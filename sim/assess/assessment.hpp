@@ -140,6 +140,7 @@ enum class CauseKind : std::uint8_t {
   kSlowRecovery,  // start-up, log recovery or catch-up
   kSupervisor,    // a probe killed a process, or a crash loop
   kRollBlocked,
+  kStaleAddress,  // peers have cached the address that a node had before its restart
   kOther,
 };
 [[nodiscard]] std::string line(CauseKind kind);  // "quorum_majority": the JSON name

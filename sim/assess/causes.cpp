@@ -31,7 +31,8 @@ class CauseFinder {
     if (figures_.partitions_lasting > 0) explain_partitions();
     explain_supervisor();
     if (!outcome_.blocked_roll.empty()) add(CauseKind::kRollBlocked, outcome_.blocked_roll);
-    if (!figures_.lasts()) explain_transient_outages();
+    const Duration longest = std::max({figures_.controller_outage, figures_.partition_outage, figures_.client_outage});
+    if (!figures_.lasts() && longest > Duration::zero()) explain_transient_outages();
     explain_recovery();
     return std::move(causes_);
   }
@@ -160,6 +161,7 @@ class CauseFinder {
       add(CauseKind::kControllerFailover,
           fmt::format("controller failover takes {}", cluster::about(figures_.controller_outage)));
     };
+    if (is_roll()) add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
     if (figures_.controller_outage >= figures_.partition_outage) add_controller();
     if (figures_.partition_outage > Duration::zero()) {
       if (const auto* reason = first_reason([](const auto& each) { return each.key == data::kReplicaLagKey; })) {
@@ -171,6 +173,7 @@ class CauseFinder {
       }
     }
     add_controller();
+    add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
     const auto* const timeout =
         first_reason([](const cluster::Reason& each) { return each.client && each.key == data::kRequestTimeoutKey; });
     const bool clients_wait_for_end = figures_.client_outage >= evidence_.timing.failure - evidence_.timing.detection;

@@ -60,10 +60,10 @@ std::string title(Severity severity) {
 }
 
 std::string line(CauseKind kind) {
-  return enum_entry(kind,
-                    name_table("quorum_majority", "single_replica", "replicas_together", "min_isr", "unclean_election",
-                               "unflushed_data", "hung_disk", "session_timeout", "replica_lag", "controller_failover",
-                               "client_timeout", "slow_recovery", "supervisor", "roll_blocked", "other"));
+  return enum_entry(
+      kind, name_table("quorum_majority", "single_replica", "replicas_together", "min_isr", "unclean_election",
+                       "unflushed_data", "hung_disk", "session_timeout", "replica_lag", "controller_failover",
+                       "client_timeout", "slow_recovery", "supervisor", "roll_blocked", "stale_address", "other"));
 }
 
 std::string line(Verdict verdict) {

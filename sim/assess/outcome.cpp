@@ -51,6 +51,15 @@ bool may_depend_on_absence(const Evidence& evidence, const measure::Missed& outa
          (spec.coordination == cluster::Coordination::kZookeeper && spec.brokers.size() == 1);
 }
 
+/// A timeout ends the wait for an unresponsive leader or follower, provided that the partition has a replica to spare
+/// and the cluster a controller. Such a wait can outlast a restart too.
+bool may_depend_on_absence(const Evidence& evidence, const Figures& figures, const measure::PartitionOutage& outage) {
+  using enum measure::PartitionCondition;
+  return !evidence.of.representative.has(FailureKind::kRollingRestart) || figures.quorum_lasting ||
+         outage.group.replicas <= outage.group.min_isr || outage.condition == kNoLeader ||
+         outage.condition == kUnderMinIsr;
+}
+
 void measure_controller(const Evidence& evidence, const std::vector<Window>& windows, Outcome& outcome) {
   const measure::Measures& measures = evidence.run.result.measures;
   Figures& figures = outcome.trial.figures;
@@ -91,7 +100,7 @@ void measure_partitions(const Evidence& evidence, const std::vector<Window>& win
   for (const Window& window : windows) {
     std::int64_t lasting = 0;
     for (const measure::PartitionOutage& outage : availability.outages) {
-      if (!window.is_covered(outage.from, outage.to)) continue;
+      if (!window.is_covered(outage.from, outage.to) || !may_depend_on_absence(evidence, figures, outage)) continue;
       lasting += outage.group.partitions;
       mark_topics(outage.group, &TopicImpact::lasting);
     }

@@ -4,8 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 
+#include "sim/cluster/fault_words.hpp"
 #include "sim/data/config.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::assess {
 namespace {
@@ -13,6 +16,7 @@ namespace {
 using cluster::KeyRole;
 
 constexpr std::int64_t kClientTimeoutMs = 10'000;
+constexpr Duration kDnsTtl = std::chrono::seconds(5);
 constexpr std::int64_t kRecoveryThreads = 8;
 constexpr std::int64_t kReplicaFetchers = 4;
 
@@ -130,6 +134,15 @@ void propose_tuning(const Subject& subject, const Survey& survey, Proposals& pro
                       };
                       return is_roll(row) && std::ranges::any_of(subject.spec().brokers, is_disabled);
                     });
+  if (subject.spec().connection.dns.ttl > kDnsTtl) {
+    proposals.address(
+        {kStaleAddress},
+        {.title = fmt::format("cache addresses for {} (networkaddress.cache.ttl)", cluster::about(kDnsTtl)),
+         .overrides = {{"/network/dns/ttl", scenario::duration_value(kDnsTtl)}},
+         .trade_off = "Nodes depend more on the DNS service.",
+         .aim = Aim::kPartitionOutage},
+        is_roll);
+  }
   proposals.address({kSessionTimeout}, shorten_session(subject));
   proposals.address({kControllerFailover}, shorten_fetch_timeout(subject));
   proposals.address({kClientTimeout}, shorten_client_timeout(subject));

@@ -137,6 +137,14 @@ def test_a_rolling_restart_without_spare_replicas_or_voters_fails(assess, scenar
     assert cause in causes(row)
 
 
+def test_a_timeout_that_outlasts_a_restart_is_not_a_lasting_outage(assess):
+    brokers = {"racks": ZONES, "config": {"controlled.shutdown.enable": False}}
+    result = assess(zoned(cluster={"brokers": brokers}), "rolling_restart", suggest=True)
+    assert result["verdict"] == "pass"
+    assert result["rows"][0]["worst"]["partition_outage_ns"] > 7e9
+    assert "controlled.shutdown.enable=true" in result["suggestions"][0]["title"]
+
+
 def test_a_failure_outlasts_long_timeouts(assess):
     controllers = {"racks": ZONES, "config": {"broker.session.timeout.ms": 200_000}}
     result = assess(zoned(cluster={"controllers": controllers}), "power_loss")
