@@ -122,9 +122,26 @@ bool replicas_go_last(const Changed& p) {
   return !lowers_replication_factor && (subset(added, p.after.isr) || p.after.is_recovering);
 }
 
+/// A record changed the partition, and a later one unregistered its broker.
+bool is_unregistered_since(const Changed& p, NodeId broker) {
+  bool is_assigned = false;
+  const auto assigns = [&](const auto* record) {
+    return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
+  };
+  for (const auto& records : p.written) {
+    for (const MetadataRecord& record : records) {
+      is_assigned =
+          is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
+      const auto* const gone = get_if<UnregisterBrokerRecord>(&record);
+      if (gone != nullptr && gone->broker_id == broker) return is_assigned;
+    }
+  }
+  return false;
+}
+
 bool replicas_are_brokers(const Changed& p) {
   return std::ranges::all_of(gained(p.after.replicas, p.before.replicas),
-                             [&](NodeId id) { return p.image.brokers.contains(id); });
+                             [&](NodeId id) { return p.image.brokers.contains(id) || is_unregistered_since(p, id); });
 }
 
 /// Somebody may be both: where a new reassignment adds nobody, Kafka keeps the list of the one that it replaces.
