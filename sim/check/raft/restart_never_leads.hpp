@@ -17,6 +17,8 @@ class RestartNeverLeads {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || same_process(step) || now.role != kraft::raft::Role::kLeader) return {};
+    // Its disk no longer knows the epoch. LeadershipHeldOnce and ElectionSafety check what comes of that.
+    if (now.deleted_quorum_states != step.before->deleted_quorum_states) return {};
     // An only voter may well be elected, in a newer epoch, in the moment of its start.
     if (now.epoch > step.before->disk_state.leader_epoch) return {};
     return "n" + line(now.id) + " started as the leader of epoch " + line(now.epoch);
