@@ -25,7 +25,8 @@ std::string awaited(const Obstacle& obstacle, Coordination coordination) {
     case Kind::kPaused: return which("paused");
     case Kind::kStarting: return who + " to accept connections";
     case Kind::kLoadingLogs: return which("loading logs");
-    case Kind::kFenced: return who + (coordination == Coordination::kKraft ? " to be unfenced" : " to be registered");
+    case Kind::kFenced:
+      return who + (coordination == Coordination::kKraft ? " to be unfenced" : " to be registered with the controller");
     case Kind::kNoController: return "an active controller";
     case Kind::kUnderReplicated:
       return support::plural(obstacle.partitions, "under-replicated or offline partition",

@@ -1,5 +1,6 @@
 // Generates rolling restarts, and faults that wait for a condition. A ZooKeeper scenario must be live after its faults,
-// so there every wait is bounded and ends in progress, and the run is extended by that bound.
+// so there no fault is skipped, no roll gives up, and the run is extended by the usual duration of both.
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -38,7 +39,7 @@ Document draw_rolling_restart(Dice& dice, const GeneratedScenario& scenario) {
   const std::uint64_t may_block = scenario.coordination == cluster::Coordination::kKraft ? 1 : 0;
   const auto up_to_timeout = [&] { return duration_value(dice.in_ms(std::chrono::milliseconds(1), scenario.timeout)); };
   Document roll;
-  roll["node"] = dice.weighted<const char*>({{"coordinators", 3}, {"*", 2}, {"brokers", with_brokers}});
+  roll["node"] = dice.weighted<const char*>({{"coordinators", 3}, {"*", 2 * may_block}, {"brokers", with_brokers}});
   roll["order"] = dice.weighted<const char*>({{"active_controller_last", 3}, {"id", 1}, {"reverse", 1}, {"rack", 1}});
   roll["gate"] = dice.weighted<const char*>({{"in_sync", 4 * may_block + 1}, {"min_isr", 2}, {"port", 1}, {"none", 1}});
   if (may_block == 0 || dice.chance(1, 2)) roll["grace"] = up_to_timeout();
@@ -70,7 +71,7 @@ void draw_roll(Dice& dice, const GeneratedScenario& scenario) {
     const Duration at = dice.in_ms(Duration(0), scenario.horizon / 2);
     DrawnFaults(document, scenario.horizon)
         .add(at, "rolling_restart", roll_draws::draw_rolling_restart(dice, scenario));
-    extension += (scenario.timeout * 5 + std::chrono::seconds(5)) * (scenario.coordinators + scenario.brokers);
+    extension += (scenario.timeout * 3 + std::chrono::seconds(1)) * std::max(scenario.coordinators, scenario.brokers);
   }
   if (scenario.coordination != cluster::Coordination::kZookeeper) return;
   const Duration duration = *parse_duration(document["duration"].get<std::string>()).value;
