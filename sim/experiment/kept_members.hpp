@@ -61,11 +61,9 @@ KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, cha
 KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
-              ensemble, commit, operations, unavailable, data, sessions, recovery, voters_behind, shutdown_ns, terms, roles,
-              processes, faults, rolls, fencings, missed, disks,
-              jmx, migration, zookeeper_behind, topics_lost, metadata_lost,
-              supervisor_restarts, probe_kills,
-              summary, story, availability);
+              ensemble, commit, operations, unavailable, data, sessions, recovery, voters_behind, shutdown_ns, terms,
+              roles, processes, faults, rolls, fencings, missed, disks, jmx, migration, zookeeper_behind, topics_lost,
+              metadata_lost, supervisor_restarts, probe_kills, summary, story, availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,

@@ -11,7 +11,7 @@ namespace kraftsim::scenario {
 using kraft::Duration;
 
 Duration time_of(const Document& fault) {
-  return parse_duration(fault["at"].get<std::string>()).value.value_or(Duration(0));
+  return parse_duration(fault.value("at", "0s")).value.value_or(Duration(0));
 }
 
 void sort_faults(Document& document) {

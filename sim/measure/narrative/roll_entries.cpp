@@ -25,20 +25,20 @@ Time end_of_fault_injection(const Narrative& narrative) {
 }
 
 std::string condition_text(const ConditionResult& wait) {
-  using Outcome = ConditionResult::Outcome;
+  using WaitOutcome = ConditionResult::Outcome;
   const std::string waited = about(wait.to - wait.from);
   const std::string reading = wait.reading.empty() ? "" : "; " + wait.reading;
   switch (wait.outcome) {
-    case Outcome::kMet:
+    case WaitOutcome::kMet:
       return fmt::format("the condition of '{}' ({}) is met {}{}", wait.fault, wait.condition,
                          wait.to == wait.from ? "at once" : "after " + waited, reading);
-    case Outcome::kTimedOut:
+    case WaitOutcome::kTimedOut:
       return fmt::format("the condition of '{}' ({}) is not met within {}, and the fault is injected anyway{}",
                          wait.fault, wait.condition, waited, reading);
-    case Outcome::kSkipped:
+    case WaitOutcome::kSkipped:
       return fmt::format("'{}' is skipped: its condition ({}) is not met within {}{}", wait.fault, wait.condition,
                          waited, reading);
-    case Outcome::kWaiting:
+    case WaitOutcome::kWaiting:
       return fmt::format("'{}' is never injected: its condition ({}) is still not met after {}{}", wait.fault,
                          wait.condition, waited, reading);
   }
@@ -48,10 +48,10 @@ std::string condition_text(const ConditionResult& wait) {
 }  // namespace
 
 void add_conditions(Narrative& narrative) {
-  using Outcome = ConditionResult::Outcome;
+  using WaitOutcome = ConditionResult::Outcome;
   std::vector<Entry> entries;
   for (const ConditionResult& wait : narrative.seen().watched.conditions) {
-    const bool released = wait.outcome == Outcome::kMet || wait.outcome == Outcome::kTimedOut;
+    const bool released = wait.outcome == WaitOutcome::kMet || wait.outcome == WaitOutcome::kTimedOut;
     entries.push_back(plain_entry(wait.to, released ? Kind::kCondition : Kind::kNeverStruck, {}, condition_text(wait)));
     if (!released || wait.injected) continue;
     entries.push_back(plain_entry(end_of_fault_injection(narrative), Kind::kNeverStruck, {},

@@ -179,3 +179,9 @@ def test_explain_names_the_restart_behind_an_outage():
     text = json.dumps(explanation)
     assert "are restarted one at a time" in text
     assert "receives SIGTERM (rolling restart, " in text
+
+
+def test_a_crash_during_the_shutdown_is_not_a_clean_exit_and_the_roll_waits_for_power():
+    result = run(rolling({"at": "6s", "crash": {"node": "broker:1", "machine": True, "restart_after": "30s"}}))
+    assert entries(result, "stopped")[0]["text"].startswith("broker 1 is killed")
+    assert (roll_of(result)["outcome"], roll_of(result)["steps"][0]["started_ns"]) == ("completed", 36 * SECOND)
