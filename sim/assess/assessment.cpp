@@ -79,6 +79,7 @@ void describe_limits(const Subject& subject, const Scope& scope, Survey& surveye
   }
   if (std::set(scope.kinds.begin(), scope.kinds.end()).size() < failure_kinds().size() || !scope.only.empty()) {
     std::vector<std::string> kinds;
+    kinds.reserve(scope.kinds.size());
     for (const FailureKind kind : scope.kinds) kinds.push_back(title(kind));
     if (!scope.only.empty()) kinds = {scope.only};
     assessment.caveats.push_back(fmt::format("Only these failures are assessed: {}.", fmt::join(kinds, ", ")));

@@ -34,7 +34,7 @@ enum class FailureKind : std::uint8_t {
 };
 [[nodiscard]] std::string line(FailureKind kind);   // "power_loss": the JSON name
 [[nodiscard]] std::string title(FailureKind kind);  // "power loss"
-[[nodiscard]] const std::vector<FailureKind>& failure_kinds();
+[[nodiscard]] std::vector<FailureKind> failure_kinds();
 
 /// Limits that tighten the verdict. They apply to the worst seed of every row with `Row::gates`.
 struct Thresholds {

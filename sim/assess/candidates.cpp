@@ -62,7 +62,7 @@ class StructureProposer {
 
   [[nodiscard]] Candidate raise_replication() const {
     Candidate candidate{.trade_off = "More replicas need more disk space and replication traffic.",
-                        .part = Part::kReplication};
+                        .area = Area::kReplication};
     std::set<std::int32_t> factors;
     for (const TopicGroup& group : topic_groups()) {
       const std::int32_t factor = std::max(kSafeCount, group.min_isr + 1);
@@ -91,7 +91,7 @@ class StructureProposer {
   }
 
   [[nodiscard]] Candidate lower_min_isr() const {
-    Candidate candidate{.part = Part::kReplication};
+    Candidate candidate{.area = Area::kReplication};
     std::set<std::int32_t> values;
     for (const TopicGroup& group : topic_groups()) {
       if (group.replication == 1 || group.min_isr < group.replication) continue;
@@ -139,7 +139,7 @@ class StructureProposer {
     const bool kraft = subject_.mode() == cluster::Coordination::kKraft;
     const std::string role = kraft ? "controllers" : "zookeeper";
     const char* const noun = kraft ? "voters" : "ZooKeeper servers";
-    Candidate candidate{.part = Part::kQuorum};
+    Candidate candidate{.area = Area::kQuorum};
     if (voters != subject_.voters()) {
       candidate.title = fmt::format("use {} {}", voters, noun);
       candidate.overrides.push_back({"/cluster/" + role + "/count", std::to_string(voters)});

@@ -13,15 +13,15 @@ namespace kraftsim::assess {
 /// The figures that a change is meant to improve.
 enum class Aim : std::uint8_t { kSurvival, kPartitionOutage, kControllerOutage, kClientOutage, kRecovery };
 
-/// Changes to the same part are alternatives, so they are not combined.
-enum class Part : std::uint8_t { kNone, kReplication, kQuorum };
+/// Changes to the same area are alternatives, so they are not combined.
+enum class Area : std::uint8_t { kNone, kReplication, kQuorum };
 
 struct Candidate {
   std::string title{};
   Overrides overrides{};
   std::string trade_off{};
   Aim aim = Aim::kSurvival;
-  Part part = Part::kNone;
+  Area area = Area::kNone;
   const Row* row = nullptr;  // the worst row that it addresses, in the survey
 };
 

@@ -86,6 +86,7 @@ std::vector<const Domain*> Case::domains() const {
 
 std::vector<Failure> Case::failures() const {
   std::vector<Failure> all;
+  all.reserve(parts.size());
   for (const Part& part : parts) {
     all.push_back(part.domain == nullptr ? Failure{part.kind, Role::kCluster, {}}
                                          : Failure{part.kind, part.domain->role, part.domain->targets});

@@ -33,7 +33,7 @@ class CauseFinder {
     if (!outcome_.blocked_roll.empty()) add(CauseKind::kRollBlocked, outcome_.blocked_roll);
     const Duration longest = std::max({figures_.controller_outage, figures_.partition_outage, figures_.client_outage});
     if (!figures_.lasts() && longest > Duration::zero()) explain_transient_outages();
-    explain_recovery();
+    if (!evidence_.of.representative.parts.empty()) explain_recovery();
     return std::move(causes_);
   }
 
@@ -52,13 +52,16 @@ class CauseFinder {
     return (domains.front()->role == Role::kRack ? "in " : "on ") + domains.front()->title;
   }
 
-  [[nodiscard]] const measure::Entry* first_entry(measure::Kind kind) const {
-    const auto found = std::ranges::find(measures_.story, kind, &measure::Entry::kind);
-    return found == measures_.story.end() ? nullptr : &*found;
+  [[nodiscard]] const measure::Entry* longest_entry(measure::Kind kind) const {
+    const measure::Entry* longest = nullptr;
+    for (const measure::Entry& entry : measures_.story) {
+      if (entry.kind == kind && (longest == nullptr || entry.duration > longest->duration)) longest = &entry;
+    }
+    return longest;
   }
 
   void add_entry(CauseKind kind, measure::Kind of) {
-    if (const measure::Entry* const entry = first_entry(of)) add(kind, entry->text);
+    if (const measure::Entry* const entry = longest_entry(of)) add(kind, entry->text);
   }
 
   void explain_data_loss() {
@@ -102,13 +105,15 @@ class CauseFinder {
     return brokers;
   }
 
-  /// A rolling restart has no exposure of its own, but each restart takes one replica of the partitions that stalled.
+  /// A rolling restart and the baseline have no exposure, so their risks are the stalled partitions without a spare
+  /// replica.
   [[nodiscard]] std::map<Exposure::Risk, std::int64_t> risks() const {
-    if (!is_roll()) return evidence_.of.exposure.risks;
+    if (!evidence_.of.representative.domains().empty()) return evidence_.of.exposure.risks;
     std::map<Exposure::Risk, std::int64_t> found;
     for (const measure::PartitionOutage& outage : measures_.availability->outages) {
       if (outage.group.replicas > outage.group.min_isr) continue;
-      found.try_emplace({.replicas = outage.group.replicas, .min_isr = outage.group.min_isr, .lost = 1}, 0);
+      found.try_emplace({.replicas = outage.group.replicas, .min_isr = outage.group.min_isr, .lost = is_roll() ? 1 : 0},
+                        0);
     }
     return found;
   }
@@ -123,9 +128,9 @@ class CauseFinder {
     for (const auto& [risk, count] : risks()) {
       if (causes_.size() - before == kMostPlacementCauses) break;
       const std::string extent = count > 0 ? " (" + partitions(count) + ")" : "";
-      if (risk.replicas == 1) {
+      if (risk.replicas == 1 && risk.min_isr == 1) {
         add(CauseKind::kSingleReplica, "replication 1" + extent);
-      } else if (risk.min_isr >= risk.replicas && risk.lost < risk.replicas) {
+      } else if (risk.min_isr > risk.replicas || (risk.min_isr == risk.replicas && risk.lost < risk.replicas)) {
         add(CauseKind::kMinIsr,
             fmt::format("replication {} with min.insync.replicas {}{}", risk.replicas, risk.min_isr, extent));
       } else {
@@ -143,7 +148,7 @@ class CauseFinder {
   void explain_supervisor() {
     using measure::Kind;
     for (const Kind kind : {Kind::kCrashLoop, Kind::kStartLimitReached, Kind::kProbeFailed}) {
-      if (first_entry(kind) != nullptr) return add_entry(CauseKind::kSupervisor, kind);
+      if (longest_entry(kind) != nullptr) return add_entry(CauseKind::kSupervisor, kind);
     }
   }
 
@@ -155,13 +160,29 @@ class CauseFinder {
     return nullptr;
   }
 
+  [[nodiscard]] bool waits_for_catch_up() const {
+    const auto is_during_catch_up = [&](const measure::PartitionOutage& outage) {
+      return outage.condition == measure::PartitionCondition::kFollowerUnavailable &&
+             std::ranges::any_of(measures_.story, [&](const measure::Entry& entry) {
+               return entry.kind == measure::Kind::kCatchUp && outage.from >= entry.at &&
+                      outage.from < entry.at + entry.duration.value_or(Duration{});
+             });
+    };
+    return std::ranges::any_of(measures_.availability->outages, is_during_catch_up);
+  }
+
   void explain_transient_outages() {
     const auto add_controller = [&] {
       if (figures_.controller_outage == Duration::zero()) return;
       add(CauseKind::kControllerFailover,
           fmt::format("controller failover takes {}", cluster::about(figures_.controller_outage)));
     };
-    if (is_roll()) add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
+    if (is_roll()) {
+      add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
+      if (waits_for_catch_up()) {
+        add(CauseKind::kSlowRecovery, "acks=all writes wait while a restarted follower catches up");
+      }
+    }
     if (figures_.controller_outage >= figures_.partition_outage) add_controller();
     if (figures_.partition_outage > Duration::zero()) {
       if (const auto* reason = first_reason([](const auto& each) { return each.key == data::kReplicaLagKey; })) {
@@ -184,9 +205,6 @@ class CauseFinder {
     } else if (timeout != nullptr && figures_.client_outage > figures_.partition_outage) {
       add(CauseKind::kClientTimeout,
           "clients wait for a response until they time out" + measure::setting_of({*timeout}));
-    }
-    if (causes_.empty() && is_roll() && figures_.partition_outage > Duration::zero()) {
-      add(CauseKind::kOther, "leaders move during controlled shutdown");
     }
   }
 

@@ -22,11 +22,9 @@ std::string with_spaces(std::string name) {
 
 }  // namespace
 
-const std::vector<FailureKind>& failure_kinds() {
+std::vector<FailureKind> failure_kinds() {
   using enum FailureKind;
-  static const std::vector<FailureKind> kinds{kCrash,     kPowerLoss, kPause,    kIsolation,
-                                              kDiskStall, kDiskLoss,  kRackLoss, kRollingRestart};
-  return kinds;
+  return {kCrash, kPowerLoss, kPause, kIsolation, kDiskStall, kDiskLoss, kRackLoss, kRollingRestart};
 }
 
 std::string line(FailureKind kind) {

@@ -173,10 +173,10 @@ std::optional<Candidate> combine(const std::vector<Candidate>& candidates) {
   Candidate all;
   int parts = 0;
   std::set<std::string> pointers;
-  std::set<Part> changed;
+  std::set<Area> changed;
   for (const Candidate& candidate : candidates) {
     if (candidate.row->breaches.empty()) continue;
-    if (candidate.part != Part::kNone && !changed.insert(candidate.part).second) continue;
+    if (candidate.area != Area::kNone && !changed.insert(candidate.area).second) continue;
     const std::size_t known_overrides = all.overrides.size();
     for (const scenario::Override& set : candidate.overrides) {
       if (pointers.insert(set.pointer).second) all.overrides.push_back(set);

@@ -31,6 +31,7 @@ std::string canonical_text(const scenario::Value& value) {
   std::set<std::string> members;
   for (const scenario::Member& member : value.members) members.insert(member.name + "=" + canonical_text(member.value));
   std::vector<std::string> items;
+  items.reserve(value.items.size());
   for (const scenario::Value& item : value.items) items.push_back(canonical_text(item));
   return fmt::format("{}{{{}}}[{}]", value.text, fmt::join(members, ","), fmt::join(items, ","));
 }

@@ -35,7 +35,7 @@ Candidate set_key(const Subject& subject, KeyRole role, const std::string& key, 
     for (const scenario::Member* const entry : subject.node_entries(node.id)) {
       const scenario::Value* const config = entry->value.find("config");
       if (config == nullptr || config->find(key) == nullptr) continue;
-      candidate.overrides.push_back({scenario::pointer_to("/cluster/nodes", entry->name) + "/config/" + key, "null"});
+      candidate.overrides.push_back({fmt::format("/cluster/nodes/{}/config/{}", entry->name, key), "null"});
     }
   }
   return candidate;
@@ -80,7 +80,8 @@ Candidate shorten_client_timeout(const Subject& subject) {
     const scenario::ObjectView clients = item.object("clients");
     has_acks_all_producers =
         has_acks_all_producers || (clients.count("producers") > 0 && clients.text("acks") == "all");
-    candidate.overrides.push_back({clients.pointer("config") + "/" + key, std::to_string(kClientTimeoutMs)});
+    candidate.overrides.push_back(
+        {scenario::pointer_to(clients.pointer("config"), key), std::to_string(kClientTimeoutMs)});
   }
   if (!has_acks_all_producers) {
     candidate.overrides.push_back(Subject::append(

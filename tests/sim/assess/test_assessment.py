@@ -173,6 +173,19 @@ def test_a_cluster_that_is_broken_without_failures_has_no_rows(assess):
     assert (result["verdict"], result["rows"]) == ("unhealthy", [])
 
 
+def test_a_min_isr_above_the_replication_factor_is_not_blamed_on_failures(assess):
+    result = assess(zoned(replication=2, min_isr=3, coordination="zookeeper", kafka="3.5"))
+    assert result["verdict"] == "unhealthy"
+    assert "replication 2 with min.insync.replicas 3" in result["reasons"][0]
+
+
+def test_a_crash_loop_never_passes(assess):
+    brokers = {"racks": ZONES, "supervision": {"liveness_probe": {}}}
+    result = assess(zoned(cluster={"brokers": brokers}, recovery={"log_recovery": "30s"}), "crash")
+    assert result["verdict"] == "inconclusive"
+    assert (result["rows"][0]["severity"], result["rows"][0]["causes"][0]["kind"]) == ("not_recovered", "supervisor")
+
+
 def test_one_rack_is_a_caveat(assess):
     result = assess(zoned(voter_racks=["a"], cluster={"brokers": {"racks": ["a"]}}), "crash", "rack_loss")
     assert result["verdict"] == "pass"
@@ -190,6 +203,7 @@ def test_two_weaknesses_need_a_combined_suggestion(assess):
     assert assess(scenario, "rack_loss", options=shlex.split(best["arguments"]))["verdict"] == "pass"
 
 
+@pytest.mark.nightly
 def test_a_change_that_does_not_help_is_not_suggested(assess):
     """Logs are recovered in full either way, because the disk is the limit."""
     scenario = zoned(recovery={"partition_size": "1GB", "disk_bandwidth": "50MB/s"})
