@@ -45,6 +45,15 @@ std::vector<const char*> roles_of(Coordination coordination) {
   return {"controllers", "zookeeper", "brokers"};
 }
 
+/// Whether any part of the document has a key that is relative to the scenario's release.
+bool builds_on_release(const Document& value) {
+  if (!value.is_structured()) return false;
+  return std::any_of(value.begin(), value.end(), [](const Document& part) {
+    return part.contains("kafka") || part.contains("metadata_version") || part.contains("unregister") ||
+           builds_on_release(part);
+  });
+}
+
 /// A release may stand there as a number, too.
 std::string release_text(const Document& release) {
   return release.is_string() ? release.get<std::string>() : release.dump();
@@ -328,7 +337,9 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
 
 std::optional<Tried> release_to_try(const Document& document, Coordination coordination) {
   const auto stated = document.find("kafka");
-  if (stated == document.end() || tickets_to_try(document, coordination).empty()) return {};
+  if (stated == document.end() || builds_on_release(document) || tickets_to_try(document, coordination).empty()) {
+    return {};
+  }
   std::string_view newest;
   for (const std::string_view version : kafka_versions()) {
     if (has(version, coordination)) newest = version;
