@@ -82,16 +82,16 @@ class EpisodeWriter {
 
   /// Each begins while the one before lasts, and the first within `within`. Returns when the last ends.
   Duration add_failures(std::int64_t count, Duration within) {
-    std::set<const FailureDomain*> failed;
+    std::vector<const FailureDomain*> failed;
     Duration offset{};
     Duration end{};
     for (std::int64_t i = 0; i < count && !choices_.types.empty(); ++i) {
       const DomainFaultType& type = choose_type(dice_, choices_.types);
       std::vector<const FailureDomain*> domains = type.suitable(choices_.domains, spec_);
-      std::erase_if(domains, [&](const FailureDomain* domain) { return failed.contains(domain); });
+      std::erase_if(domains, [&](const FailureDomain* domain) { return std::ranges::count(failed, domain) > 0; });
       if (domains.empty()) continue;
       const FailureDomain& domain = choose_domain(dice_, std::move(domains));
-      failed.insert(&domain);
+      failed.push_back(&domain);
       offset += dice_.in_ms(Duration{}, within);
       within = fault_length(dice_, spec_);
       add(offset, type.name, type.generate(dice_, targets_of(domain), within));
