@@ -106,6 +106,7 @@ void Run::begin() {
   began_ = start;
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
+  world.expire_lookups_before(start);
   recorder_.planned(scenario_->faults);
   // An election from a cold start has no fault to count from: the start is what it counts from.
   if (spec_->raft_paper && start == world.now()) {

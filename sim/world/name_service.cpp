@@ -18,20 +18,28 @@ NameService::Record NameService::record(kraft::NodeId name) const {
   return found == records_.end() ? Record{} : found->second;
 }
 
+std::optional<NameService::Lookup> NameService::cached(const Resolver& resolver, kraft::NodeId name,
+                                                       kraft::Time now) const {
+  const auto found = caches_.find({resolver.process, name});
+  if (found == caches_.end()) return std::nullopt;
+  const Cached& entry = found->second;
+  const bool expired = now >= entry.lookup.expires || (entry.at < settled_ && now >= settled_);
+  return entry.boot != resolver.boot || expired ? std::nullopt : std::optional(entry.lookup);
+}
+
 NameService::Lookup NameService::answer(const Resolver& resolver, kraft::NodeId name, kraft::Time now) const {
   const Record present = record(name);
   if (present.repaired) return {.address = present.address, .expires = now};
-  const auto cached = caches_.find({resolver.process, name});
-  if (cached != caches_.end() && cached->second.boot == resolver.boot && now < cached->second.lookup.expires) {
-    return cached->second.lookup;
-  }
+  if (const auto known = cached(resolver, name, now)) return *known;
   if (present.failing) return {.address = std::nullopt, .expires = now + profile_.negative_ttl};
   return {.address = now < present.published ? present.previous : present.address, .expires = now + profile_.ttl};
 }
 
 NameService::Lookup NameService::look_up(const Resolver& resolver, kraft::NodeId name, kraft::Time now) {
   const Lookup lookup = answer(resolver, name, now);
-  caches_[{resolver.process, name}] = {.boot = resolver.boot, .lookup = lookup};
+  if (!cached(resolver, name, now)) {
+    caches_[{resolver.process, name}] = {.boot = resolver.boot, .at = now, .lookup = lookup};
+  }
   return lookup;
 }
 

@@ -52,6 +52,8 @@ class NameService {
   };
 
   void configure(const DnsProfile& profile) { profile_ = profile; }
+  /// Lookups before this time expire by then, as if the cluster had been running for a long time.
+  void expire_earlier_lookups(kraft::Time at) { settled_ = at; }
   /// From now on, `replace` gives the node a new address.
   void use_new_addresses(kraft::NodeId node) { records_[node].changes = true; }
   /// The node's pod or host is replaced. Returns its address.
@@ -75,13 +77,16 @@ class NameService {
   };
   struct Cached {
     std::uint32_t boot = 0;
+    kraft::Time at{};
     Lookup lookup{};
   };
 
   [[nodiscard]] Record record(kraft::NodeId name) const;
+  [[nodiscard]] std::optional<Lookup> cached(const Resolver& resolver, kraft::NodeId name, kraft::Time now) const;
   [[nodiscard]] Lookup answer(const Resolver& resolver, kraft::NodeId name, kraft::Time now) const;
 
   DnsProfile profile_;
+  kraft::Time settled_{};
   std::map<kraft::NodeId, Record> records_;                           // of names that are not constant
   std::map<std::pair<kraft::NodeId, kraft::NodeId>, Cached> caches_;  // by process and name
 };

@@ -187,6 +187,8 @@ class World {
   void mend_link(NodeId from, NodeId to, DamageId damage);
   /// Every start of the node gives it a new address, except the first and those by `restart`.
   void use_new_addresses(NodeId node) { names_.use_new_addresses(node); }
+  /// See NameService::expire_earlier_lookups.
+  void expire_lookups_before(Time at) { names_.expire_earlier_lookups(at); }
   /// Whether DNS lookups of the node's name fail.
   void fail_name(NodeId node, bool failing) { names_.set_failing(node, failing); }
   /// The connection attempts that DNS has made fail since the last call.
