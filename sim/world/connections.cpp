@@ -62,6 +62,17 @@ void World::disconnect(NodeId node, NodeId peer, Channel channel) {
   if (const auto index = network_.find_connection(node, peer, channel)) disconnect(*index);
 }
 
+bool World::disconnect_if_moved(NodeId node, NodeId peer, Channel channel) {
+  const auto index = network_.find_connection(node, peer, channel);
+  if (!index) return false;
+  const Connection& connection = network_[*index];
+  if (connection.state != Connection::Client::kEstablished || connection.dialled.address == at(peer).address) {
+    return false;
+  }
+  disconnect(*index);
+  return true;
+}
+
 void World::give_up(NodeId node, NodeId peer, Channel channel, Duration waited) {
   const auto index = network_.find_connection(node, peer, channel);
   if (!index) return;

@@ -102,6 +102,8 @@ class World {
   void respond(NodeId from, NodeId to, PayloadRef payload, Channel channel = 0, std::uint32_t generation = 0);
   /// Closes the node's own connection to `peer` on that channel; nothing more comes out of it.
   void disconnect(NodeId node, NodeId peer, Channel channel = 0);
+  /// Disconnects, and returns true, if that connection was established to an address that the peer no longer has.
+  bool disconnect_if_moved(NodeId node, NodeId peer, Channel channel);
   /// Nothing was answered there for `waited`. Closes the connection if it has stood for that long. A younger one stays,
   /// and one that is being made is finished, but requests that wait for it are dropped. Kafka's NetworkClient does the
   /// same.

@@ -240,6 +240,10 @@ void ZookeeperCluster::ended(NodeId node) {
 void ZookeeperCluster::arrived(NodeId node, NodeId from, const Packet& packet, Effects& fx) {
   const Time now = world_->local_now(node);
   if (const auto server = servers_.find(node); server != servers_.end()) {
+    // QuorumCnxManager.receiveConnection: a peer's new election connection replaces the previous one.
+    if (holds_alternative<Notification>(packet) && world_->disconnect_if_moved(node, from, berth_.channel)) {
+      server->second.connection_lost(now, from, /*as_client=*/true, fx);
+    }
     server->second.receive(now, from, packet, fx);
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.receive(now, from, packet, fx);
