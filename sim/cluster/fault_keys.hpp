@@ -82,7 +82,8 @@ inline constexpr Key kFor{.name = "for", .what = "Duration of the fault.", .requ
 inline constexpr Key kForOrToTheEnd{.name = "for", .what = "Duration of the fault. By default it lasts until the end "
                                                            "of the run."};
 inline constexpr Key kRestartAfter{.name = "restart_after",
-                                   .what = "Delay before the process is restarted. By default it is not restarted."};
+                                   .what = "Delay before the process is restarted. By default only a supervisor "
+                                           "restarts it."};
 
 /// Goes over a fault's keys and the members that hold their values. Who does so overrides what concerns it. A value is
 /// at its default, and not worth writing, if it is empty, zero or the first of its words.
