@@ -74,11 +74,11 @@ struct CatchUp {
 /// The observed broker has left ISRs that needed it, because other replicas were still recovering.
 struct LeftDuringRecovery {
   kraft::Time since{};
-  std::int64_t offline = 0;                  // partitions of which it was the last in-sync replica
-  std::int64_t under_min_isr = 0;            // partitions that fell below min.insync.replicas
-  std::vector<kraft::NodeId> starting{};     // brokers that had not loaded their logs yet
-  std::vector<kraft::NodeId> catching_up{};  // brokers that had
-  std::int64_t backlog = 0;                  // of their replicas of those partitions
+  std::int64_t offline = 0;                    // partitions of which it was the last in-sync replica
+  std::int64_t under_min_isr = 0;              // partitions that fell below min.insync.replicas
+  std::vector<kraft::NodeId> starting{};       // brokers that had not loaded their logs yet
+  std::vector<kraft::NodeId> catching_up{};    // brokers that had
+  std::int64_t backlog = 0;                    // of their replicas of those partitions
   std::optional<kraft::Duration> remaining{};  // of their catch-up, if it was making progress
 };
 

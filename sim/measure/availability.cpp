@@ -22,7 +22,8 @@ std::string title(PartitionCondition condition) {
     case PartitionCondition::kNoLeader: return "no leader";
     case PartitionCondition::kLeaderUnavailable: return "the leader was unavailable";
     case PartitionCondition::kUnderMinIsr: return "ISR below min.insync.replicas";
-    case PartitionCondition::kFollowerUnavailable: return "the leader waited for a follower that was unavailable or catching up";
+    case PartitionCondition::kFollowerUnavailable:
+      return "the leader waited for a follower that was unavailable or catching up";
   }
   return {};
 }

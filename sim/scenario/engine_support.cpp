@@ -74,8 +74,10 @@ std::optional<std::string> refuse_change(const cluster::Whom& whom, const cluste
                                          const cluster::ClusterSpec& spec) {
   for (const NodeSpec* node : kafka_nodes_among(whom, spec)) {
     if (change.voters || change.delete_quorum_state) {
-      return fmt::format("\"voters\" and \"delete_quorum_state\" require native nodes, but '{}' can hit {} on engine "
-                         "\"{}\"", line(whom), cluster::name(node->id, spec.coordination), line(node->engine));
+      return fmt::format(
+          "\"voters\" and \"delete_quorum_state\" require native nodes, but '{}' can hit {} on engine "
+          "\"{}\"",
+          line(whom), cluster::name(node->id, spec.coordination), line(node->engine));
     }
     for (const auto& [key, value] : change.config) {
       if (auto refusal = engine_refuses_key(node->engine, spec.release, key, value)) return refusal;

@@ -186,11 +186,11 @@ void add_failed_registrations(Narrative& narrative) {
     const Duration length = failure.to - failure.from;
     std::vector<Reason> reasons = registration_reasons(facts, {failure.broker}, failure.from, failure.to);
     // A KRaft broker registers once, when it starts. Attempts before time 0 are not recorded.
-    const bool since_warm_up =
-        narrative.seen().coordination == cluster::Coordination::kKraft && cluster::is_broker(failure.broker) &&
-        std::ranges::none_of(narrative.seen().restarts, [&](const Restart& restart) {
-          return restart.node == failure.broker && restart.stopped <= failure.from;
-        });
+    const bool since_warm_up = narrative.seen().coordination == cluster::Coordination::kKraft &&
+                               cluster::is_broker(failure.broker) &&
+                               std::ranges::none_of(narrative.seen().restarts, [&](const Restart& restart) {
+                                 return restart.node == failure.broker && restart.stopped <= failure.from;
+                               });
     const std::string closed =
         since_warm_up ? "for at least " + about(length) + " (it started before time 0)" : "for " + about(length);
     narrative.add({.at = failure.from,
