@@ -186,3 +186,24 @@ def test_new_binaries_do_not_enable_eligible_leader_replicas(simulate, tmp_path,
 def test_what_would_not_be_simulated_is_refused(scenario_command, scenario, error):
     done = scenario_command("check", **scenario)
     assert done.returncode != 0 and re.search(r"s\.json:1:\d+", done.stderr) and error in done.stderr
+
+
+def test_a_rolling_restart_finalizes_the_new_version(simulate):
+    roll = {"rolling_restart": {"node": "*", "kafka": "4.1", "metadata_version": "4.1"}}
+    outcome = simulate(kafka="3.9", duration="20s", faults=[roll], expect=NO_FAILED_CHANGE)
+    assert outcome.status == 0 and outcome.entries("admin_change")[0].startswith("metadata.version is set to 4.1")
+
+
+def test_explain_blames_the_downgrade(scenario_command):
+    done = scenario_command(
+        "explain", "--jobs", "1", kafka="4.1", duration="10s", faults=[restart(1, "controller:1", "3.9")]
+    )
+    assert done.returncode == 0 and "reconfigured with Kafka 3.9" in " ".join(done.stdout.split())
+
+
+def test_a_broker_can_be_unregistered_while_it_has_the_only_replica(simulate):
+    workload = [{"create_topics": {"every": "1s", "replication": 1}}, {"unregister": {"at": "5s", "broker": 1}}]
+    outcome = simulate(
+        kafka="3.9", duration="15s", cluster={"topics": [{"partitions": 3, "replication": 1}]}, workload=workload
+    )
+    assert outcome.result["verdict"] == "held" and outcome.entries("partitions_unserved")
