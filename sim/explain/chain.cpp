@@ -219,6 +219,9 @@ class Chain {
       if (is_effect) continue;
       switch (entry.kind) {
         case measure::Kind::kIsrShrunk:
+        case measure::Kind::kLogLoading:
+        case measure::Kind::kCatchUp:
+        case measure::Kind::kLeftDuringRecovery:
         case measure::Kind::kPreferredElection:
         case measure::Kind::kUncleanElection:
         case measure::Kind::kBrokersFenced:  // which is no reason why there is no controller
@@ -245,6 +248,7 @@ class Chain {
         case measure::Kind::kTopicsDeleted:
         case measure::Kind::kMetadataLost:
         case measure::Kind::kRegistrationFailed:
+        case measure::Kind::kNameFailure:
         case measure::Kind::kAppendsBlocked:
         case measure::Kind::kDiskFull:
         case measure::Kind::kAdminChange:
