@@ -31,6 +31,9 @@ from .scenarios import ScenarioError, Source, load
 Dicts = st.SearchStrategy[dict[str, Any]]
 Lists = st.SearchStrategy[list[dict[str, Any]]]
 
+# These keys of a restart are valid only for particular releases and quorums, so they are not generated.
+_REINSTALLS = ("kafka", "metadata_version", "voters", "delete_quorum_state")
+
 
 def seeds() -> st.SearchStrategy[int]:
     """Generates seeds from 1 to 2**64 - 1."""
@@ -66,7 +69,8 @@ def faults(draw: st.DrawFn, scenario: Source, *, acts: Collection[str] = (), mos
 
     - scenario: any source that `kraftsim.load` accepts. Its own faults are ignored. Only faults that its engine
       supports are generated.
-    - acts: the fault types to generate, such as ["crash", "pause"]. Default: all types in `kraftsim list faults`.
+    - acts: the fault types to generate, such as ["crash", "pause"]. Default: all types in `kraftsim list faults`
+      except "rolling_restart", which makes a run inconclusive if another fault blocks it.
     - most: the maximum number of faults.
     - lost_writes: also generate faults in which a disk loses acknowledged writes. Raft's guarantees do not cover these
       faults, so some runs are inconclusive.
@@ -151,8 +155,9 @@ def _acts(frame: str, only: tuple[str, ...]) -> Dicts:
              "duration": span, "positive_duration": span, "span": span, "latency": _durations(1, 1_000),
              "fraction": st.integers(1, 99).map(_share), "rate": st.integers(1, 1_000).map(_rate),
              "any_config": st.just({})}  # settings at random are mostly ones that nobody would use
+    default = [act for act in acts if act != "rolling_restart"]
     schema = _Schema(known, kinds)
-    return st.one_of([st.fixed_dictionaries({act: schema.value(known[act])}) for act in only or acts])
+    return st.one_of([st.fixed_dictionaries({act: schema.value(known[act])}) for act in only or default])
 
 
 class _Schema:
@@ -178,7 +183,7 @@ class _Schema:
 
     def _object(self, schema: Mapping[str, Any]) -> Dicts:
         """All that it must have, and some of what it can have."""
-        values = {name: self.value(field) for name, field in schema["properties"].items()}
+        values = {name: self.value(field) for name, field in schema["properties"].items() if name not in _REINSTALLS}
         choices = [choice["required"] for choice in schema.get("oneOf", [{"required": []}])]
         needed = schema.get("required", [])
         optional = {name: value for name, value in values.items() if name not in sum(choices, needed)}

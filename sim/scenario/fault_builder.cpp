@@ -159,7 +159,8 @@ class FaultBuilder {
     const bool has_time = view.has("at") || view.has("between");
     if (view.has("at") && view.has("between")) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got several");
-    } else if (!has_time && !is_roll && !fault.condition && !problems_.any_within(view.pointer())) {
+    } else if (!has_time && !is_roll && !fault.condition && view.is_object() &&
+               !problems_.any_within(view.pointer())) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got none");
     }
     for (const std::string_view key : {"every", "times", "until"}) {

@@ -216,6 +216,14 @@ Json schema_of(const Field& field) {
   return schema;
 }
 
+/// A fault has `at` or `between`. One with a condition, and a rolling restart, may have neither.
+Json fault_time_schema() {
+  Json choices = Json::array();
+  for (const char* name : {"at", "between", "rolling_restart"}) choices.push_back({{"required", {name}}});
+  choices.push_back({{"required", {"when"}}, {"properties", {{"when", {{"not", {{"required", {"migration"}}}}}}}}});
+  return {{"anyOf", choices}, {"not", {{"required", Json::array({"at", "between"})}}}};
+}
+
 Json object_schema(const ObjectType& type) {
   Json properties;
   Json required = Json::array();
@@ -227,6 +235,7 @@ Json object_schema(const ObjectType& type) {
               {"additionalProperties", false}};
   if (!required.empty()) schema["required"] = required;
   Json all = Json::array();
+  if (type.name == "fault") all.push_back(fault_time_schema());
   for (const auto& names : type.one_of) {
     Json choices = Json::array();
     for (const std::string_view name : names) choices.push_back({{"required", {name}}});
@@ -274,6 +283,8 @@ std::string type_text(const Field& field) {
         if (field.name == "metric") return measure::find_metric(field.choices.front()) ? "metric" : "JMX metric";
         if (field.name == "kafka") return "Kafka release";
         if (field.name == "migration") return "migration driver state";
+        if (field.name == "metadata_version") return "metadata.version";
+        if (field.name == "state") return "[node state](faults.md#conditions)";
         return field.shape == Shape::kList ? "coverage markers" : "coverage marker";
       case Kind::kConfig: return "configuration keys";
       case Kind::kService: return "latencies by operation";

@@ -58,7 +58,7 @@ def test_help_has_examples_that_are_commands(verb):
     (["explain", SMALL, "--event", "records_lost"], "this run has no event of type 'records_lost'"),
     (["explain", SMALL, "--metric", "speed"], "--metric: unknown metric 'speed'"),
     (["explain", "sweeps", SMALL], "expected FILE or sweep FILE, got 'sweeps "),
-    (["swarm", SMALL], "too many arguments for 'swarm': "),
+    (["swarm", SMALL, SMALL], "too many arguments for 'swarm': "),
     (["swarm", "--for", "10"], "--for: expected a duration with a unit, such as \"150ms\", got '10'"),
     (["swarm", "--for", "0s"], "--for: expected a duration greater than 0, got '0s'"),
     (["swarm", "--seeds", "1", "--shrink-for", "soon"], "--shrink-for: expected a duration such as \"150ms\", got 'soon'"),

@@ -68,9 +68,10 @@ SHOWN = {
 }
 # These change which requests are sent, but no metric: see tests/sim/kraft/test_kafka_behaviour.py.
 SHOWN_IN_TRACES = {("KIP-951", "client.leader.discovery"), ("KAFKA-16926", "controller.quorum.begin.epoch.silent.only")}
-# See test_patch_releases.py, and tests/core/metadata/partition_control_test.cpp for reassignments.
+# See test_patch_releases.py, tests/sim/run/test_recovery.py, and tests/core/metadata/partition_control_test.cpp for reassignments.
 SHOWN_ELSEWHERE = {("KAFKA-19541", "controller.quorum.fetch.max.bytes"),
                    ("KAFKA-19541", "controller.quorum.fetch.snapshot.max.bytes"),
+                   ("KIP-1030", "num.recovery.threads.per.data.dir"),
                    ("KAFKA-19975", "controller.reassignment.waits.for.all.replicas")}
 
 
