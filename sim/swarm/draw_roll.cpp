@@ -16,21 +16,29 @@ using kraft::Duration;
 
 Document draw_condition(Dice& dice, const GeneratedScenario& scenario) {
   const std::uint64_t with_brokers = scenario.brokers > 0 ? 1 : 0;
+  const std::uint64_t with_kraft = scenario.coordination == cluster::Coordination::kKraft ? 1 : 0;
   const auto state = [](const char* node, const char* name) { return Document{{"node", node}, {"state", name}}; };
   const auto metric = [](const char* name, const char* comparison, int limit) {
     return Document{{"metric", name}, {comparison, limit}};
   };
   Document when = dice.weighted<Document>({{state("coordinator:1", "down"), 2},
                                            {state("coordinators", "caught_up"), 2},
+                                           {state("coordinator:1", "running"), 1},
+                                           {state("coordinator:1", "paused"), 1},
+                                           {state("coordinators", "listening"), 1},
+                                           {state("coordinator:1", "active_controller"), with_kraft},
                                            {metric("ActiveControllerCount", "equals", 0), 2},
                                            {metric("ActiveControllerCount", "equals", 1), 1},
                                            {state("broker:1", "fenced"), with_brokers},
+                                           {state("brokers", "unfenced"), with_brokers},
+                                           {state("broker:1", "out_of_sync"), with_brokers},
+                                           {metric("UnderMinIsrPartitionCount", "below", 1), with_brokers},
                                            {state("brokers", "in_sync"), with_brokers},
                                            {metric("UnderReplicatedPartitions", "above", 0), with_brokers}});
   if (dice.chance(1, 4)) when["for"] = duration_value(dice.in_ms(Duration(0), scenario.timeout / 2));
   if (dice.chance(1, 2)) when["delay"] = duration_value(dice.in_ms(Duration(0), scenario.timeout / 2));
   when["timeout"] = duration_value(dice.in_ms(scenario.timeout, scenario.timeout * 4));
-  if (scenario.coordination == cluster::Coordination::kZookeeper || dice.chance(1, 2)) when["on_timeout"] = "inject";
+  when["on_timeout"] = dice.weighted<const char*>({{"inject", 1}, {"skip", with_kraft}});
   return when;
 }
 
@@ -43,7 +51,8 @@ Document draw_rolling_restart(Dice& dice, const GeneratedScenario& scenario) {
   roll["order"] = dice.weighted<const char*>({{"active_controller_last", 3}, {"id", 1}, {"reverse", 1}, {"rack", 1}});
   roll["gate"] = dice.weighted<const char*>({{"in_sync", 4 * may_block + 1}, {"min_isr", 2}, {"port", 1}, {"none", 1}});
   if (may_block == 0 || dice.chance(1, 2)) roll["grace"] = up_to_timeout();
-  if (may_block == 0 || dice.chance(1, 2)) roll["down_nodes"] = "restart";
+  roll["down_nodes"] = dice.weighted<const char*>({{"restart", 1}, {"wait", may_block}});
+  if (roll["node"] == "brokers" && dice.chance(1, 2)) roll["config"] = {{"replica.fetch.wait.max.ms", 100}};
   if (dice.chance(1, 2)) roll["downtime"] = up_to_timeout();
   if (dice.chance(1, 3)) roll["wait"] = up_to_timeout();
   if (dice.chance(may_block, 3)) roll["timeout"] = duration_value(scenario.timeout * 5);
