@@ -72,21 +72,29 @@ std::string read(const std::string& text, Found& found) {
   return {};
 }
 
-/// With as many replicas of each partition: some may be about to move.
-cluster::TopicSpec topic(const std::string& name, const std::map<kraft::PartitionId, std::vector<NodeId>>& partitions,
-                         const std::map<NodeId, NodeId>& brokers) {
-  cluster::TopicSpec topic{.partitions = static_cast<std::int32_t>(partitions.size()), .name = name, .replicas = {}};
-  std::size_t least = brokers.size();
+/// CreateTopics requires one replica count for a whole topic. Partitions with another than the most common count
+/// therefore form a topic of their own, "<name>-rf<count>". Those without a replica on a known broker are dropped.
+std::vector<cluster::TopicSpec> topics_by_replica_count(
+    const std::string& name, const std::map<kraft::PartitionId, std::vector<NodeId>>& partitions,
+    const std::map<NodeId, NodeId>& brokers) {
+  constexpr std::size_t kLongestPrefix = 240;  // of Kafka's 249 characters
+  std::map<std::size_t, std::vector<std::vector<NodeId>>, std::greater<>> by_count;
   for (const auto& [number, replicas] : partitions) {
-    std::vector<NodeId>& here = topic.replicas.emplace_back();
+    std::vector<NodeId> here;
     for (const NodeId id : replicas) {
       if (const auto known = brokers.find(id); known != brokers.end()) here.push_back(known->second);
     }
-    least = std::min(least, here.size());
+    if (const std::size_t count = here.size(); count > 0) by_count[count].push_back(std::move(here));
   }
-  for (std::vector<NodeId>& replicas : topic.replicas) replicas.resize(least);
-  topic.replication = static_cast<std::int32_t>(least);
-  return topic;
+  std::vector<cluster::TopicSpec> topics;
+  for (auto& [count, replicas] : by_count) {
+    topics.push_back({.partitions = static_cast<std::int32_t>(replicas.size()),
+                      .replication = static_cast<std::int32_t>(count),
+                      .name = fmt::format("{}-rf{}", name.substr(0, kLongestPrefix), count),
+                      .replicas = std::move(replicas)});
+  }
+  if (!topics.empty()) std::ranges::max_element(topics, {}, &cluster::TopicSpec::partitions)->name = name;
+  return topics;
 }
 
 }  // namespace
@@ -110,12 +118,11 @@ void add_checkpoint(const Value& root, const std::filesystem::path& folder, cons
                              found.brokers.size(), scenario.clusters.front().brokers.size()));
   }
   for (const auto& [id, partitions] : found.replicas) {
-    cluster::TopicSpec added = topic(found.names[id], partitions, found.brokers);
-    if (added.replication == 0) continue;  // whoever had them is gone
-    if (const auto own = found.min_insync.find(added.name); own != found.min_insync.end()) {
-      added.min_insync = own->second;
+    const std::string& name = found.names[id];
+    for (cluster::TopicSpec& added : topics_by_replica_count(name, partitions, found.brokers)) {
+      if (const auto own = found.min_insync.find(name); own != found.min_insync.end()) added.min_insync = own->second;
+      for (cluster::ClusterSpec& spec : scenario.clusters) spec.topics.push_back(added);
     }
-    for (cluster::ClusterSpec& spec : scenario.clusters) spec.topics.push_back(added);
   }
   problems.add_source({.path = path.string(), .text = std::move(file.text)});  // the scenario's hash covers it
 }

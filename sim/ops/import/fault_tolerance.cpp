@@ -160,8 +160,9 @@ class Checks {
       add(ProblemCode::kReplicationFactorOne,
           fmt::format("{}: {} are unavailable while the broker with their partition is down", stated, topics.users));
     }
-    for (std::size_t i = before; is_set && i < problems_.size(); ++i) {
-      problems_[i].add_origin(cluster_.broker_settings.origin(topics.factor_key));
+    for (std::size_t i = before; i < problems_.size(); ++i) {
+      if (is_set) problems_[i].add_origin(cluster_.broker_settings.origin(topics.factor_key));
+      problems_[i].is_outside_scenario = !topics.topic.empty() && (is_set || topics.is_always_used);
     }
   }
 
@@ -200,8 +201,10 @@ class Checks {
                "a min.insync.replicas equal to the replication factor: acks=all writes fail when one broker stops");
     add_topics(ProblemCode::kMinIsrTooHigh, std::move(below_min_isr),
                fmt::format("a min.insync.replicas above the replication factor: {}", effect_of_high_min_isr()));
+    if (too_wide.empty()) return;
     add_topics(ProblemCode::kReplicationFactorExceedsBrokers, std::move(too_wide),
                "more replicas than the cluster has brokers, and cannot be created", Severity::kProblem);
+    problems_.back().is_outside_scenario = true;
   }
 
   void check_replica_racks() {

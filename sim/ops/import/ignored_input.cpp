@@ -202,26 +202,34 @@ void Importer::report_ignored_topic_settings() {
 
 void Importer::report_ignored_topic_state() {
   std::int64_t lacking = 0;
+  std::int64_t offline = 0;
   std::int64_t uneven = 0;
   const auto differ = [](const auto& one, const auto& next) { return one.replicas.size() != next.replicas.size(); };
   for (const Deployment::Topic& topic : deployment_.topics) {
     if (std::ranges::adjacent_find(topic.placement, differ) != topic.placement.end()) ++uneven;
     for (const Deployment::Partition& partition : topic.placement) {
       if (std::cmp_less(partition.in_sync, partition.replicas.size())) ++lacking;
+      if (partition.leader < 0) ++offline;
     }
   }
   if (has_placement(deployment_.topics) && options_.checkpoint.empty()) {
     report_.ignore("the replica placement; use --out FILE to keep it in a .checkpoint file next to the scenario");
   }
   if (uneven > 0) {
-    report_.assume(fmt::format("{} partitions with different replica counts; all partitions of such a topic get the {}",
+    report_.assume(fmt::format("{} partitions with different replica counts; {}",
                                support::plural(uneven, "topic has", "topics have"),
-                               options_.checkpoint.empty() ? "largest count" : "smallest count"));
+                               options_.checkpoint.empty()
+                                   ? "all partitions of such a topic get the largest count"
+                                   : "each less common count is simulated as a topic of its own, NAME-rfCOUNT"));
   }
-  if (lacking > 0) {
-    report_.ignore(fmt::format("{} under-replicated; the simulation starts with all replicas in sync",
-                               support::plural(lacking, "partition was", "partitions were")));
-  }
+  const auto report_degraded = [&](std::int64_t partitions, std::string_view state) {
+    if (partitions == 0) return;
+    degraded_.push_back(fmt::format("{} {}; the simulation starts with all replicas in sync",
+                                    support::plural(partitions, "partition was", "partitions were"), state));
+    report_.ignore(degraded_.back());
+  };
+  report_degraded(offline, "offline");
+  report_degraded(lacking, "under-replicated");
 }
 
 void Importer::report_ignored_metadata() {

@@ -86,7 +86,8 @@ Imported Importer::run() {
           .problems = std::move(problems_),
           .knows_brokers = broker_count_.is_certain,
           .knows_topics = state_ != nullptr || !deployment_.topics.empty(),
-          .report = report_.text()};
+          .report = report_.text(),
+          .degraded = std::move(degraded_)};
 }
 
 void Importer::check_scenario(const std::string& text) {

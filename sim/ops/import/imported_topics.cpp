@@ -25,6 +25,7 @@ ImportedTopics topics_of(const ClusterState& state, const Origin& origin) {
     for (const auto& [index, partition] : topic.partitions) {
       Deployment::Partition& placed = added.placement.emplace_back();
       for (const kraft::NodeId replica : partition.replicas) placed.replicas.push_back(replica.value());
+      placed.leader = partition.leader.value();
       placed.in_sync = static_cast<std::int32_t>(partition.isr.size());
       added.replicas = std::max<std::int64_t>(added.replicas, std::ssize(partition.replicas));
     }

@@ -220,12 +220,13 @@ Document Importer::topics() {
   report_.read("topics", fmt::format("{} ({})", all.size(), support::plural(partitions, "partition", "partitions")),
                all.front().origin);
   if (narrowed > 0) {
-    report_.assume(fmt::format(
-        "{} topics have more replicas than there are brokers; their replication factor is reduced", narrowed));
+    report_.assume(fmt::format("{} more replicas than there are brokers; the replication factor is reduced",
+                               support::plural(narrowed, "topic has", "topics have")));
   }
   if (divided > 0) {
     report_.assume(
-        fmt::format("{} topics have more than {} partitions; each is simulated as several topics", divided, largest));
+        fmt::format("{} more than {} partitions; each is simulated as several topics",
+                    support::plural(divided, "topic has", "topics have"), largest));
   }
   report_.assume("the workload creates up to 20 additional topics; remove \"workload\" to prevent this");
   return topic_shapes(all, broker_count_.value, TopicSelection::kAll);

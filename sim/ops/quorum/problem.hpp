@@ -105,6 +105,7 @@ struct Problem : cluster::Problem {
   ProblemCode code;
   std::vector<std::int32_t> nodes{};
   std::vector<Origin> origins{};
+  bool is_outside_scenario = false;  // it concerns topics that an imported scenario lacks or has altered
 };
 
 /// "problem", "warning" or "unknown".

@@ -72,9 +72,9 @@ std::string impact_text(const Figures& figures) {
   }
   if (parts.empty()) parts.emplace_back("no outage");
   if (!figures.recovery) {
-    parts.emplace_back("the ISRs were not complete when the run ended");
+    parts.emplace_back("not fully recovered when the run ended");
   } else if (*figures.recovery > kraft::Duration{}) {
-    parts.push_back(fmt::format("all ISRs complete {} after the failure", duration_text(figures.recovery->count())));
+    parts.push_back(fmt::format("fully recovered {} after the failure ended", duration_text(figures.recovery->count())));
   }
   return joined(parts, "; ");
 }
@@ -82,8 +82,12 @@ std::string impact_text(const Figures& figures) {
 std::string topics_text(const Row& row) {
   std::vector<std::string> topics;
   topics.reserve(row.topics.size());
-  for (const assess::TopicImpact& topic : row.topics) topics.push_back(topic.topic);
-  return joined(topics, ", ") + (row.has_more_topics ? " and others" : "");
+  // The severely affected topics come first. Where there are any, those with only a transient outage are left out.
+  const auto is_severe = [](const assess::TopicImpact& topic) { return topic.lasting || topic.with_loss; };
+  for (const assess::TopicImpact& topic : row.topics) {
+    if (is_severe(topic) == is_severe(row.topics.front())) topics.push_back(topic.topic);
+  }
+  return joined(topics, ", ") + (row.has_more_topics && topics.size() == row.topics.size() ? " and others" : "");
 }
 
 void add_effects(std::string_view label, const std::vector<assess::Effect>& effects, std::vector<Detail>& details) {
@@ -168,9 +172,9 @@ std::vector<std::string> caveats(const AssessmentReport& report) {
                                 plural(uncounted, "other failure causes", "other failures cause")));
   }
   if (const auto& import = report.input.import; import && !import->problems.empty()) {
-    lines.push_back(
-        fmt::format("The import found {} in the files, listed below. The verdict covers only the simulated runs.",
-                    count_text(import->problems.size(), "problem", "problems")));
+    lines.push_back(fmt::format("The import found {} in the files, listed below. The first: {}.",
+                                count_text(import->problems.size(), "problem", "problems"),
+                                import->problems.front().message));
   }
   return lines;
 }
@@ -195,7 +199,8 @@ std::string scope_text(const assess::Assessment& result, const assess::ModeAsses
 
 std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
   const Figures& worst = row.worst;
-  return {title(row.severity), worst.partitions_affected > 0 ? support::grouped(worst.partitions_affected) : "-",
+  const std::int64_t partitions = worst.partitions_lasting > 0 ? worst.partitions_lasting : worst.partitions_affected;
+  return {title(row.severity), partitions > 0 ? support::grouped(partitions) : "-",
           outage_cell(worst.partitions_lasting > 0, worst.partition_outage),
           outage_cell(worst.quorum_lasting, worst.controller_outage)};
 }
@@ -205,7 +210,9 @@ std::vector<Detail> row_details(const AssessmentReport& report, const assess::Mo
   std::vector<Detail> details;
   if (!row.breaches.empty()) details.push_back({"fails", joined(row.breaches, "; ")});
   if (!row.problem.empty()) details.push_back({"problem", row.problem});
-  for (const assess::Cause& cause : row.causes) details.push_back({"cause", cause.text});
+  for (const assess::Cause& cause : row.causes) {
+    if (std::ranges::count(row.breaches, cause.text) == 0) details.push_back({"cause", cause.text});
+  }
   details.push_back({"impact", impact_text(row.worst)});
   if (!row.topics.empty() && row.severity > Severity::kTransient) details.push_back({"topics", topics_text(row)});
   if (row.stands_for.size() > 1) {
@@ -239,6 +246,10 @@ std::string outcome_text(Severity severity, const Figures& figures) {
   } else if (figures.controller_outage > kraft::Duration{}) {
     parts.push_back("no controller for " + duration_text(figures.controller_outage.count()));
   }
+  if (!figures.lasts() && figures.client_outage > kraft::Duration{}) {
+    parts.push_back("clients stall for " + duration_text(figures.client_outage.count()));
+  }
+  if (figures.recovery) parts.push_back("recovery takes " + duration_text(figures.recovery->count()));
   return parts.empty() ? title(severity) : fmt::format("{}: {}", title(severity), joined(parts, "; "));
 }
 

@@ -236,7 +236,7 @@ def test_different_replica_counts_in_a_topic_are_reported(cli, imported, write):
     scenario, report = imported(topics)
     assert scenario["cluster"]["topics"][0]["replication"] == 3
     assert "get the largest count" in report
-    assert "get the smallest count" in cli("import", topics, "--out", "s.json").stderr
+    assert "simulated as a topic of its own" in cli("import", topics, "--out", "s.json").stderr
     assert "replica counts" not in imported(write("u.txt", describe("t", [[1, 2], [2, 1]])))[1]
 
 
