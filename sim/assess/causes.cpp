@@ -26,11 +26,14 @@ class CauseFinder {
         measures_(evidence.run.result.measures) {}
 
   std::vector<Cause> find() && {
+    add_entry(CauseKind::kOther, measure::Kind::kDiskFull);
+    add_entry(CauseKind::kOther, measure::Kind::kIncompatibleNode);
     if (figures_.loses_data()) explain_data_loss();
     if (figures_.quorum_lasting) explain_quorum();
     if (figures_.partitions_lasting > 0) explain_partitions();
     explain_supervisor();
     if (!outcome_.blocked_roll.empty()) add(CauseKind::kRollBlocked, outcome_.blocked_roll);
+    if (!figures_.recovery) explain_missing_recovery();
     const Duration longest = std::max({figures_.controller_outage, figures_.partition_outage, figures_.client_outage});
     if (!figures_.lasts() && longest > Duration::zero()) explain_transient_outages();
     if (!evidence_.of.representative.parts.empty()) explain_recovery();
@@ -171,14 +174,54 @@ class CauseFinder {
     return std::ranges::any_of(measures_.availability->outages, is_during_catch_up);
   }
 
+  /// The DNS failure that overlaps the longest outage the most. Partitions and clients depend on brokers' names only.
+  void explain_stale_address() {
+    const bool of_controller = figures_.controller_outage > std::max(figures_.partition_outage, figures_.client_outage);
+    const auto& outages = measures_.availability->outages;
+    const auto longest = std::ranges::max_element(outages, {}, &measure::PartitionOutage::longest);
+    const measure::Entry* other =
+        longest_entry(of_controller ? measure::Kind::kControllerLost : measure::Kind::kWritingStood);
+    Time from{};
+    Time to{};
+    if (!of_controller && longest != outages.end()) {
+      from = longest->from;
+      to = longest->to;
+    } else if (other != nullptr) {
+      from = other->at;
+      to = from + other->duration.value_or(Duration{});
+    }
+    const measure::Entry* cause = nullptr;
+    Duration most = (to - from) / 2;
+    for (const measure::Entry& entry : measures_.story) {
+      if (entry.kind != measure::Kind::kNameFailure) continue;
+      if (std::ranges::none_of(entry.nodes, of_controller ? cluster::is_coordinator : cluster::is_broker)) continue;
+      const Duration overlap = std::min(to, entry.at + entry.duration.value_or(Duration{})) - std::max(from, entry.at);
+      if (overlap <= most) continue;
+      most = overlap;
+      cause = &entry;
+    }
+    if (cause != nullptr) add(CauseKind::kStaleAddress, cause->text);
+  }
+
+  /// Work that was still going on when the run ended.
+  void explain_missing_recovery() {
+    for (const measure::Entry& entry : measures_.story) {
+      const bool is_recovery = entry.kind == measure::Kind::kCatchUp || entry.kind == measure::Kind::kLogLoading;
+      if (is_recovery && entry.open) return add(CauseKind::kSlowRecovery, entry.text);
+    }
+  }
+
   void explain_transient_outages() {
     const auto add_controller = [&] {
       if (figures_.controller_outage == Duration::zero()) return;
+      if (measures_.is_open(measure::Missed::What::kController)) {
+        return add_entry(CauseKind::kOther, measure::Kind::kControllerLost);
+      }
       add(CauseKind::kControllerFailover,
           fmt::format("controller failover takes {}", cluster::about(figures_.controller_outage)));
     };
     if (is_roll()) {
-      add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
+      explain_stale_address();
       if (waits_for_catch_up()) {
         add(CauseKind::kSlowRecovery, "acks=all writes wait while a restarted follower catches up");
       }
@@ -194,7 +237,7 @@ class CauseFinder {
       }
     }
     add_controller();
-    add_entry(CauseKind::kStaleAddress, measure::Kind::kNameFailure);
+    explain_stale_address();
     const auto* const timeout =
         first_reason([](const cluster::Reason& each) { return each.client && each.key == data::kRequestTimeoutKey; });
     const bool clients_wait_for_end = figures_.client_outage >= evidence_.timing.failure - evidence_.timing.detection;
@@ -211,8 +254,9 @@ class CauseFinder {
   void explain_recovery() {
     if (!outcome_.problem.empty() || figures_.recovery.value_or(kSlowRecovery) < kSlowRecovery) return;
     const Duration log_recovery = evidence_.run.witnessed.log_recovery;
-    const std::string part =
-        log_recovery > Duration::zero() ? "; log recovery needs " + cluster::about(log_recovery) : "";
+    const std::string part = 2 * log_recovery > figures_.recovery.value_or(evidence_.timing.recovery)
+                                 ? "; log recovery needs " + cluster::about(log_recovery)
+                                 : "";
     add(CauseKind::kSlowRecovery, figures_.recovery
                                       ? fmt::format("full replication returns {} after the failure ends{}",
                                                     cluster::about(*figures_.recovery), part)

@@ -197,6 +197,11 @@ Outcome evaluate(const Evidence& evidence) {
     measure_partitions(evidence, windows, outcome);
   }
   figures.recovery = recovery_time(evidence, outcome);
+  for (const measure::Entry& entry : measures.story) {
+    const bool is_endless =
+        (entry.kind == measure::Kind::kCrashLoop && entry.open) || entry.kind == measure::Kind::kStartLimitReached;
+    if (is_endless && !figures.recovery) outcome.endless_restarts = entry.text;
+  }
   outcome.trial.severity = severity_of(outcome);
   outcome.causes = find_causes(evidence, outcome);
   return outcome;

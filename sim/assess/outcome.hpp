@@ -24,6 +24,7 @@ struct Outcome {
   std::vector<std::string> notes{};
   Overrides overrides{};
   std::string blocked_roll{};       // why a rolling restart did not complete
+  std::string endless_restarts{};   // why the supervisor never got a node running again
   bool ends_unavailable = false;    // the quorum or a partition was still unavailable when the run ended
   bool killed_during_roll = false;  // a broker's shutdown outlasted its grace period
 };

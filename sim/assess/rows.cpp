@@ -68,6 +68,9 @@ std::vector<std::string> breaches_of(const Row& row, const std::vector<const Out
   }
   const auto blocked = std::ranges::find_if(outcomes, [](const Outcome* each) { return !each->blocked_roll.empty(); });
   if (blocked != outcomes.end()) breaches.push_back((*blocked)->blocked_roll);
+  const auto looping =
+      std::ranges::find_if(outcomes, [](const Outcome* each) { return !each->endless_restarts.empty(); });
+  if (looping != outcomes.end()) breaches.push_back((*looping)->endless_restarts);
   if (std::ranges::any_of(outcomes, &Outcome::ends_unavailable)) {
     breaches.emplace_back("the quorum or a partition is still unavailable when the run ends");
   }

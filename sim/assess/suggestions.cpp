@@ -95,7 +95,8 @@ std::optional<Suggestion> compare_surveys(const Candidate& candidate, const Surv
                         .before = was.worst,
                         .after = is.worst};
     // A lasting outage is as long as the simulated failure, which timeouts change.
-    const bool is_comparable = candidate.aim == Aim::kRecovery || (!was.worst.lasts() && !is.worst.lasts());
+    const bool is_comparable =
+        candidate.aim == Aim::kRecovery || (!was.worst.lasts() && !is.worst.lasts() && is.worst.recovery);
     const bool is_faster = is_comparable && is_clearly_shorter(aimed_duration(is.worst, candidate.aim),
                                                                aimed_duration(was.worst, candidate.aim));
     if (survives_better(was, is) || has_longer_outage(is, was)) {
