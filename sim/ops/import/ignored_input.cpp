@@ -216,11 +216,10 @@ void Importer::report_ignored_topic_state() {
     report_.ignore("the replica placement; use --out FILE to keep it in a .checkpoint file next to the scenario");
   }
   if (uneven > 0) {
-    report_.assume(fmt::format("{} partitions with different replica counts; {}",
-                               support::plural(uneven, "topic has", "topics have"),
-                               options_.checkpoint.empty()
-                                   ? "all partitions of such a topic get the largest count"
-                                   : "each less common count is simulated as a topic of its own, NAME-rfCOUNT"));
+    report_.assume(fmt::format(
+        "{} partitions with different replica counts; {}", support::plural(uneven, "topic has", "topics have"),
+        options_.checkpoint.empty() ? "all partitions of such a topic get the largest count"
+                                    : "each less common count is simulated as a topic of its own, NAME-rfCOUNT"));
   }
   const auto report_degraded = [&](std::int64_t partitions, std::string_view state) {
     if (partitions == 0) return;

@@ -143,7 +143,7 @@ class Importer {
   Document exceptions_ = Document::object();  // nodes that differ from their role
   ImportReport report_;
   std::vector<Problem> problems_;
-  std::vector<std::string> degraded_;  // as Imported::degraded
+  std::vector<std::string> degraded_;       // as Imported::degraded
   std::vector<Problem> timeout_conflicts_;  // among problems_
 };
 

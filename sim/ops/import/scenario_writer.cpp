@@ -224,9 +224,8 @@ Document Importer::topics() {
                                support::plural(narrowed, "topic has", "topics have")));
   }
   if (divided > 0) {
-    report_.assume(
-        fmt::format("{} more than {} partitions; each is simulated as several topics",
-                    support::plural(divided, "topic has", "topics have"), largest));
+    report_.assume(fmt::format("{} more than {} partitions; each is simulated as several topics",
+                               support::plural(divided, "topic has", "topics have"), largest));
   }
   report_.assume("the workload creates up to 20 additional topics; remove \"workload\" to prevent this");
   return topic_shapes(all, broker_count_.value, TopicSelection::kAll);

@@ -74,7 +74,8 @@ std::string impact_text(const Figures& figures) {
   if (!figures.recovery) {
     parts.emplace_back("not fully recovered when the run ended");
   } else if (*figures.recovery > kraft::Duration{}) {
-    parts.push_back(fmt::format("fully recovered {} after the failure ended", duration_text(figures.recovery->count())));
+    parts.push_back(
+        fmt::format("fully recovered {} after the failure ended", duration_text(figures.recovery->count())));
   }
   return joined(parts, "; ");
 }
