@@ -156,11 +156,12 @@ class FaultBuilder {
     }
     if (view.has("when")) when(view.object("when"), fault);
     const bool is_roll = view.has(cluster::RollingRestartFault::kCard.name);
+    const bool has_type = std::ranges::any_of(
+        cluster::fault_kinds(), [&](const FaultAction& kind) { return view.has(cluster::card(kind).name); });
     const bool has_time = view.has("at") || view.has("between");
     if (view.has("at") && view.has("between")) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got several");
-    } else if (!has_time && !is_roll && !fault.condition && view.is_object() &&
-               !problems_.any_within(view.pointer())) {
+    } else if (!has_time && !is_roll && !fault.condition && has_type && !problems_.any_within(view.pointer())) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got none");
     }
     for (const std::string_view key : {"every", "times", "until"}) {

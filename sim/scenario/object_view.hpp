@@ -19,7 +19,6 @@ class ObjectView {
   /// `value` may be null or no object: then everything is absent.
   ObjectView(const ObjectType& type, const Value* value, std::string pointer, Place place);
 
-  [[nodiscard]] bool is_object() const { return value_ != nullptr && value_->kind == Value::Kind::kObject; }
   [[nodiscard]] bool has(std::string_view name) const { return find(name) != nullptr; }
   [[nodiscard]] const Value* find(std::string_view name) const;
   /// Of the value; of this object if there is none.

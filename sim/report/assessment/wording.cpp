@@ -250,7 +250,9 @@ std::string outcome_text(Severity severity, const Figures& figures) {
   if (!figures.lasts() && figures.client_outage > kraft::Duration{}) {
     parts.push_back("clients stall for " + duration_text(figures.client_outage.count()));
   }
-  if (figures.recovery) parts.push_back("recovery takes " + duration_text(figures.recovery->count()));
+  if (figures.recovery && *figures.recovery > kraft::Duration{}) {
+    parts.push_back("recovery takes " + duration_text(figures.recovery->count()));
+  }
   return parts.empty() ? title(severity) : fmt::format("{}: {}", title(severity), joined(parts, "; "));
 }
 

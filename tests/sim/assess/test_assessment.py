@@ -179,11 +179,24 @@ def test_a_min_isr_above_the_replication_factor_is_not_blamed_on_failures(assess
     assert "replication 2 with min.insync.replicas 3" in result["reasons"][0]
 
 
-def test_a_crash_loop_never_passes(assess):
+def test_an_endless_crash_loop_fails(assess):
     brokers = {"racks": ZONES, "supervision": {"liveness_probe": {}}}
     result = assess(zoned(cluster={"brokers": brokers}, recovery={"log_recovery": "30s"}), "crash")
-    assert result["verdict"] == "inconclusive"
+    assert result["verdict"] == "fail"
+    assert "crash loop of broker" in result["reasons"][0]
     assert (result["rows"][0]["severity"], result["rows"][0]["causes"][0]["kind"]) == ("not_recovered", "supervisor")
+
+
+def test_full_disks_are_named_as_the_cause_of_an_unhealthy_cluster(assess):
+    result = assess(zoned(disk={"size": "20kB"}))
+    assert result["verdict"] == "unhealthy"
+    assert "disk.size: 20 kB" in result["reasons"][0]
+
+
+def test_a_broker_that_cannot_catch_up_is_named_as_the_cause(assess):
+    result = assess(zoned(recovery={"produce_rate": "250MB/s"}), "crash")
+    assert result["verdict"] == "inconclusive"
+    assert "it cannot catch up" in result["rows"][0]["causes"][0]["text"]
 
 
 def test_one_rack_is_a_caveat(assess):

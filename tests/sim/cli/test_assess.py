@@ -240,3 +240,35 @@ def test_bad_input_is_refused(tmp_path, arguments, code, message):
 
 def test_the_guide_shows_the_example_file():
     assert f"```yaml\n{EXAMPLE.read_text()}```" in (ROOT / "docs/assess.md").read_text()
+
+
+SAFE_TOPIC = "".join(TOPICS.splitlines(keepends=True)[:2])
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "reason"),
+    [
+        ("t.txt", SAFE_TOPIC.replace("Leader: 1", "Leader: none").replace("Isr: 1,2,3", "Isr: 3"), "was offline"),
+        ("t.txt", SAFE_TOPIC.replace("Isr: 1,2,3", "Isr: 1,2"), "was under-replicated"),
+        (
+            "kafka.yaml",
+            EXAMPLE.read_text().replace("replicas: 2", "replicas: 3").replace("default.repl", "offsets.topic.repl", 1)
+            .replace("offsets.topic.replication.factor: 3", "offsets.topic.replication.factor: 1"),
+            "offsets.topic.replication.factor is 1",
+        ),
+        ("kafka.yaml", EXAMPLE.read_text().replace("replicas: 2", "replicas: 5"), "cannot be created"),
+    ],
+    ids=["offline", "under-replicated", "internal topic", "too many replicas"],
+)
+def test_a_weakness_that_the_scenario_lacks_prevents_a_pass(tmp_path, name, text, reason):
+    (tmp_path / name).write_text(text)
+    done = kraftsim("assess", tmp_path / name, *CRASHES, "--format", "json")
+    assert done.returncode == 4, done.stderr
+    assert reason in json.loads(done.stdout)["modes"][0]["reasons"][0]
+
+
+def test_partitions_keep_their_own_replica_count(tmp_path):
+    uneven = SAFE_TOPIC.replace("PartitionCount: 1", "PartitionCount: 2")
+    (tmp_path / "t.txt").write_text(uneven + "\tTopic: safe\tPartition: 1\tLeader: 4\tReplicas: 4\tIsr: 4\n")
+    (mode,) = result(tmp_path / "t.txt", *CRASHES)["modes"]
+    assert mode["reasons"] == ["crash of broker 4: 1 partition is unavailable until the failure ends"]
