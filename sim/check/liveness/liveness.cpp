@@ -24,7 +24,9 @@ constexpr Card kConverges{
     "Converges", "Every node in the healed part of the cluster follows that leader and reaches its high watermark.",
     "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness};
 constexpr Card kBrokersServed{
-    "BrokersServed", "Every broker in the healed part of the cluster is running and unfenced under that leader.",
+    "BrokersServed",
+    "Every broker in the healed part of the cluster is running and unfenced under that leader. Does not apply to a "
+    "process whose registration an administrator has removed, because Kafka registers only at start-up.",
     "KIP-631", PromiseKind::kLiveness};
 
 constexpr int kRounds = 20;
@@ -106,6 +108,15 @@ bool knows_nobody_of(const std::vector<NodeId>& core, const kraft_host::HostedRe
 /// A voter would stand itself.
 bool is_ahead_for_itself(const kraft_host::HostedReplica& replica, kraft::Epoch epoch) {
   return !replica.is_voter() && replica.epoch() > epoch;
+}
+
+/// BrokerLifecycleManager keeps sending heartbeats, which the controller rejects.
+bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Host& leader) {
+  const auto removes_it = [&](const cluster::QuorumChange& change) {
+    return change.kind == cluster::QuorumChange::Kind::kUnregisterBroker && change.broker == broker.id;
+  };
+  return std::ranges::any_of(cluster.spec().workload.quorum_changes, removes_it) && broker.broker()->broker_epoch() &&
+         leader.controller()->committed_image()->brokers.find(broker.id) == nullptr;
 }
 
 /// A broker in a controller's process halts with that controller.
@@ -229,6 +240,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {
+      if (was_unregistered(cluster, host, *leader)) continue;
       return lacks(kBrokersServed, line(*broker) + (broker->is_fenced() ? " fenced" : ""));
     }
   }
