@@ -57,8 +57,7 @@ std::optional<BrokenAssumption> broken_by_scenario(const cluster::ControlPlane& 
   if (const std::vector<cluster::NodeId> misled = plane.misled(); !misled.empty()) {
     return BrokenAssumption{Reason::kUndetectedCorruption,
                             "unrecoverable by design: " + cluster::names(misled, spec.coordination) +
-                                " did not detect corruption on " +
-                                (misled.size() == 1 ? "its disk" : "their disks")};
+                                " did not detect corruption on " + (misled.size() == 1 ? "its disk" : "their disks")};
   }
   std::vector<cluster::NodeId> forgetful = plane.forgetful();
   std::size_t voters = spec.coordinators.size();
@@ -73,10 +72,10 @@ std::optional<BrokenAssumption> broken_by_scenario(const cluster::ControlPlane& 
     shared = 2 * (voters / 2 + 1) - voters;
   }
   if (forgetful.size() < shared) return std::nullopt;
-  return BrokenAssumption{Reason::kSyncedWritesLost,
-                          "unrecoverable by design: of " + std::to_string(voters) + " voters, " +
-                              cluster::names(forgetful, spec.coordination) + " lost synced writes on " +
-                              (forgetful.size() == 1 ? "its disk" : "their disks")};
+  return BrokenAssumption{Reason::kSyncedWritesLost, "unrecoverable by design: of " + std::to_string(voters) +
+                                                         " voters, " + cluster::names(forgetful, spec.coordination) +
+                                                         " lost synced writes on " +
+                                                         (forgetful.size() == 1 ? "its disk" : "their disks")};
 }
 
 }  // namespace

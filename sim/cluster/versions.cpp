@@ -11,7 +11,7 @@ namespace kraftsim::cluster {
 
 namespace {
 
-constexpr std::int32_t kFirstKraft = 303;      // KIP-833: ready for production
+constexpr std::int32_t kFirstKraft = 303;  // KIP-833: ready for production
 constexpr std::int32_t kFirstWithoutZk = 400;
 constexpr std::string_view kMoves = "3.9";  // what a cluster moves to KRaft with, here
 
@@ -111,7 +111,12 @@ const std::vector<VersionChange>& version_changes() {
       {"KIP-537", "2.5", kZookeeper, kBroker, "replica.lag.time.max.ms", 10'000,
        "A follower can lag for 30 s instead of 10 s before it leaves the ISR, so producers with acks=all wait longer "
        "for a failed follower."},
-      {"KAFKA-14392", "3.4", kKraft, kBroker, "broker.heartbeat.timeout.ms", 30'000,
+      {"KAFKA-14392",
+       "3.4",
+       kKraft,
+       kBroker,
+       "broker.heartbeat.timeout.ms",
+       30'000,
        "A heartbeat to an unresponsive controller is retried after half the session timeout. Before, it was retried "
        "after 30 s, by which time the new controller had fenced the broker.",
        {"3.3.2"}},
@@ -152,7 +157,12 @@ const std::vector<VersionChange>& version_changes() {
        "A candidate rejected by a majority waits for the rest of its election timeout. Before, it retried after a "
        "backoff of initially 0 to 100 ms, which resolved split votes among five voters sooner but occasionally not at "
        "all."},
-      {"KAFKA-19294", "4.1", kKraft, kBroker, "broker.heartbeat.timeout.ms", -1,
+      {"KAFKA-19294",
+       "4.1",
+       kKraft,
+       kBroker,
+       "broker.heartbeat.timeout.ms",
+       -1,
        "A heartbeat without a response is retried after one heartbeat interval (2 s). Before, it was retried after "
        "half the session timeout, so two lost heartbeats expired the session.",
        {"3.9.2", "4.0.1"}},

@@ -40,7 +40,7 @@ struct VersionChange {
   KeyRole role;
   std::string_view key;
   std::int64_t before;
-  std::string_view what;  // one sentence: what it changed
+  std::string_view what;                      // one sentence: what it changed
   std::vector<std::string_view> backports{};  // the first patch release of each earlier series that has it too
 };
 /// Whether the release has the change.

@@ -30,21 +30,19 @@ namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 using kraft::Duration;
 
-constexpr std::size_t kMostShrunk = 3;  // of failures that break different invariants or expectations
+constexpr std::size_t kMostShrunk = 3;             // of failures that break different invariants or expectations
 constexpr scenario::SeedRange kFileSeeds{1, 200};  // these runs are far longer than generated ones
 
 void swarm_options(Options& options) {
-  options.add_options()
-      ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
-       "seed range, inclusive; 1-200 with FILE")
-      ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
-       "number of parallel runs; does not affect the result")
-      ("stop-at-first", po::bool_switch(), "stop at the first seed with a violation")
-      ("out", po::value<std::string>()->default_value("build/swarm")->value_name("DIR"),
-       "directory for failing scenarios")
-      ("no-shrink", po::bool_switch(), "do not shrink failing scenarios")
-      ("print", po::bool_switch(), "print the first seed's scenario without running it")
-      ("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
+  options.add_options()("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
+                        "seed range, inclusive; 1-200 with FILE")(
+      "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
+      "number of parallel runs; does not affect the result")("stop-at-first", po::bool_switch(),
+                                                             "stop at the first seed with a violation")(
+      "out", po::value<std::string>()->default_value("build/swarm")->value_name("DIR"),
+      "directory for failing scenarios")("no-shrink", po::bool_switch(), "do not shrink failing scenarios")(
+      "print", po::bool_switch(), "print the first seed's scenario without running it")(
+      "junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   add_coordination_option(options, "metadata mode (default: kraft, or the modes of FILE in turn)");
   add_swarm_file_options(options);
   add_engine_options(options, scenario::kSwarmEngineNames);
@@ -158,14 +156,13 @@ int swarm_main(const Arguments& arguments) {
     options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
     std::uint64_t violated = 0;
     std::string note;
-    result = scenario::swarm(range, jobs(arguments), options,
-                             [&](std::uint64_t done, const scenario::SwarmFailure* failure) {
-                               if (failure != nullptr) {
-                                 note = fmt::format("{} violated, latest: seed {} ({})", ++violated, failure->seed,
-                                                    failure->invariant);
-                               }
-                               progress.update(done, note);
-                             });
+    result = scenario::swarm(
+        range, jobs(arguments), options, [&](std::uint64_t done, const scenario::SwarmFailure* failure) {
+          if (failure != nullptr) {
+            note = fmt::format("{} violated, latest: seed {} ({})", ++violated, failure->seed, failure->invariant);
+          }
+          progress.update(done, note);
+        });
   }
   result.interrupted = interrupted() || result.engine_error;  // and not because its time was over
   report::SwarmFacts facts;

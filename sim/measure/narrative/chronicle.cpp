@@ -24,7 +24,7 @@
 namespace kraftsim::measure {
 namespace {
 
-constexpr std::size_t kManyFaults = 20;                        // of that many, hiccups are not told one by one
+constexpr std::size_t kManyFaults = 20;  // of that many, hiccups are not told one by one
 
 }  // namespace
 
@@ -117,9 +117,9 @@ void NarrativeBuilder::tell_never_struck() {
     add({.at = facts_.end,
          .kind = Kind::kNeverStruck,
          .nodes = {},
-         .text = fmt::format("'{}' is never injected: {}", fault.fault,
-                             fault.since ? "the run ends before it is due"
-                                         : "the migration does not reach " + fault.state),
+         .text =
+             fmt::format("'{}' is never injected: {}", fault.fault,
+                         fault.since ? "the run ends before it is due" : "the migration does not reach " + fault.state),
          .cause = {},
          .duration = {}});
   }

@@ -252,7 +252,9 @@ SAFE_TOPIC = "".join(TOPICS.splitlines(keepends=True)[:2])
         ("t.txt", SAFE_TOPIC.replace("Isr: 1,2,3", "Isr: 1,2"), "was under-replicated"),
         (
             "kafka.yaml",
-            EXAMPLE.read_text().replace("replicas: 2", "replicas: 3").replace("default.repl", "offsets.topic.repl", 1)
+            EXAMPLE.read_text()
+            .replace("replicas: 2", "replicas: 3")
+            .replace("default.repl", "offsets.topic.repl", 1)
             .replace("offsets.topic.replication.factor: 3", "offsets.topic.replication.factor: 1"),
             "offsets.topic.replication.factor is 1",
         ),
