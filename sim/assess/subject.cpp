@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <chrono>
 #include <utility>
 
@@ -79,9 +80,9 @@ void Subject::remove_schedule() {
   }
   const std::vector<ObjectView> workload = stated().objects("workload");
   bool has_operations = false;
-  for (auto item = workload.rbegin(); item != workload.rend(); ++item) {
-    if (item->has("clients")) continue;
-    setup_.push_back({item->pointer(), "null"});
+  for (const ObjectView& item : std::views::reverse(workload)) {
+    if (item.has("clients")) continue;
+    setup_.push_back({item.pointer(), "null"});
     has_operations = true;
   }
   notes_.push_back(fmt::format("The assessment replaces these keys of the scenario: {}.", fmt::join(replaced, ", ")));

@@ -55,7 +55,7 @@ std::int32_t version_number(std::string_view text) {
   std::int32_t minor = 0;
   const std::size_t dot = text.find('.');
   ENSURE(dot != std::string_view::npos, text);
-  std::from_chars(text.data(), text.data() + dot, major);
+  std::from_chars(text.data(), text.data() + text.size(), major);
   std::from_chars(text.data() + dot + 1, text.data() + text.size(), minor);
   return major * 100 + minor;
 }

@@ -30,14 +30,14 @@ class RecoveryModel {
 
   // ---- the life of a broker's process ----
   /// False for the cluster's initial start, at which there is nothing to load.
-  [[nodiscard]] bool starts(NodeId broker, const cluster::ConfigValues& config);
+  [[nodiscard]] bool starts(NodeId id, const cluster::ConfigValues& config);
   /// `fetches_unregistered`: as in KRaft mode, the broker learns its leaders without a registration.
-  void load_logs(world::World& world, NodeId broker, bool fetches_unregistered);
+  void load_logs(world::World& world, NodeId id, bool fetches_unregistered);
   [[nodiscard]] bool is_loading(NodeId broker) const { return at(broker).logs == Logs::kLoading; }
   /// The broker shuts down in order. True if that leaves a clean shutdown marker.
-  bool close_logs(NodeId broker);
+  bool close_logs(NodeId id);
   void before_crash(NodeId broker, const cluster::CrashFault& how) { at(broker).next_crash = how; }
-  void ended(world::World& world, NodeId broker);
+  void ended(world::World& world, NodeId id);
 
   // ---- metadata ----
   void observe(const cluster::Observation& observation);

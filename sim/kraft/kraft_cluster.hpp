@@ -82,8 +82,8 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
-  void configure(NodeId node, const cluster::ConfigValues& settings) override;
-  void reinstall(NodeId node, const cluster::NodeChange& change) override;
+  void configure(NodeId id, const cluster::ConfigValues& settings) override;
+  void reinstall(NodeId id, const cluster::NodeChange& change) override;
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;
   void take_observations(std::vector<cluster::Observation>& out) override;
@@ -201,7 +201,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void check_leader(Host& host);
   [[nodiscard]] bool lacks_address(const Host& host, NodeId peer) const;
   void note_uncounted_voter(const Host& host, NodeId leader);
-  void emit_upgrade(NodeId node, cluster::UpgradeEvent&& event);
+  void emit_upgrade(NodeId id, cluster::UpgradeEvent&& event);
 
   // ---- nodes of different releases (mixed_releases.cpp) ----
   [[nodiscard]] std::optional<kraft::metadata::SupportedLevels> stated_levels(const Host& host) const;

@@ -27,6 +27,7 @@ std::vector<cluster::FinalizationRefused::Blocker> described(const std::vector<m
                                                              std::string_view feature, std::int16_t level,
                                                              const world::World& world) {
   std::vector<cluster::FinalizationRefused::Blocker> result;
+  result.reserve(blockers.size());
   for (const metadata::FeatureBlocker& blocker : blockers) {
     result.push_back({.node = blocker.node,
                       .supported = blocker.supported ? nearest_level(feature, *blocker.supported, level) : "",

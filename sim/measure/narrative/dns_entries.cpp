@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 
 #include "sim/measure/narrative/reason_text.hpp"
 
@@ -67,8 +68,7 @@ std::string episode_text(const Narrative& narrative, const NameEpisode& episode,
 }  // namespace
 
 void note_name_failure(Chronicle& chronicle, const world::NameFailure& failure) {
-  for (auto last = chronicle.name_failures.rbegin(); last != chronicle.name_failures.rend(); ++last) {
-    world::NameFailure& earlier = *last;
+  for (world::NameFailure& earlier : std::views::reverse(chronicle.name_failures)) {
     if (earlier.client != failure.client || earlier.server != failure.server) continue;
     if (earlier.problem != failure.problem || failure.at > earlier.until + kAttemptGap) break;
     earlier.until = std::max(earlier.until, failure.until);

@@ -37,7 +37,7 @@ Narrative::Cause recovery_cause(const Narrative& narrative, NodeId broker, Time 
 }
 
 std::string loading_limit_text(const cluster::LogLoading& loading) {
-  const std::string threads = fmt::format("{}: {}", cluster::kRecoveryThreadsKey, loading.threads);
+  std::string threads = fmt::format("{}: {}", cluster::kRecoveryThreadsKey, loading.threads);
   switch (loading.limit) {
     case cluster::LogLoading::Limit::kThreads: break;
     case cluster::LogLoading::Limit::kDiskBandwidth:

@@ -210,8 +210,8 @@ Document Importer::topics() {
   }
   const std::int64_t largest = max_topic_partitions();
   std::int64_t partitions = 0;
-  std::size_t narrowed = 0;
-  std::size_t divided = 0;
+  std::int64_t narrowed = 0;
+  std::int64_t divided = 0;
   for (const Deployment::Topic& topic : all) {
     partitions += topic.partitions;
     if (std::cmp_greater(topic.replicas, broker_count_.value)) ++narrowed;

@@ -49,6 +49,7 @@ DeclaredProbe read_handler(const Yaml& probe, const NamedPorts& ports) {
   }
   if (const Yaml* command = field(probe, {"exec", "command"})) {
     std::vector<std::string> words;
+    words.reserve(command->items.size());
     for (const Yaml& word : command->items) words.push_back(word.text);
     return probe_of_command(words);
   }
