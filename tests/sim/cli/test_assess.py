@@ -253,12 +253,12 @@ SAFE_TOPIC = "".join(TOPICS.splitlines(keepends=True)[:2])
         (
             "kafka.yaml",
             EXAMPLE.read_text()
-            .replace("replicas: 2", "replicas: 3")
+            .replace("6, replicas: 2", "6, replicas: 3")
             .replace("default.repl", "offsets.topic.repl", 1)
             .replace("offsets.topic.replication.factor: 3", "offsets.topic.replication.factor: 1"),
             "offsets.topic.replication.factor is 1",
         ),
-        ("kafka.yaml", EXAMPLE.read_text().replace("replicas: 2", "replicas: 5"), "cannot be created"),
+        ("kafka.yaml", EXAMPLE.read_text().replace("6, replicas: 2", "6, replicas: 5"), "cannot be created"),
     ],
     ids=["offline", "under-replicated", "internal topic", "too many replicas"],
 )
