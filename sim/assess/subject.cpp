@@ -5,8 +5,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <ranges>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include "sim/assess/assessment.hpp"
