@@ -1,4 +1,4 @@
-// Adds recovery times, disk limits, supervision, DNS, upgrades, conditions and rolling restarts to a generated scenario.
+// Adds recovery times, disk limits, supervision, DNS, upgrades and rolling restarts to a generated scenario.
 // Each mechanism has its own random stream, so changing one leaves the others and the base scenario as they are.
 #pragma once
 
