@@ -240,6 +240,8 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {
+      // A metadata.version that its release lacks can commit after the core was chosen.
+      if (!broker->broker_epoch() && cluster.refuses_to_start(host)) continue;
       if (was_unregistered(cluster, host, *leader)) continue;
       return lacks(kBrokersServed, line(*broker) + (broker->is_fenced() ? " fenced" : ""));
     }
