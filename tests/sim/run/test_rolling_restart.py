@@ -175,7 +175,7 @@ def test_a_roll_during_a_migration_restarts_both_quorums():
 def test_explain_names_the_restart_behind_an_outage():
     topics = [{"count": 1, "partitions": 1, "replication": 1}]
     scenario = rolling(downtime="10s", cluster={"topics": topics}) | {"duration": "90s"}
-    explanation = json.loads(on_scenario("explain", scenario, "--lucks", "4", "--jobs", "1", "--format", "json"))
+    explanation = json.loads(on_scenario("explain", scenario, "--reruns", "4", "--jobs", "1", "--format", "json"))
     text = json.dumps(explanation)
     assert "are restarted one at a time" in text
     assert "receives SIGTERM (rolling restart, " in text
