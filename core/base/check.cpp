@@ -16,6 +16,11 @@ void print_and_abort(const CheckFailure& failure) {
 // tidy: allow(static) because what a broken assertion does is a property of the process, not of any run.
 std::atomic<CheckHandler> g_handler{&print_and_abort};
 
+[[noreturn]] void report_failure(const CheckFailure& failure) {
+  g_handler.load()(failure);
+  std::abort();  // a handler that returns has broken its contract
+}
+
 }  // namespace
 
 CheckHandler set_check_handler(CheckHandler handler) { return g_handler.exchange(handler); }
@@ -28,14 +33,18 @@ std::string line(const CheckFailure& failure) {
   return text;
 }
 
+void check_detail::fail(const char* file, int line_number, const char* expression) {
+  fail(file, line_number, expression, {});
+}
+
+void check_detail::fail(const char* file, int line_number, const char* expression, std::string_view note) {
+  report_failure({.file = file, .line = line_number, .expression = expression, .operands = {}, .note = note});
+}
+
 void check_detail::fail(const char* file, int line_number, const char* expression, std::string_view note,
-                        std::string operands) {
-  g_handler.load()(CheckFailure{.file = file,
-                                .line = line_number,
-                                .expression = expression,
-                                .operands = std::move(operands),
-                                .note = note});
-  std::abort();  // a handler that returns has broken its contract
+                        const std::string& left, const std::string& right) {
+  report_failure(
+      {.file = file, .line = line_number, .expression = expression, .operands = left + " vs " + right, .note = note});
 }
 
 }  // namespace kraft

@@ -40,8 +40,11 @@ CheckHandler set_check_handler(CheckHandler handler);
 namespace check_detail {
 
 // Cold: what is said of a failure is compiled for size, and away from the code that goes well.
+// The overloads keep call sites small, which matters because compilers count their size when they decide on inlining.
+[[noreturn]] [[gnu::cold]] void fail(const char* file, int line, const char* expression);
+[[noreturn]] [[gnu::cold]] void fail(const char* file, int line, const char* expression, std::string_view note);
 [[noreturn]] [[gnu::cold]] void fail(const char* file, int line, const char* expression, std::string_view note,
-                                     std::string operands = {});
+                                     const std::string& left, const std::string& right);
 
 template <class T>
 std::string show(const T& value) {
@@ -64,10 +67,14 @@ std::string show(const T& value) {
   }
 }
 
-template <class A, class B>
+/// Small operands are passed by value, so that a check that passes can keep them in registers.
+template <class T, class Plain = std::remove_cvref_t<T>>
+using Operand = std::conditional_t<std::is_trivially_copy_constructible_v<Plain> && sizeof(Plain) <= 8, Plain, T>;
+
+template <class A, class B, class... Note>
 [[noreturn]] [[gnu::cold]] [[gnu::noinline]] void fail_comparing(const char* file, int line, const char* expression,
-                                                                 std::string_view note, const A& a, const B& b) {
-  fail(file, line, expression, note, show(a) + " vs " + show(b));
+                                                                 A a, B b, Note... note) {
+  fail(file, line, expression, std::string_view{note...}, show(a), show(b));
 }
 
 }  // namespace check_detail
@@ -76,15 +83,16 @@ template <class A, class B>
 #define ENSURE(condition, ...)                                                                                      \
   (static_cast<bool>(condition)                                                                                     \
        ? static_cast<void>(0)                                                                                       \
-       : ::kraft::check_detail::fail(__FILE__, __LINE__, "ENSURE(" #condition ")", std::string_view{__VA_ARGS__}))
+       : ::kraft::check_detail::fail(__FILE__, __LINE__, "ENSURE(" #condition ")" __VA_OPT__(, ) __VA_ARGS__))
 
 #define KRAFT_ENSURE_OP(name, op, a, b, ...)                                                                         \
   do {                                                                                                               \
     const auto& ensure_a = (a);                                                                                      \
     const auto& ensure_b = (b);                                                                                      \
     if (!(ensure_a op ensure_b)) {                                                                                   \
-      ::kraft::check_detail::fail_comparing(__FILE__, __LINE__, name "(" #a ", " #b ")",                             \
-                                            std::string_view{__VA_ARGS__}, ensure_a, ensure_b);                      \
+      ::kraft::check_detail::fail_comparing<::kraft::check_detail::Operand<decltype(ensure_a)>,                      \
+                                            ::kraft::check_detail::Operand<decltype(ensure_b)>>(                     \
+          __FILE__, __LINE__, name "(" #a ", " #b ")", ensure_a, ensure_b __VA_OPT__(, ) __VA_ARGS__);               \
     }                                                                                                                \
   } while (false)
 

@@ -31,7 +31,7 @@ class Digest {
   void flush();
 
   std::array<std::uint64_t, 32> buffer_{};
-  std::size_t used_ = 0;
+  std::uint32_t used_ = 0;  // of another type than the words, so that storing a word does not force a reload
   std::uint64_t state_ = 0;
 };
 

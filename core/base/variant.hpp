@@ -12,6 +12,8 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
+#include <initializer_list>
 #include <memory>
 #include <new>
 #include <type_traits>
@@ -31,6 +33,18 @@ template <std::size_t... I, class... Ts>
 struct PlacedTypes<std::index_sequence<I...>, Ts...> : PlacedType<I, Ts>... {};
 template <std::size_t I, class T>
 PlacedType<I, T> find_place(const PlacedType<I, T>&);
+
+/// Bit i of the result is flag i.
+[[nodiscard]] consteval std::uint64_t flags_as_bits(std::initializer_list<bool> flags) {
+  std::uint64_t bits = 0;
+  unsigned bit = 0;
+  for (const bool flag : flags) bits |= std::uint64_t{flag} << bit++;
+  return bits;
+}
+
+/// A Variant copies and moves all such types with one fixed-size memcpy, which is cheaper than dispatching on the type.
+template <class T>
+inline constexpr bool kCopiedAsBytes = std::is_trivially_copyable_v<T> && sizeof(T) <= 64;
 
 template <class... Ts>
 class Variant {
@@ -58,35 +72,36 @@ class Variant {
 
   Variant(const Variant&) requires(std::is_trivially_copyable_v<Ts> && ...) = default;
   Variant(const Variant& other) : place_(other.place_) {
-    std::uint8_t at = 0;
-    (void)((at++ == place_ && (::new (static_cast<void*>(bytes_)) Ts(other.template as<Ts>()), true)) || ...);
+    if (!copy_as_bytes(other)) copy_by_type(other);
   }
   Variant(Variant&&) requires(std::is_trivially_copyable_v<Ts> && ...) = default;
   Variant(Variant&& other) noexcept : place_(other.place_) {
-    std::uint8_t at = 0;
-    (void)((at++ == place_ && (::new (static_cast<void*>(bytes_)) Ts(std::move(other).template as<Ts>()), true)) ||
-           ...);
+    if (!copy_as_bytes(other)) move_by_type(other);
   }
   Variant& operator=(const Variant&) requires(std::is_trivially_copyable_v<Ts> && ...) = default;
   Variant& operator=(const Variant& other) { return *this = Variant(other); }
   Variant& operator=(Variant&&) requires(std::is_trivially_copyable_v<Ts> && ...) = default;
   Variant& operator=(Variant&& other) noexcept {
-    if (this != &other) {
-      std::destroy_at(this);
-      std::construct_at(this, std::move(other));
-    }
+    if (this != &other) replace_with(other);
+    return *this;
+  }
+  /// `value` may be part of the value that it replaces.
+  template <class T, std::size_t kPlace = place_of<std::remove_cvref_t<T>>()>
+    requires(kPlace < kTypes)
+  Variant& operator=(T&& value) {
+    emplace<std::remove_cvref_t<T>>(std::forward<T>(value));
     return *this;
   }
   ~Variant() requires(std::is_trivially_destructible_v<Ts> && ...) = default;
   ~Variant() {
-    std::uint8_t at = 0;
-    (void)((at++ == place_ && (std::destroy_at(&as<Ts>()), true)) || ...);
+    if (!holds_one_of(flags_as_bits({std::is_trivially_destructible_v<Ts>...}))) destroy_by_type();
   }
 
   /// Replaces what it holds by a T made of `args`, which may lie in what is replaced.
   template <class T, class... Args>
   T& emplace(Args&&... args) {
-    *this = Variant(T(std::forward<Args>(args)...));
+    auto value = T(std::forward<Args>(args)...);
+    replace_with(value);
     return as<T>();
   }
 
@@ -115,7 +130,42 @@ class Variant {
   }
 
  private:
-  static_assert(kTypes < 256);
+  static_assert(kTypes <= 64, "a set of types is a 64-bit mask");
+
+  [[nodiscard]] bool holds_one_of(std::uint64_t types) const { return ((types >> place_) & 1U) != 0; }
+
+  /// False, and nothing is copied, unless the type is kCopiedAsBytes.
+  bool copy_as_bytes(const Variant& other) {
+    if (!holds_one_of(flags_as_bits({kCopiedAsBytes<Ts>...}))) return false;
+    constexpr std::size_t kSize = std::max({(kCopiedAsBytes<Ts> ? sizeof(Ts) : 1)...});
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wuninitialized"  // the bytes after a smaller type are copied but never used
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
+    std::memcpy(bytes_, other.bytes_, kSize);
+#pragma GCC diagnostic pop
+    return true;
+  }
+  // Each of these three expands to one `switch` over the types that need more than their bytes.
+  void copy_by_type(const Variant& other) {
+    (void)((!kCopiedAsBytes<Ts> && place_ == place_of<Ts>() &&
+            (::new (static_cast<void*>(bytes_)) Ts(other.template as<Ts>()), true)) ||
+           ...);
+  }
+  void move_by_type(Variant& other) noexcept {
+    (void)((!kCopiedAsBytes<Ts> && place_ == place_of<Ts>() &&
+            (::new (static_cast<void*>(bytes_)) Ts(std::move(other).template as<Ts>()), true)) ||
+           ...);
+  }
+  void destroy_by_type() noexcept {
+    (void)((!std::is_trivially_destructible_v<Ts> && place_ == place_of<Ts>() && (as<Ts>().~Ts(), true)) || ...);
+  }
+  template <class T>
+  void replace_with(T& value) noexcept {
+    this->~Variant();
+    ::new (static_cast<void*>(this)) Variant(std::move(value));
+  }
 
   alignas(Ts...) std::byte bytes_[std::max({sizeof(Ts)...})];
   std::uint8_t place_;
