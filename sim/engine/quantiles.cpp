@@ -62,11 +62,15 @@ Duration Quantiles::sample_segment(kraft::Rng& rng) const {
   // The draw is a position in units of 2^-32 millionths; one 64-bit division gives the 32-bit fraction of its segment.
   const std::uint64_t position = (rng.next() >> 32U) * kWhole;
   std::size_t upper = 1;
-  while (position >= std::uint64_t{points_[upper].millionths} << 32U) ++upper;
+  // Counting has no early exit, whose branch would be as random as the draw.
+  for (std::size_t i = 1; i + 1 < points_.size(); ++i) upper += (position >> 32U) >= points_[i].millionths ? 1 : 0;
   const Point& from = points_[upper - 1];
   const Point& to = points_[upper];
   const std::uint64_t offset = position - (std::uint64_t{from.millionths} << 32U);
-  return between(from.value, to.value, offset / (to.millionths - from.millionths), std::uint64_t{1} << 32U);
+  const std::uint64_t fraction = offset / (to.millionths - from.millionths);
+  const auto width = static_cast<std::uint64_t>((to.value - from.value).count());
+  const std::uint64_t step = (width >> 32U) * fraction + (((width & UINT32_MAX) * fraction) >> 32U);
+  return from.value + Duration(static_cast<std::int64_t>(step));
 }
 
 Duration Quantiles::quantile(std::uint32_t millionths) const {

@@ -1,13 +1,17 @@
 // EventQueue<Body>: what will happen, ordered by (time, sequence), with cancellation.
 //
 // Bodies are tagged data (a variant of aggregates), never closures, so the whole queue is a value: copying it forks the
-// future. A 4-ary heap holds 24-byte keys; the bodies lie still in a slab. Cancelling marks a slot; the key is dropped
+// future. Only 24-byte keys are ordered; the bodies lie still in a slab. Cancelling marks a slot; the key is dropped
 // when it surfaces. Every event knows its cause: the event during which it was scheduled.
+//
+// Most events (messages, CPU turns, writes) are due before all the timers that fill the queue. Their keys go into a
+// short sorted array and never enter the 4-ary heap that holds the rest.
 //
 // Equal times keep the order of scheduling. `shuffle_ties(rng)` permutes them instead, which shows code that leans on
 // that order. It must not know what a body means.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -52,24 +56,13 @@ class EventQueue {
   /// From now on, events of equal time come in an order drawn from `rng`.
   void shuffle_ties(kraft::Rng rng) { ties_ = rng; }
 
-  Handle schedule(Time at, EventId cause, Body&& body, std::optional<Place> place = std::nullopt) {
-    const EventId id = ++last_id_;
-    std::uint32_t slot;
-    if (free_.empty()) {
-      slot = static_cast<std::uint32_t>(slots_.size());
-      slots_.emplace_back();
-    } else {
-      slot = free_.back();
-      free_.pop_back();
-    }
-    Slot& taken = slots_[slot];
-    taken.id = id;
-    taken.cause = cause;
-    taken.body = std::move(body);
-    const Place there = place.value_or(Place{id, 0});
-    push(Key{at, ties_ ? ties_->next() : there.after, there.rank, slot});
-    ++pending_;
-    return Handle{slot, id};
+  /// `body` is anything that can be assigned to a Body.
+  template <class T>
+  Handle schedule(Time at, EventId cause, T&& body, std::optional<Place> place = std::nullopt) {
+    const Place there = place.value_or(Place{last_id_ + 1, 0});
+    const std::uint32_t slot = add_slot(at, cause, there);
+    slots_[slot].body = std::forward<T>(body);
+    return Handle{slot, last_id_};
   }
 
   /// True if the event was still to come.
@@ -79,26 +72,25 @@ class EventQueue {
     slots_[handle.slot].body = Body{};
     --pending_;
     handle = Handle{};
+    drop_cancelled();
     return true;
   }
 
   /// Time of the next event, none if there is none.
-  [[nodiscard]] std::optional<Time> next_time() {
-    drop_cancelled();
-    if (heap_.empty()) return std::nullopt;
-    return heap_.front().at;
+  [[nodiscard]] std::optional<Time> next_time() const {
+    if (pending_ == 0) return std::nullopt;
+    return first().at;
   }
 
   /// Takes the next event. The queue must not be empty.
   Event pop() {
-    drop_cancelled();
-    ENSURE(!heap_.empty());
-    const Key key = heap_.front();
-    pop_key();
+    ENSURE(pending_ > 0);
+    const Key& key = first();
     Slot& slot = slots_[key.slot];
     Event event{key.at, slot.id, slot.cause, std::move(slot.body)};
-    release(key.slot);
     --pending_;
+    drop_first();
+    drop_cancelled();
     return event;
   }
 
@@ -122,20 +114,58 @@ class EventQueue {
     EventId id = 0;  // 0: cancelled or free
     EventId cause = 0;
     Body body{};
+    std::uint32_t next_free = kNoSlot;
   };
+  static constexpr std::uint32_t kNoSlot = UINT32_MAX;
 
-  void drop_cancelled() {
-    while (!heap_.empty() && slots_[heap_.front().slot].id == 0) {
-      const std::uint32_t slot = heap_.front().slot;
+  std::uint32_t add_slot(Time at, EventId cause, Place place) {
+    if (first_free_ == kNoSlot) grow();
+    const std::uint32_t index = first_free_;
+    Slot& slot = slots_[index];
+    first_free_ = slot.next_free;
+    slot.id = ++last_id_;
+    slot.cause = cause;
+    ++pending_;
+    const Key key{at, ties_ ? ties_->next() : place.after, place.rank, index};
+    if (soon_count_ == soon_.size() || (!heap_.empty() && heap_.front().before(key))) {
+      push_late(key);
+      return index;
+    }
+    std::uint32_t hole = soon_count_++;
+    for (; hole > 0 && soon_[hole - 1].before(key); --hole) soon_[hole] = soon_[hole - 1];
+    soon_[hole] = key;
+    return index;
+  }
+  [[gnu::noinline]] void grow() {
+    first_free_ = static_cast<std::uint32_t>(slots_.size());
+    slots_.emplace_back();
+  }
+
+  [[nodiscard]] const Key& first() const { return soon_count_ > 0 ? soon_[soon_count_ - 1] : heap_.front(); }
+  /// Removes the first key and frees its slot.
+  void drop_first() {
+    const std::uint32_t slot = first().slot;
+    slots_[slot].id = 0;
+    slots_[slot].next_free = std::exchange(first_free_, slot);
+    if (soon_count_ > 0) {
+      --soon_count_;
+    } else {
       pop_key();
-      release(slot);
     }
   }
-  void release(std::uint32_t slot) {
-    slots_[slot].id = 0;
-    free_.push_back(slot);
+  /// Restores the invariant that the first key is not that of a cancelled event.
+  void drop_cancelled() {
+    while ((soon_count_ > 0 || !heap_.empty()) && slots_[first().slot].id == 0) drop_first();
   }
-  void push(Key key) {
+
+  /// Adds a key to the heap. If `soon_` is full, it is emptied into the heap, because the key may precede its keys.
+  [[gnu::noinline]] void push_late(const Key& key) {
+    if (soon_count_ == soon_.size()) {
+      while (soon_count_ > 0) push_key(soon_[--soon_count_]);
+    }
+    push_key(key);
+  }
+  void push_key(const Key& key) {
     std::size_t hole = heap_.size();
     heap_.push_back(key);
     while (hole > 0) {
@@ -146,7 +176,7 @@ class EventQueue {
     }
     heap_[hole] = key;
   }
-  void pop_key() {
+  [[gnu::noinline]] void pop_key() {
     const Key last = heap_.back();
     heap_.pop_back();
     if (heap_.empty()) return;
@@ -158,7 +188,7 @@ class EventQueue {
       std::size_t least = first;
       const std::size_t end = first + 4 < size ? first + 4 : size;
       for (std::size_t child = first + 1; child < end; ++child) {
-        if (heap_[child].before(heap_[least])) least = child;
+        least = heap_[child].before(heap_[least]) ? child : least;
       }
       if (!heap_[least].before(last)) break;
       heap_[hole] = heap_[least];
@@ -167,9 +197,11 @@ class EventQueue {
     heap_[hole] = last;
   }
 
+  std::array<Key, 16> soon_{};  // the earliest is last; all precede every key in `heap_`
+  std::uint32_t soon_count_ = 0;
+  std::uint32_t first_free_ = kNoSlot;
   std::vector<Key> heap_;
   std::vector<Slot> slots_;
-  std::vector<std::uint32_t> free_;
   std::size_t pending_ = 0;
   EventId last_id_ = 0;
   std::optional<kraft::Rng> ties_;

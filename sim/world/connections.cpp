@@ -17,45 +17,46 @@ namespace kraftsim::world {
 // ---- what a process asks for ----------------------------------------------------------------------------------------
 
 void World::request(NodeId from, NodeId to, PayloadRef payload, Channel channel) {
-  running(from);
+  Process& sender = running(from);
   const std::uint32_t index = network_.connection(from, to, channel);
   Connection& connection = network_[index];
   switch (connection.state) {
-    case Connection::Client::kClosed:
-      ++connection.generation;
-      connection.state = Connection::Client::kConnecting;
-      connection.flow(Direction::kToServer) = Flow{};
-      connection.waiting.push_back(std::move(payload));
-      if (!network_.profile().handshake) {
-        const bool answers = at(to).state != ProcessState::kDown;
-        connection.flow(Direction::kToClient) = Flow{};
-        connection.server_generation = answers ? connection.generation : 0;
-        connection.dialled = {.address = at(to).address};
-        connected({index, connection.generation});
-        break;
-      }
-      if (const Time sent = can_say_at(connection, Direction::kToServer);
-          sent < connection.retry_at && network_.profile().fails_in_backoff[channel]) {
-        push(connection.retry_at, BackoffEnd{{index, connection.generation}});
-      } else {
-        connect({index, connection.generation}, std::max(sent, connection.retry_at));
-      }
-      break;
+    case Connection::Client::kClosed: open(index, std::move(payload)); break;
     case Connection::Client::kConnecting: connection.waiting.push_back(std::move(payload)); break;
     case Connection::Client::kEstablished:
-      send({index, connection.generation}, Direction::kToServer, std::move(payload));
+      send(sender, {index, connection.generation}, Direction::kToServer, std::move(payload));
       break;
     case Connection::Client::kLost: break;  // written into a dead socket, as the process is about to hear
   }
 }
 
+void World::open(std::uint32_t index, PayloadRef&& payload) {
+  Connection& connection = network_[index];
+  const ConnectionRef ref{index, ++connection.generation};
+  connection.state = Connection::Client::kConnecting;
+  connection.flow(Direction::kToServer) = Flow{};
+  connection.waiting.push_back(std::move(payload));
+  if (!network_.profile().handshake) {
+    const Process& server = at(connection.server);
+    connection.flow(Direction::kToClient) = Flow{};
+    connection.server_generation = server.state != ProcessState::kDown ? connection.generation : 0;
+    connection.dialled = {.address = server.address};
+    connected(ref);
+  } else if (const Time sent = can_say_at(connection, Direction::kToServer);
+             sent < connection.retry_at && network_.profile().fails_in_backoff[connection.channel]) {
+    push(connection.retry_at, BackoffEnd{ref});
+  } else {
+    connect(ref, std::max(sent, connection.retry_at));
+  }
+}
+
 void World::respond(NodeId from, NodeId to, PayloadRef payload, Channel channel, std::uint32_t generation) {
-  running(from);
+  Process& sender = running(from);
   const auto index = network_.find_connection(to, from, channel);
   if (!index) return;
   const std::uint32_t stands = network_[*index].server_generation;
   if (stands == 0 || (generation != 0 && generation != stands)) return;
-  send({*index, stands}, Direction::kToClient, std::move(payload));
+  send(sender, {*index, stands}, Direction::kToClient, std::move(payload));
 }
 
 void World::disconnect(NodeId node, NodeId peer, Channel channel) {
@@ -204,30 +205,30 @@ bool World::connected(ConnectionRef ref) {
   connection.state = Connection::Client::kEstablished;
   connection.stands_since = now_;
   connection.failures = 0;
-  for (PayloadRef& payload : std::exchange(connection.waiting, {})) send(ref, Direction::kToServer, std::move(payload));
+  Process& client = at(connection.client);
+  for (PayloadRef& payload : connection.waiting) send(client, ref, Direction::kToServer, std::move(payload));
+  connection.waiting.clear();
   return false;
 }
 
 // ---- messages -------------------------------------------------------------------------------------------------------
 
-void World::send(ConnectionRef ref, Direction direction, PayloadRef payload) {
+void World::send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload) {
   Connection& connection = network_[ref.index];
-  const Process& sender = at(connection.sender(direction));
   Deliver message{.connection = ref,
                   .direction = direction,
                   .boot = sender.boot(),
-                  .departs = can_say_at(connection, direction),
+                  .departs = sender.ready_at(serving(sender, connection.channel), now_),
                   .payload = std::move(payload)};
   if (Flow& flow = connection.flow(direction); !flow.stalled.empty()) {
     flow.stalled.push_back(std::move(message));
   } else {
-    transmit(std::move(message));
+    transmit(connection, std::move(message));
   }
 }
 
-void World::transmit(Deliver message) {
-  const Network::Arrival arrival = network_.transmit(network_[message.connection.index], message.direction,
-                                                     message.departs, *message.payload);
+void World::transmit(Connection& connection, Deliver&& message) {
+  const Network::Arrival arrival = network_.transmit(connection, message.direction, message.departs, *message.payload);
   if (arrival.copy_at) {
     Deliver copy = message;
     copy.duplicate = true;
@@ -277,15 +278,16 @@ bool World::handle(Deliver& message) {
     return false;
   }
   if (sender_open) flow.rto = Duration::zero();
-  Waiting item{.event = current_,
-               .what = Arrived{connection.receiver(message.direction), from, std::move(message.payload),
-                               connection.channel, message.connection.generation, now_}};
-  if (message.direction == Direction::kToClient) item.connection = message.connection;
   Process& receiver = at(connection.receiver(message.direction));
-  return offer(receiver, serving(receiver, connection.channel), std::move(item));
+  Thread& thread = serving(receiver, connection.channel);
+  Arrived arrived{receiver.node, from, std::move(message.payload), connection.channel, message.connection.generation,
+                  now_};
+  if (receiver.is_idle(thread, now_)) return begin_turn(receiver, thread, std::move(arrived));
+  const ConnectionRef of_client = message.direction == Direction::kToClient ? message.connection : ConnectionRef{};
+  return offer(receiver, thread, {.event = current_, .what = std::move(arrived), .connection = of_client});
 }
 
-void World::stall(Deliver message) {
+void World::stall(Deliver&& message) {
   Flow& flow = network_[message.connection.index].flow(message.direction);
   if (flow.stalled.empty()) {
     // What is in flight behind it must have joined the queue before any of it is sent again.
@@ -308,7 +310,7 @@ bool World::handle(Retransmit& due) {
   flow.stalled_on_wire = 0;
   for (Deliver& message : std::exchange(flow.stalled, {})) {
     message.departs = std::max(message.departs, now_);
-    transmit(std::move(message));
+    transmit(connection, std::move(message));
   }
   return false;
 }

@@ -15,13 +15,13 @@ class Fifo {
  public:
   [[nodiscard]] bool empty() const { return first_ == items_.size(); }
   [[nodiscard]] std::size_t size() const { return items_.size() - first_; }
-  void push(T item) { items_.push_back(std::move(item)); }
+  void push(T&& item) { items_.push_back(std::move(item)); }
   T pop() {
     ENSURE(!empty());
     T item = std::move(items_[first_++]);
     if (first_ == items_.size()) {
       clear();
-    } else if (first_ * 2 > items_.size()) {  // each item moves at most once per item taken
+    } else if (first_ >= kMinGap && first_ * 2 > items_.size()) {  // each item moves at most once per item taken
       items_.erase(items_.begin(), items_.begin() + static_cast<std::ptrdiff_t>(first_));
       first_ = 0;
     }
@@ -33,6 +33,8 @@ class Fifo {
   }
 
  private:
+  static constexpr std::size_t kMinGap = 16;  // a short queue usually drains before it is worth compacting
+
   std::vector<T> items_;
   std::size_t first_ = 0;
 };

@@ -14,12 +14,6 @@ constexpr std::uint32_t kMillion = 1'000'000;
 /// The number of a directed pair, for naming its streams.
 std::int64_t pair_number(NodeId from, NodeId to) { return (std::int64_t{from.value()} << 32U) | to.value(); }
 
-/// Where a server's connections of one channel stand in the table of pairs.
-NodeId column(NodeId server, Channel channel) {
-  ENSURE_LT(channel, kChannels);
-  return NodeId(server.value() * kChannels + channel);
-}
-
 /// Messages that follow each other this closely on one connection travel together. Latencies are measured by probes
 /// that are seconds apart: their tail is a share of the time and not of the packets, and a stream in order would wait
 /// for every one of them. The length is assumed.
@@ -121,9 +115,7 @@ void Network::clear_wires(NodeId from, Time now) {
 
 // ---- connections ----------------------------------------------------------------------------------------------------
 
-std::uint32_t Network::connection(NodeId client, NodeId server, Channel channel) {
-  const std::uint32_t found = connections_.find(client, column(server, channel));
-  if (found != PairTable<Connection>::kNone) return found;
+std::uint32_t Network::add_connection(NodeId client, NodeId server, Channel channel) {
   const std::uint32_t to_server = link(client, server);
   const std::uint32_t to_client = link(server, client);
   static constexpr std::array<const char*, kChannels> kStreams{
@@ -136,12 +128,6 @@ std::uint32_t Network::connection(NodeId client, NodeId server, Channel channel)
                                      .channel = channel,
                                      .links = {to_server, to_client},
                                      .rng = kraft::Rng::stream(seed_, pair_number(client, server), kStreams[channel])});
-}
-
-std::optional<std::uint32_t> Network::find_connection(NodeId client, NodeId server, Channel channel) const {
-  const std::uint32_t found = connections_.find(client, column(server, channel));
-  if (found == PairTable<Connection>::kNone) return std::nullopt;
-  return found;
 }
 
 /// Kafka's ExponentialBackoff: doubled, then drawn within 20 %, then capped; what cannot grow is not drawn.
@@ -161,6 +147,18 @@ Network::Arrival Network::transmit(Connection& connection, Direction direction, 
   const std::uint32_t index = link_index(connection, direction);
   Link& wire = links_[index];
   const LinkProfile& profile = profiles_[wire.profile];
+  if (profile.bandwidth_bytes_per_s != 0 || profile.loss_millionths != 0) departs = departure(wire, departs, payload);
+  Flow& flow = connection.flow(direction);
+  if (departs >= flow.latency_changes_at) {
+    flow.latency = profile.latency.sample(wire.latency);
+    flow.latency_changes_at = departs + kTogether;
+  }
+  if (wire.damages != 0) return suffer(index, flow, departs, payload);
+  return {flow.arrive_in_order(departs + flow.latency), std::nullopt};
+}
+
+Time Network::departure(Link& wire, Time departs, const Payload& payload) {
+  const LinkProfile& profile = profiles_[wire.profile];
   if (profile.bandwidth_bytes_per_s != 0) {
     departs = std::max(departs, wire.free_at) + transfer_time(payload.size_bytes(), profile.bandwidth_bytes_per_s);
     wire.free_at = departs;
@@ -172,21 +170,13 @@ Network::Arrival Network::transmit(Connection& connection, Direction direction, 
     departs += rto;
     rto = std::min(rto * 2, connection_profile_.retransmission_timeout_max);
   }
-  Flow& flow = connection.flow(direction);
-  if (departs >= flow.latency_changes_at) {
-    flow.latency = profile.latency.sample(wire.latency);
-    flow.latency_changes_at = departs + kTogether;
-  }
-  Duration latency = flow.latency;
-  bool twice = false;
-  if (wire.damages != 0) suffer(index, payload, departs, latency, twice);
-  // A nanosecond apart, so that order within a connection survives a shuffling of ties.
-  flow.last_arrival = std::max(departs + latency, flow.last_arrival + Duration(1));
-  return {flow.last_arrival, twice ? std::optional(flow.last_arrival + latency) : std::nullopt};
+  return departs;
 }
 
-void Network::suffer(std::uint32_t link, const Payload& payload, Time& departs, Duration& latency, bool& twice) {
+Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload) {
   DamagedLink& damaged = damaged_[link];
+  Duration latency = flow.latency;
+  bool twice = false;
   for (const auto& [id, damage] : damaged.damages) {
     const bool copied = damaged.rng.chance(damage.duplicate_millionths, kMillion);
     if (damage.bandwidth_bytes_per_s != 0) {
@@ -199,6 +189,8 @@ void Network::suffer(std::uint32_t link, const Payload& payload, Time& departs, 
     if (damaged.rng.chance(damage.reorder_millionths, kMillion)) latency *= 3;
     twice = twice || copied;
   }
+  const Time arrives = flow.arrive_in_order(departs + latency);
+  return {arrives, twice ? std::optional(arrives + latency) : std::nullopt};
 }
 
 Duration Network::packet_latency(Connection& connection, Direction direction) {
@@ -210,10 +202,8 @@ Duration Network::packet_latency(Connection& connection, Direction direction) {
   return latency;
 }
 
-bool Network::loses(Connection& connection, Direction direction) {
-  const std::uint32_t index = link_index(connection, direction);
-  if (links_[index].damages == 0) return false;
-  DamagedLink& damaged = damaged_[index];
+bool Network::damage_loses(std::uint32_t link) {
+  DamagedLink& damaged = damaged_[link];
   bool lost = false;
   for (const auto& [id, damage] : damaged.damages) {
     const bool this_one = damaged.rng.chance(damage.loss_millionths, kMillion);

@@ -8,6 +8,7 @@
 // The Network holds state and says when things arrive. What arrives, and what follows, is the World's affair.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -57,6 +58,9 @@ struct Flow {
   std::size_t stalled_on_wire = 0;  // of these, how many had been sent when they stalled; the rest was written since
   std::uint32_t gap_in = 0;  // the last generation whose sender went without sending again what was lost
 
+  /// The arrival time of a message that would arrive at `earliest` if it were alone. Messages are a nanosecond apart,
+  /// so that order within a connection survives a shuffling of ties.
+  Time arrive_in_order(Time earliest) { return last_arrival = std::max(earliest, last_arrival + Duration(1)); }
   /// The sender's end is closed.
   void end(std::uint32_t generation) {
     if (!stalled.empty()) gap_in = generation;
@@ -133,8 +137,15 @@ class Network {
   // ---- connections ----
   [[nodiscard]] const ConnectionProfile& profile() const { return connection_profile_; }
   /// Made at first use; closed to begin with.
-  std::uint32_t connection(NodeId client, NodeId server, Channel channel);
-  [[nodiscard]] std::optional<std::uint32_t> find_connection(NodeId client, NodeId server, Channel channel) const;
+  std::uint32_t connection(NodeId client, NodeId server, Channel channel) {
+    const std::optional<std::uint32_t> found = find_connection(client, server, channel);
+    return found ? *found : add_connection(client, server, channel);
+  }
+  [[nodiscard]] std::optional<std::uint32_t> find_connection(NodeId client, NodeId server, Channel channel) const {
+    const std::uint32_t found = connections_.find(client, column(server, channel));
+    if (found == PairTable<Connection>::kNone) return std::nullopt;
+    return found;
+  }
   /// Counts a failure of the connection and puts its next attempt off.
   void back_off(Connection& connection, Time now) const;
   [[nodiscard]] Connection& operator[](std::uint32_t index) { return connections_[index]; }
@@ -157,7 +168,10 @@ class Network {
   /// The latency of a packet without content: SYN, SYN-ACK, FIN, RST.
   [[nodiscard]] Duration packet_latency(Connection& connection, Direction direction);
   /// A damage of the link loses the packet that arrives now.
-  [[nodiscard]] bool loses(Connection& connection, Direction direction);
+  [[nodiscard]] bool loses(Connection& connection, Direction direction) {
+    const std::uint32_t index = link_index(connection, direction);
+    return links_[index].damages != 0 && damage_loses(index);
+  }
   /// What an attempt to connect takes beyond a round trip.
   [[nodiscard]] Duration connect_delay(Connection& connection);
   /// This attempt to connect is not answered: its SYN or the SYN-ACK is lost, or the endpoint cannot be reached.
@@ -171,9 +185,18 @@ class Network {
   static std::uint32_t link_index(const Connection& connection, Direction direction) {
     return connection.links[static_cast<std::size_t>(direction)];
   }
+  /// Where a server's connections of one channel stand in the table of pairs.
+  static NodeId column(NodeId server, Channel channel) {
+    ENSURE_LT(channel, kChannels);
+    return NodeId(server.value() * kChannels + channel);
+  }
   std::uint32_t link(NodeId from, NodeId to);
+  std::uint32_t add_connection(NodeId client, NodeId server, Channel channel);
+  /// When a message has left a link that has limited bandwidth or loses segments.
+  Time departure(Link& wire, Time departs, const Payload& payload);
   /// Puts on top of a message's times what the link's damages do to it.
-  void suffer(std::uint32_t link, const Payload& payload, Time& departs, Duration& latency, bool& twice);
+  Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
+  bool damage_loses(std::uint32_t link);
 
   std::uint64_t seed_;
   ConnectionProfile connection_profile_;

@@ -51,6 +51,7 @@ struct Thread {
 
   Time busy_until{};
   Fifo<Waiting> inbox;
+  ThreadNumber number = 0;
   bool cpu_free_armed = false;
   Write write = Write::kNone;
   bool write_synced = false;
@@ -96,15 +97,23 @@ struct Thread {
 };
 
 struct Process {
+  // The members that every event reads come first, to share cache lines.
   NodeId node;
-  std::uint32_t machine = 0;     // its index in the world
-  std::vector<NodeId> together;  // all nodes that live in this process, this one included, in ascending order
-  Disk disk;
-  Clock clock;
-  std::int32_t own_drift_ppm = 0;  // of the clock when no fault disturbs it
+  std::uint32_t machine = 0;       // its index in the world
+  std::int32_t cpu_percent = 100;  // of the time that work takes by itself
   ProcessState state = ProcessState::kDown;
   bool machine_up = true;
-  bool listening = true;  // see World::set_listening
+  Time paused_until{};
+  Time resumed{};  // after the last pause: what came before, the process has seen only then
+  /// When each boot ended: nothing that was to depart later was ever sent. The last one is the present boot.
+  std::vector<Time> ends{kraft::kNever};
+  Clock clock;
+  std::array<Thread, kThreads> threads;
+
+  std::vector<NodeId> together;  // all nodes that live in this process, this one included, in ascending order
+  Disk disk;
+  std::int32_t own_drift_ppm = 0;  // of the clock when no fault disturbs it
+  bool listening = true;           // see World::set_listening
   Address address = 0;
   bool start_wanted = false;
   bool supervised = false;
@@ -114,23 +123,18 @@ struct Process {
   Time start_paused_until{};
   bool lacks_disk = false;  // down because its disk refused it
   bool crash_untold = false;  // a start waits until the host has been told
-  std::int32_t cpu_percent = 100;  // of the time that work takes by itself
   std::optional<Duration> setup_timeout{};  // of its connections; none: that of the connection profile
   std::optional<ThreadNumber> blocked_thread{};  // see World::block_appends
-  Time paused_until{};
-  Time resumed{};  // after the last pause: what came before, the process has seen only then
-  std::array<Thread, kThreads> threads;
 
-  /// When each boot ended: nothing that was to depart later was ever sent. The last one is the present boot.
-  std::vector<Time> ends{kraft::kNever};
-
-  Process(NodeId id, const Disk& its_disk) : node(id), together{id}, disk(its_disk) {}
+  Process(NodeId id, const Disk& its_disk) : node(id), together{id}, disk(its_disk) {
+    for (ThreadNumber number = 0; number < kThreads; ++number) threads[number].number = number;
+  }
 
   [[nodiscard]] std::uint32_t boot() const { return static_cast<std::uint32_t>(ends.size() - 1); }
   [[nodiscard]] bool departed(std::uint32_t of_boot, Time departs) const { return departs <= ends[of_boot]; }
   /// When what the thread wants next can begin.
   [[nodiscard]] Time ready_at(const Thread& thread, Time now) const {
-    return std::max({now, thread.busy_until, paused_until});
+    return std::max(now, std::max(thread.busy_until, paused_until));
   }
   /// When all that its threads have begun is done.
   [[nodiscard]] Time all_ready_at(Time now) const {

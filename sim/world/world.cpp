@@ -3,15 +3,14 @@
 #include "sim/world/world.hpp"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/base/overloaded.hpp"
 
 namespace kraftsim::world {
 
 using kraft::kNever;
-using kraft::overloaded;
 
 World::World(const WorldOptions& options)
     : seed_(options.seed), served_by_(options.served_by), network_(options.seed, options.link, options.connection) {
@@ -26,9 +25,9 @@ void World::add_node(NodeId node, const DiskProfile& disk) {
   ENSURE_GE(node.value(), 0);
   const auto index = static_cast<std::size_t>(node.value());
   if (index >= processes_.size()) processes_.resize(index + 1);
-  ENSURE(!processes_[index].has_value(), "a node is added once");
-  Process& process = processes_[index].emplace(node, Disk(seed_, node.value(), disk));
-  process.machine = static_cast<std::uint32_t>(machines_.size());
+  ENSURE(!processes_[index], "a node is added once");
+  processes_[index] = kraft::Boxed<Process>(std::in_place, node, Disk(seed_, node.value(), disk));
+  at(node).machine = static_cast<std::uint32_t>(machines_.size());
   machines_.push_back({.cores = 0, .nodes = {node}});
 }
 
@@ -66,43 +65,73 @@ void World::set_cores(NodeId node, std::int32_t cores, std::int32_t percent) {
 
 void World::set_link(NodeId from, NodeId to, const LinkProfile& link) { network_.set_link(from, to, link); }
 
-Process& World::running(NodeId node) {
-  Process& process = at(node);
-  ENSURE(process.state != ProcessState::kDown, "a process that is down does nothing");
-  return process;
+// ---- time and the event loop ----------------------------------------------------------------------------------------
+
+/// Values only, two words and the time: the kind with a node, and what else tells it from its like.
+void World::add_to_digest(std::size_t kind, NodeId node, std::uint32_t high, std::uint32_t low) {
+  digest_.add(kraft::nanos(now_));
+  digest_.add((std::uint64_t{kind} << 32U) | static_cast<std::uint32_t>(node.value()));
+  digest_.add((std::uint64_t{high} << 32U) | low);
 }
 
-// ---- time and the event loop ----------------------------------------------------------------------------------------
+template <class T>
+void World::add_to_digest(const T& event) {
+  constexpr std::size_t kKind = Event::place_of<T>();
+  if constexpr (requires { event.connection; }) {
+    Direction direction = Direction::kToClient;  // an event without a direction happens at the client
+    if constexpr (requires { event.direction; }) direction = event.direction;
+    const Connection& connection = network_[event.connection.index];
+    add_to_digest(kKind, connection.receiver(direction), event.connection.generation,
+                  static_cast<std::uint32_t>(connection.sender(direction).value()));
+    if constexpr (std::is_same_v<T, Deliver>) digest_.add(event.payload->fingerprint());
+  } else if constexpr (requires { event.boot; }) {
+    add_to_digest(kKind, event.node, event.thread, event.boot);
+  } else if constexpr (requires { event.thread; }) {
+    add_to_digest(kKind, event.node, event.thread, 0);
+  } else if constexpr (requires { event.node; }) {
+    add_to_digest(kKind, event.node, 0, 0);
+  } else if constexpr (std::is_same_v<T, HostDue>) {
+    add_to_digest(kKind, NodeId{-1}, 0, event.kind);
+    digest_.add(event.value);
+  } else {
+    static_assert(std::is_same_v<T, Nothing>);
+    add_to_digest(kKind, NodeId{-1}, 0, 0);
+  }
+}
 
 const Happening* World::advance(Time until) {
   if (told_) {
     // Only now is it known how long the thread is busy with what it was told.
     Process& process = at(told_->node);
-    arm_cpu(process, process.threads[told_->thread]);
+    if (Thread& thread = process.threads[told_->thread]; thread.has_work()) arm_cpu(process, thread);
     told_.reset();
   }
   while (const auto next = queue_.next_time()) {
     if (*next > until) break;
-    if (process_next()) return &happening_;
+    auto event = queue_.pop();
+    now_ = event.at;
+    current_ = event.id;
+    cause_ = event.cause;
+    ++events_;
+    if (trace_.enabled() ? dispatch_traced(event.body) : dispatch(event.body)) return &happening_;
   }
   current_ = 0;
   if (until != kNever) now_ = std::max(now_, until);
   return nullptr;
 }
 
-bool World::process_next() {
-  auto event = queue_.pop();
-  now_ = event.at;
-  current_ = event.id;
-  cause_ = event.cause;
-  ++events_;
-  add_to_digest(event.body);
-  const auto process = [this](auto& body) { return handle(body); };
-  if (!trace_.enabled()) return visit(process, event.body);
+bool World::dispatch(Event& event) {
+  const auto digest_and_handle = [this](auto& body) {
+    add_to_digest(body);
+    return handle(body);
+  };
+  return visit(digest_and_handle, event);
+}
 
-  engine::TraceEntry entry = describe(event.body);
+bool World::dispatch_traced(Event& event) {
+  engine::TraceEntry entry = describe(event);
   remark_ = nullptr;
-  const bool told = visit(process, event.body);
+  const bool told = dispatch(event);
   entry.at = now_;
   entry.event = current_;
   entry.cause = cause_;
@@ -110,12 +139,6 @@ bool World::process_next() {
   trace_.add(std::move(entry));
   return told;
 }
-
-engine::Handle World::push(Time time, Event&& event) { return queue_.schedule(time, current_, std::move(event)); }
-
-Time World::now() const { return now_; }
-Time World::local_now(NodeId node) const { return at(node).clock.read(now_); }
-EventId World::current_event() const { return current_; }
 
 engine::Handle World::schedule(Time time, std::uint32_t kind, std::uint64_t value, std::optional<engine::Place> place) {
   ENSURE_GE(time, now_);
@@ -127,19 +150,15 @@ bool World::cancel(engine::Handle& handle) { return queue_.cancel(handle); }
 bool World::handle(Nothing&) { return false; }
 
 bool World::handle(HostDue& due) {
-  happening_ = Happening{now_, current_, Due{due.kind, due.value}};
+  happening_.at = now_;
+  happening_.event = current_;
+  happening_.what = Due{due.kind, due.value};
   return true;
 }
 
 // ---- a thread's turns -----------------------------------------------------------------------------------------------
 
-ThreadNumber World::number_of(const Process& process, const Thread& thread) const {
-  return static_cast<ThreadNumber>(&thread - process.threads.data());
-}
-
-Thread& World::serving(Process& process, Channel channel) { return process.threads[served_by_[channel]]; }
-
-bool World::offer(Process& process, Thread& thread, Waiting item) {
+bool World::offer(Process& process, Thread& thread, Waiting&& item) {
   if (process.state == ProcessState::kDown) return false;
   if (process.is_idle(thread, now_)) return tell(process, thread, std::move(item));
   remark("waits");
@@ -148,23 +167,19 @@ bool World::offer(Process& process, Thread& thread, Waiting item) {
   return false;
 }
 
-bool World::tell(Process& process, Thread& thread, Waiting item) {
+bool World::tell(Process& process, Thread& thread, Waiting&& item) {
   if (item.connection.generation != 0 && holds_alternative<ConnectionLost>(item.what)) {
     network_[item.connection.index].state = Connection::Client::kClosed;
   }
   cause_ = item.event == current_ ? cause_ : item.event;
-  told_ = ThreadOf(process.node, number_of(process, thread));
-  thread.last_event = current_;
   if (auto* arrived = get_if<Arrived>(&item.what)) arrived->came = std::max(arrived->came, process.resumed);
-  happening_ = Happening{now_, current_, std::move(item.what)};
-  return true;
+  return begin_turn(process, thread, std::move(item.what));
 }
 
 bool World::take_turn(Process& process, Thread& thread) {
   if (thread.write == Thread::Write::kDone) {
     thread.write = Thread::Write::kNone;
-    return tell(process, thread,
-                {.event = thread.write_event, .what = WriteDone{process.node, number_of(process, thread)}});
+    return tell(process, thread, {.event = thread.write_event, .what = WriteDone{process.node, thread.number}});
   }
   while (!thread.inbox.empty()) {
     Waiting item = thread.inbox.pop();
@@ -179,7 +194,7 @@ bool World::take_turn(Process& process, Thread& thread) {
 void World::arm_cpu(Process& process, Thread& thread) {
   if (process.state != ProcessState::kUp || thread.cpu_free_armed || !thread.has_work()) return;
   thread.cpu_free_armed = true;
-  push(std::max(now_, thread.busy_until), CpuFree{process.node, process.boot(), number_of(process, thread)});
+  push(std::max(now_, thread.busy_until), CpuFree{process.node, process.boot(), thread.number});
 }
 
 void World::arm_cpus(Process& process) {
@@ -201,14 +216,15 @@ void World::occupy(ThreadOf who, Duration cpu) {
   Process& process = running(who.node);
   Thread& thread = process.threads[who.thread];
   const Time begins = process.ready_at(thread, now_);
-  thread.busy_until = begins + slowed(process, thread, begins, cpu);
+  const Machine& machine = machines_[process.machine];
+  const bool full_speed = machine.cores == 0 && process.cpu_percent == 100 && machine.percent == 100;
+  thread.busy_until = begins + (full_speed ? cpu : slowed(process, thread, begins, cpu));
 }
 
 /// A machine shares its cores evenly among all threads that compute there. How many these are is taken for the whole
 /// piece of work as it was at its beginning.
 Duration World::slowed(const Process& process, const Thread& thread, Time begins, Duration cpu) const {
   const Machine& machine = machines_[process.machine];
-  if (machine.cores == 0 && process.cpu_percent == 100 && machine.percent == 100) return cpu;
   const Duration own = at_its_pace(process, cpu);
   if (machine.cores == 0) return own;
   std::int32_t computing = 1;
@@ -217,8 +233,6 @@ Duration World::slowed(const Process& process, const Thread& thread, Time begins
   }
   return computing <= machine.cores ? own : own * computing / machine.cores;
 }
-
-bool World::is_waited_for(ThreadOf who) const { return !at(who.node).threads[who.thread].inbox.empty(); }
 
 /// What is ready soon is taken over at once, in the same event, and the thread counts as busy until it can begin: most
 /// of what threads hand to each other is done in microseconds.
@@ -269,7 +283,7 @@ void World::set_timer(ThreadOf who, Time time) {
 
 void World::arm_timer(Process& process, Thread& thread) {
   thread.timer_entry_at = std::max(process.clock.reads_at(thread.timer_at, now_), now_);
-  thread.timer_entry = push(thread.timer_entry_at, TimerDue{process.node, number_of(process, thread)});
+  thread.timer_entry = push(thread.timer_entry_at, TimerDue{process.node, thread.number});
 }
 
 /// The clock reads something else now.
@@ -293,6 +307,7 @@ bool World::handle(TimerDue& due) {
   }
   thread.timer_at = kNever;
   cause_ = thread.timer_set_by;
+  if (process.is_idle(thread, now_)) return begin_turn(process, thread, TimerFired{process.node, due.thread});
   return offer(process, thread,
                {.event = current_, .what = TimerFired{process.node, due.thread}, .timer = thread.timer});
 }
@@ -360,8 +375,6 @@ bool World::refuses_write(NodeId node) const { return at(node).disk.fails_write(
 bool World::lacks_disk(NodeId node) const { return at(node).lacks_disk; }
 
 // ---- start, crash, stop, pause --------------------------------------------------------------------------------------
-
-ProcessState World::process(NodeId node) const { return at(node).state; }
 
 void World::note_state(const Process& process) { changes_.push_back({now_, process.node, process.state}); }
 
@@ -511,8 +524,6 @@ void World::disturb_clock(NodeId node, std::optional<std::int32_t> ppm) {
   }
 }
 
-std::size_t World::boot(NodeId node) const { return at(node).ends.size(); }
-
 // ---- the network's faults -------------------------------------------------------------------------------------------
 
 void World::cut(NodeId from, NodeId to) { network_.cut(from, to); }
@@ -551,11 +562,6 @@ void World::mend(NodeId from, NodeId to) { network_.mend(from, to); }
 
 // ---- what the run was -----------------------------------------------------------------------------------------------
 
-std::uint64_t World::events() const { return events_; }
-void World::note_digest(std::uint64_t value) { digest_.add(value); }
-engine::Trace& World::trace() { return trace_; }
-const engine::Trace& World::trace() const { return trace_; }
-
 std::uint64_t World::digest() const {
   kraft::Digest whole = digest_;
   network_.add_streams_to(whole);
@@ -573,56 +579,6 @@ void World::note(NodeId node, std::string text) {
               .node = node,
               .kind = engine::TraceEntry::Kind::kNote,
               .text = std::move(text)});
-}
-
-void World::add_to_digest(const Event& event) {
-  // Values only, two words and the time: the kind with a node, and what else tells it from its like.
-  const auto add = [this, kind = event.index()](NodeId node, std::uint64_t rest) {
-    digest_.add(kraft::nanos(now_));
-    digest_.add((std::uint64_t{kind} << 32U) | static_cast<std::uint32_t>(node.value()));
-    digest_.add(rest);
-  };
-  const auto peer = [this](ConnectionRef ref, NodeId node) {
-    const Connection& connection = network_[ref.index];
-    const NodeId other = connection.client == node ? connection.server : connection.client;
-    return (std::uint64_t{ref.generation} << 32U) | static_cast<std::uint32_t>(other.value());
-  };
-  const auto of_thread = [](std::uint32_t boot, ThreadNumber thread) {
-    return (std::uint64_t{thread} << 32U) | boot;
-  };
-  const auto at_client = [&](ConnectionRef ref) {
-    const NodeId client = network_[ref.index].client;
-    add(client, peer(ref, client));
-  };
-  const auto at_receiver = [&](ConnectionRef ref, Direction direction) {
-    const NodeId receiver = network_[ref.index].receiver(direction);
-    add(receiver, peer(ref, receiver));
-  };
-  visit(overloaded{
-                 [&](const Nothing&) { add(NodeId{-1}, 0); },
-                 [&](const Deliver& m) {
-                   at_receiver(m.connection, m.direction);
-                   digest_.add(m.payload->fingerprint());
-                 },
-                 [&](const Handshake& e) { at_client(e.connection); },
-                 [&](const ConnectDone& e) { at_client(e.connection); },
-                 [&](const ConnectTimedOut& e) { at_client(e.connection); },
-                 [&](const BackoffEnd& e) { at_client(e.connection); },
-                 [&](const Reset& e) { at_receiver(e.connection, e.direction); },
-                 [&](const Retransmit& e) { at_receiver(e.connection, e.direction); },
-                 [&](const CpuFree& e) { add(e.node, of_thread(e.boot, e.thread)); },
-                 [&](const TimerDue& e) { add(e.node, of_thread(0, e.thread)); },
-                 [&](const WriteCompleted& e) { add(e.node, of_thread(e.boot, e.thread)); },
-                 [&](const HandOverDue& e) { add(e.node, of_thread(e.boot, e.thread)); },
-                 [&](const PauseEnd& e) { add(e.node, 0); },
-                 [&](const CrashDue& e) { add(e.node, 0); },
-                 [&](const StartDue& e) { add(e.node, 0); },
-                 [&](const HostDue& e) {
-                   add(NodeId{-1}, e.kind);
-                   digest_.add(e.value);
-                 },
-             },
-             event);
 }
 
 }  // namespace kraftsim::world

@@ -26,6 +26,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/boxed.hpp"
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "core/base/ids.hpp"
@@ -74,9 +75,9 @@ class World {
   /// Processes events until one concerns a host, and returns it; nullptr once the next event is later than `until` (the
   /// clock then reads `until`) or there is none. The result is valid until the next call.
   const Happening* advance(Time until);
-  [[nodiscard]] Time now() const;
+  [[nodiscard]] Time now() const { return now_; }
   /// What the node's own clock reads.
-  [[nodiscard]] Time local_now(NodeId node) const;
+  [[nodiscard]] Time local_now(NodeId node) const { return at(node).clock.read(now_); }
   /// Tells `Due{kind, value}` at `at`, among events of that time at `place` if one is given; the returned handle
   /// cancels it.
   engine::Handle schedule(Time at, std::uint32_t kind, std::uint64_t value,
@@ -94,7 +95,9 @@ class World {
   /// What the thread does next begins when `other` of the same process has done what it is at.
   void wait_for(ThreadOf thread, ThreadNumber other);
   /// Something waits for the thread to be done with what it is at.
-  [[nodiscard]] bool is_waited_for(ThreadOf thread) const;
+  [[nodiscard]] bool is_waited_for(ThreadOf thread) const {
+    return !at(thread.node).threads[thread.thread].inbox.empty();
+  }
   /// On the node's own connection to `to`, which is made first if there is none. Lost if the connection breaks.
   void request(NodeId from, NodeId to, PayloadRef payload, Channel channel = 0);
   /// On the connection that `to` made to the node: the one of that generation (`Arrived` tells it), or, if 0, the one
@@ -198,12 +201,12 @@ class World {
   [[nodiscard]] bool has_name_failures() const { return !name_failures_.empty(); }
   /// From now on, whatever the node's processes do takes `percent` of its own time: 200 is half as fast, 100 as before.
   void slow_cpu(NodeId node, std::int32_t percent);
-  [[nodiscard]] ProcessState process(NodeId node) const;
+  [[nodiscard]] ProcessState process(NodeId node) const { return at(node).state; }
   /// What has become of processes since the last call, in order.
   [[nodiscard]] std::vector<ProcessChange> take_process_changes() { return std::exchange(changes_, {}); }
   [[nodiscard]] bool has_process_changes() const { return !changes_.empty(); }
   /// Which of the node's processes it is that runs, or will run next, by number.
-  [[nodiscard]] std::size_t boot(NodeId node) const;
+  [[nodiscard]] std::size_t boot(NodeId node) const { return at(node).ends.size(); }
   /// Something makes the node slower than it is by itself.
   [[nodiscard]] bool is_slowed(NodeId node) const;
   /// How long work that takes `cpu` by itself takes the process now, on a core that nobody else uses.
@@ -218,21 +221,22 @@ class World {
 
   // ---- what the run was ----
   /// Entries taken from the event queue so far.
-  [[nodiscard]] std::uint64_t events() const;
+  [[nodiscard]] std::uint64_t events() const { return events_; }
   /// Over every processed event and every stream's state.
   [[nodiscard]] std::uint64_t digest() const;
   /// Hosts add what they did to the digest (roles, epochs): a difference shows at the event where it arose.
-  void note_digest(std::uint64_t value);
-  [[nodiscard]] engine::Trace& trace();
-  [[nodiscard]] const engine::Trace& trace() const;
+  void note_digest(std::uint64_t value) { digest_.add(value); }
+  [[nodiscard]] engine::Trace& trace() { return trace_; }
+  [[nodiscard]] const engine::Trace& trace() const { return trace_; }
   /// Hangs a line under the present event, if tracing.
   void note(NodeId node, std::string text);
   /// The event being dealt with; 0 between two calls of `advance` the last of which returned nullptr.
-  [[nodiscard]] EventId current_event() const;
+  [[nodiscard]] EventId current_event() const { return current_; }
 
  private:
   // ---- the event loop: true if something was told ----
-  bool process_next();
+  bool dispatch(Event& event);
+  bool dispatch_traced(Event& event);
   bool handle(Nothing&);
   bool handle(Deliver& message);
   bool handle(Handshake& attempt);
@@ -249,28 +253,47 @@ class World {
   bool handle(CrashDue& due);
   bool handle(StartDue& due);
   bool handle(HostDue& due);
-  engine::Handle push(Time at, Event&& event);
-  void add_to_digest(const Event& event);
+  /// `event` is one of the types of Event.
+  template <class T>
+  engine::Handle push(Time time, T event) {
+    return queue_.schedule(time, current_, std::move(event));
+  }
+  template <class T>
+  void add_to_digest(const T& event);
+  void add_to_digest(std::size_t kind, NodeId node, std::uint32_t high, std::uint32_t low);
 
   // ---- processes (world.cpp) ----
   [[nodiscard]] const Process& at(NodeId node) const {
     const auto index = static_cast<std::size_t>(node.value());
-    ENSURE(index < processes_.size() && processes_[index].has_value(), "no such node");
+    ENSURE(index < processes_.size() && processes_[index], "no such node");
     return *processes_[index];
   }
   [[nodiscard]] Process& at(NodeId node) { return const_cast<Process&>(std::as_const(*this).at(node)); }
-  Process& running(NodeId node);
-  [[nodiscard]] ThreadNumber number_of(const Process& process, const Thread& thread) const;
+  Process& running(NodeId node) {
+    Process& process = at(node);
+    ENSURE(process.state != ProcessState::kDown, "a process that is down does nothing");
+    return process;
+  }
   void arm_timer(Process& process, Thread& thread);
   void rearm_timers(Process& process);
   /// Sees to it that the thread takes its next turn once it can.
   void arm_cpu(Process& process, Thread& thread);
   void arm_cpus(Process& process);
   /// The thread deals with it now, or it waits in the inbox.
-  bool offer(Process& process, Thread& thread, Waiting item);
+  bool offer(Process& process, Thread& thread, Waiting&& item);
   bool take_turn(Process& process, Thread& thread);
-  bool tell(Process& process, Thread& thread, Waiting item);
-  [[nodiscard]] Thread& serving(Process& process, Channel channel);
+  bool tell(Process& process, Thread& thread, Waiting&& item);
+  /// Makes `what` the present happening, of this thread.
+  template <class T>
+  bool begin_turn(const Process& process, Thread& thread, T what) {
+    told_ = ThreadOf(process.node, thread.number);
+    thread.last_event = current_;
+    happening_.at = now_;
+    happening_.event = current_;
+    happening_.what = std::move(what);
+    return true;
+  }
+  [[nodiscard]] Thread& serving(Process& process, Channel channel) { return process.threads[served_by_[channel]]; }
   [[nodiscard]] Duration at_its_pace(const Process& process, Duration cpu) const {
     return cpu * process.cpu_percent / 100 * machines_[process.machine].percent / 100;
   }
@@ -287,9 +310,11 @@ class World {
   void note_state(const Process& process);
 
   // ---- connections (connections.cpp) ----
-  void send(ConnectionRef ref, Direction direction, PayloadRef payload);
-  void transmit(Deliver message);
-  void stall(Deliver message);
+  /// Begins a new generation of a closed connection, with `payload` as its first request.
+  void open(std::uint32_t index, PayloadRef&& payload);
+  void send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload);
+  void transmit(Connection& connection, Deliver&& message);
+  void stall(Deliver&& message);
   void connect(ConnectionRef ref, Time departs);
   [[nodiscard]] NameService::Resolver resolver(NodeId node) const {
     const NodeId first = sharing(node).front();
@@ -323,7 +348,7 @@ class World {
   std::uint64_t seed_;
   std::array<ThreadNumber, kChannels> served_by_;
   engine::EventQueue<Event> queue_;
-  std::vector<std::optional<Process>> processes_;  // by id
+  std::vector<kraft::Boxed<Process>> processes_;  // by id
   std::vector<Machine> machines_;
   std::vector<ProcessChange> changes_;  // not taken yet
   Network network_;
