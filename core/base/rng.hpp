@@ -84,8 +84,8 @@ class Rng {
   }
 
   /// Fisher–Yates; the order of the result depends on nothing but the stream.
-  template <class T>
-  constexpr void shuffle(std::vector<T>& items) {
+  template <class Sequence>
+  constexpr void shuffle(Sequence& items) {
     for (std::size_t i = items.size(); i > 1; --i) {
       const auto j = static_cast<std::size_t>(below(i));
       std::swap(items[i - 1], items[j]);

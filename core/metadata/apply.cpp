@@ -95,18 +95,17 @@ void apply_one(Image& image, const PartitionRecord& record) {
   const TopicPartition id{record.topic_id, record.partition_id};
   Partition& partition = topic->partitions.upsert(record.partition_id);
   if (!partition.replicas.empty()) index(image, id, partition, -1);  // it was known: the record replaces it
-  partition =
-      Partition{.replicas = Replicas(record.replicas.begin(), record.replicas.end()),
-                .isr = Replicas(record.isr.begin(), record.isr.end()),
-                .leader = record.leader,
-                .leader_epoch = record.leader_epoch,
-                .partition_epoch = record.partition_epoch,
-                .last_known_leader = only(record.last_known_elr),
-                .eligible_leader_replicas = list(record.eligible_leader_replicas),
-                .directories = unless_unknown(record.directories),
-                .reassignment = unless_done({{record.adding_replicas.begin(), record.adding_replicas.end()},
-                                             {record.removing_replicas.begin(), record.removing_replicas.end()}}),
-                .is_recovering = record.leader_recovery_state == kRecovering};
+  partition.replicas.assign(record.replicas.begin(), record.replicas.end());
+  partition.isr.assign(record.isr.begin(), record.isr.end());
+  partition.leader = record.leader;
+  partition.leader_epoch = record.leader_epoch;
+  partition.partition_epoch = record.partition_epoch;
+  partition.last_known_leader = only(record.last_known_elr);
+  partition.eligible_leader_replicas = list(record.eligible_leader_replicas);
+  partition.directories = unless_unknown(record.directories);
+  partition.reassignment = unless_done({{record.adding_replicas.begin(), record.adding_replicas.end()},
+                                        {record.removing_replicas.begin(), record.removing_replicas.end()}});
+  partition.is_recovering = record.leader_recovery_state == kRecovering;
   index(image, id, partition, 1);
 }
 
@@ -193,6 +192,12 @@ std::uint64_t extend(std::uint64_t history, std::initializer_list<std::int64_t> 
   return history;
 }
 
+/// Makes `image` the only reference to its contents, by copying them if necessary, and returns them for modification.
+Image& unshare(Ref<Image>& image) {
+  if (image->use_count() != 1) image = share<Image>(*image);
+  return const_cast<Image&>(*image);
+}
+
 }  // namespace
 
 // Epoch, offset and time of its append name a batch; the rest makes sure.
@@ -238,25 +243,29 @@ void apply(Image& image, const MetadataRecord& record) {
 
 Ref<Image> apply(Ref<Image> image, std::span<const MetadataRecord> records, Epoch epoch) {
   ENSURE_LE(image->epoch, epoch);
-  // What nobody else can see becomes the next one itself.
-  const boost::intrusive_ptr<Image> next(image->use_count() == 1 ? const_cast<Image*>(image.get()) : new Image(*image));
-  next->epoch = epoch;
-  for (const MetadataRecord& record : records) apply(*next, record);
-  return next;
+  Image& next = unshare(image);
+  next.epoch = epoch;
+  for (const MetadataRecord& record : records) apply(next, record);
+  return image;
 }
 
-Ref<Image> apply(const Ref<Image>& image, const RecordBatch& batch) {
+Ref<Image> apply(Ref<Image> image, const RecordBatch& batch) {
   ENSURE_EQ(image->end_offset, batch.base_offset);
   ENSURE_LE(image->epoch, batch.epoch);
-  const boost::intrusive_ptr<Image> next(new Image(*image));
-  next->epoch = batch.epoch;
-  next->history = extend(image->history, batch);
+  Image& next = unshare(image);
+  next.epoch = batch.epoch;
+  next.history = extend(next.history, batch);
   visit(overloaded{[&](const MetadataRecords& records) {
-                          for (const MetadataRecord& record : records) apply(*next, record);
+                          for (const MetadataRecord& record : records) apply(next, record);
                         },
-                        [&](const ControlRecords&) { next->end_offset = batch.end_offset(); }},
+                        [&](const ControlRecords&) { next.end_offset = batch.end_offset(); }},
              batch.records);
-  return next;
+  return image;
+}
+
+Ref<Image> with_history(Ref<Image> image, std::uint64_t history) {
+  unshare(image).history = history;
+  return image;
 }
 
 Ref<Image> skip_to(const Ref<Image>& image, Offset end) {

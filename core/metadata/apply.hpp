@@ -28,7 +28,11 @@ void apply(Image& image, const records::MetadataRecord& record);
 [[nodiscard]] std::uint64_t extend(std::uint64_t history, const records::RecordBatch& batch);
 
 /// The image after a committed batch that begins at the image's end. A control batch only moves the offset.
-[[nodiscard]] Ref<Image> apply(const Ref<Image>& image, const records::RecordBatch& batch);
+/// Copies nothing if it is given the only reference.
+[[nodiscard]] Ref<Image> apply(Ref<Image> image, const records::RecordBatch& batch);
+
+/// The same image with another `history`. Copies nothing if it is given the only reference.
+[[nodiscard]] Ref<Image> with_history(Ref<Image> image, std::uint64_t history);
 
 /// The same image, as of a later offset: what lies between is Raft's own.
 [[nodiscard]] Ref<Image> skip_to(const Ref<Image>& image, Offset end);

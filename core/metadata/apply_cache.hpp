@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -29,27 +30,44 @@ class ApplyCache {
  public:
   /// `apply(image, *batch)`. Batches are compared by identity: the entries keep them alive, so no address comes again.
   [[nodiscard]] Ref<Image> apply(const Ref<Image>& image, const records::BatchRef& batch) {
-    for (const Entry& entry : entries_) {
-      if (entry.batch == batch && entry.history == image->history) return entry.after;
-    }
+    if (const Entry* const entry = find(*image, batch)) return entry->after;
     return keep({.history = image->history, .batch = batch, .after = metadata::apply(image, *batch)});
+  }
+  /// The image after all of `batches`. A long replay updates one image in place until the last few batches, because the
+  /// cache would evict the earlier results before it returns.
+  [[nodiscard]] Ref<Image> apply_all(const Ref<Image>& image, std::span<const records::BatchRef> batches) {
+    if (batches.size() == 1) return apply(image, batches.front());
+    Ref<Image> next = image;
+    for (; batches.size() > kCapacity; batches = batches.subspan(1)) {
+      const Entry* const entry = find(*next, batches.front());
+      next = entry != nullptr ? entry->after : metadata::apply(std::move(next), *batches.front());
+    }
+    for (const records::BatchRef& batch : batches) next = apply(next, batch);
+    return next;
   }
   /// The same for whoever applied the batch's records to an image of that history before they were a batch: `ahead` is
   /// taken for the result. Returns it with its history.
-  [[nodiscard]] Ref<Image> adopt(std::uint64_t history, const records::BatchRef& batch, const Ref<Image>& ahead) {
+  [[nodiscard]] Ref<Image> adopt(std::uint64_t history, const records::BatchRef& batch, Ref<Image> ahead) {
     ENSURE_EQ(ahead->end_offset, batch->end_offset());
     ENSURE_EQ(ahead->epoch, batch->epoch);
-    const boost::intrusive_ptr<Image> after(new Image(*ahead));
-    after->history = extend(history, *batch);
-    return keep({.history = history, .batch = batch, .after = after});
+    return keep({.history = history, .batch = batch, .after = with_history(std::move(ahead), extend(history, *batch))});
   }
-  /// `image.replicas_on(broker)`. Valid until the next call.
-  [[nodiscard]] const std::vector<TopicPartition>& replicas_on(const Image& image, NodeId broker) {
-    if (!placed_for_ || *placed_for_ != std::pair(image.history, broker)) {
-      placed_for_ = {image.history, broker};
-      placed_ = image.replicas_on(broker);
+  struct UnderReplicated {
+    TopicPartition id;
+    NodeId leader;
+  };
+  /// The partitions with a replica on `broker` whose ISR lacks any replica, in order. Valid until the next call.
+  [[nodiscard]] const std::vector<UnderReplicated>& under_replicated_on(const Image& image, NodeId broker) {
+    if (under_replicated_for_ == std::pair(image.history, broker)) return under_replicated_;
+    under_replicated_for_ = {image.history, broker};
+    under_replicated_.clear();
+    for (const auto& [topic_id, topic] : image.topics) {
+      for (const auto& [partition_id, partition] : topic.partitions) {
+        if (!partition.is_under_replicated() || !contains(partition.replicas, broker)) continue;
+        under_replicated_.push_back({{topic_id, partition_id}, partition.leader});
+      }
     }
-    return placed_;
+    return under_replicated_;
   }
   /// `load(*snapshot)`.
   [[nodiscard]] Ref<Image> load(const records::SnapshotRef& snapshot) {
@@ -74,6 +92,16 @@ class ApplyCache {
     records::BatchRef batch;
     Ref<Image> after;
   };
+  static constexpr std::size_t kCapacity = 8;
+
+  /// Searches from the newest entry, which replicas usually ask for.
+  [[nodiscard]] const Entry* find(const Image& image, const records::BatchRef& batch) const {
+    for (std::size_t age = 1; age <= kCapacity; ++age) {
+      const Entry& entry = entries_[(next_ + kCapacity - age) % kCapacity];
+      if (entry.batch == batch && entry.history == image.history) return &entry;
+    }
+    return nullptr;
+  }
   Ref<Image> keep(Entry&& entry) {
     Entry& place = entries_[next_];
     next_ = (next_ + 1) % entries_.size();
@@ -81,10 +109,10 @@ class ApplyCache {
     return place.after;
   }
 
-  std::array<Entry, 8> entries_{};
+  std::array<Entry, kCapacity> entries_{};
   std::size_t next_ = 0;
-  std::optional<std::pair<std::uint64_t, NodeId>> placed_for_;
-  std::vector<TopicPartition> placed_;
+  std::optional<std::pair<std::uint64_t, NodeId>> under_replicated_for_;  // history and broker
+  std::vector<UnderReplicated> under_replicated_;
   records::SnapshotRef loaded_from_;
   Ref<Image> loaded_;
   records::SnapshotRef saved_;

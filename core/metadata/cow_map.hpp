@@ -10,9 +10,14 @@
 #pragma once
 
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <iterator>
+#include <span>
+#include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -21,7 +26,8 @@
 
 namespace kraft::metadata {
 
-template <class K, class V, class Less = std::less<K>>
+/// Keys that `Less` does not order must be equal.
+template <class K, class V, class Less = std::less<>>
 class CowMap {
  public:
   struct Entry {
@@ -29,6 +35,8 @@ class CowMap {
     [[no_unique_address]] V value;
     friend bool operator==(const Entry&, const Entry&) = default;
   };
+  /// The key of a lookup, which need not own its characters.
+  using KeyView = std::conditional_t<std::is_same_v<K, std::string>, std::string_view, K>;
 
  private:
   struct Node;
@@ -42,10 +50,10 @@ class CowMap {
     std::vector<Child> children;  // of an inner node
     Node() = default;
     /// With room for one more: nodes are copied to be changed.
-    Node(const Node& other) : Shared<Node>() {
-      entries.reserve(other.entries.size() + (other.entries.empty() ? 0 : 1));
+    Node(const Node& other) : Shared<Node>(), children(other.children) {
+      if (!other.is_leaf()) return;
+      entries.reserve(std::min(other.entries.size() + 1, kMostEntries));
       entries.assign(other.entries.begin(), other.entries.end());
-      children = other.children;
     }
     [[nodiscard]] bool is_leaf() const { return children.empty(); }
     [[nodiscard]] std::size_t fill() const { return entries.size() + children.size(); }
@@ -62,10 +70,10 @@ class CowMap {
     using reference = const Entry&;
 
     const_iterator() = default;
-    reference operator*() const { return leaf_->entries[index_]; }
-    pointer operator->() const { return &**this; }
+    reference operator*() const { return *entry_; }
+    pointer operator->() const { return entry_; }
     const_iterator& operator++() {
-      if (++index_ == leaf_->entries.size()) *this = seek(root_, leaf_->entries.back().key, true);
+      if (++entry_ == leaf_end_) *this = root_->is_leaf() ? const_iterator{} : seek(root_, entry_[-1].key, true);
       return *this;
     }
     const_iterator operator++(int) {
@@ -73,16 +81,15 @@ class CowMap {
       ++*this;
       return before;
     }
-    friend bool operator==(const const_iterator& a, const const_iterator& b) {
-      return a.leaf_ == b.leaf_ && a.index_ == b.index_;
-    }
+    friend bool operator==(const const_iterator& a, const const_iterator& b) { return a.entry_ == b.entry_; }
 
    private:
     friend class CowMap;
-    const_iterator(const Node* root, const Node* leaf, std::size_t index) : root_(root), leaf_(leaf), index_(index) {}
+    const_iterator(const Node* root, const Node* leaf, std::size_t index)
+        : root_(root), entry_(leaf->entries.data() + index), leaf_end_(leaf->entries.data() + leaf->entries.size()) {}
     const Node* root_ = nullptr;
-    const Node* leaf_ = nullptr;  // none: the end
-    std::size_t index_ = 0;
+    const Entry* entry_ = nullptr;  // none: the end
+    const Entry* leaf_end_ = nullptr;
   };
 
   [[nodiscard]] std::size_t size() const { return size_; }
@@ -92,17 +99,28 @@ class CowMap {
   /// The first entry whose key is not below `key`.
   [[nodiscard]] const_iterator lower_bound(const K& key) const { return root_ ? seek(root_.get(), key, false) : end(); }
 
-  [[nodiscard]] const V* find(const K& key) const {
+  [[nodiscard]] const V* find(const KeyView& key) const {
     const Node* node = root_.get();
     if (node == nullptr) return nullptr;
     while (!node->is_leaf()) node = node->children[child_for(*node, key)].node.get();
-    const auto it = position(node->entries, key);
-    return it != node->entries.end() && !Less{}(key, it->key) ? &it->value : nullptr;
+    const auto [index, found] = position(*node, key);
+    return found ? &node->entries[index].value : nullptr;
   }
-  [[nodiscard]] bool contains(const K& key) const { return find(key) != nullptr; }
+  [[nodiscard]] bool contains(const KeyView& key) const { return find(key) != nullptr; }
 
   /// The value of `key`, ready to be changed; nullptr (and nothing copied) if there is none.
-  [[nodiscard]] V* find_mutable(const K& key) { return contains(key) ? &own_value(key) : nullptr; }
+  [[nodiscard]] V* find_mutable(const K& key) {
+    Node* node = root_.get();
+    if (node == nullptr) return nullptr;
+    bool is_shared = node->use_count() != 1;
+    while (!node->is_leaf()) {
+      node = node->children[child_for(*node, key)].node.get();
+      is_shared = is_shared || node->use_count() != 1;
+    }
+    const auto [index, found] = position(*node, key);
+    if (!found) return nullptr;
+    return &(is_shared ? own_leaf(key) : *node).entries[index].value;
+  }
 
   /// The value of `key`, ready to be changed; made by default if there was none.
   V& upsert(const K& key) {
@@ -132,24 +150,29 @@ class CowMap {
   template <class Changed>
   void diff(const CowMap& other, Changed changed) const {
     if (root_ == other.root_) return;
-    Level mine(root_ ? 1 : 0, root_.get());
-    Level theirs(other.root_ ? 1 : 0, other.root_.get());
-    for (bool deeper = true; deeper;) {
-      const Level all_mine = mine;
-      drop_shared(mine, theirs);
-      drop_shared(theirs, all_mine);
-      deeper = descend(mine);
-      deeper = descend(theirs) || deeper;
-    }
-    const std::vector<const Entry*> left = entries_of(mine);
-    const std::vector<const Entry*> right = entries_of(theirs);
-    for (auto a = left.begin(), b = right.begin(); a != left.end() || b != right.end();) {
-      const bool only_a = b == right.end() || (a != left.end() && Less{}((*a)->key, (*b)->key));
-      const bool only_b = !only_a && (a == left.end() || Less{}((*b)->key, (*a)->key));
-      const auto& key = (only_b ? *b : *a)->key;
-      const V* const before = only_b ? nullptr : &(*a++)->value;
-      const V* const after = only_a ? nullptr : &(*b++)->value;
-      if (only_a || only_b || *before != *after) changed(key, before, after);
+    Cursor mine(root_.get());
+    Cursor theirs(other.root_.get());
+    while (true) {
+      if (mine.entries.empty() && theirs.entries.empty()) {
+        while (mine.next_subtree() != nullptr && mine.next_subtree() == theirs.next_subtree()) {
+          mine.skip_subtree();
+          theirs.skip_subtree();
+        }
+      }
+      const Entry* const a = mine.current();
+      const Entry* const b = theirs.current();
+      if (a == b) {
+        if (a == nullptr) return;
+        mine.entries = theirs.entries = {};  // a shared leaf
+        continue;
+      }
+      const bool only_a = b == nullptr || (a != nullptr && Less{}(a->key, b->key));
+      const bool only_b = !only_a && (a == nullptr || Less{}(b->key, a->key));
+      if (only_a || only_b || a->value != b->value) {
+        changed((only_b ? b : a)->key, only_b ? nullptr : &a->value, only_a ? nullptr : &b->value);
+      }
+      if (!only_b) mine.entries = mine.entries.subspan(1);
+      if (!only_a) theirs.entries = theirs.entries.subspan(1);
     }
   }
 
@@ -162,29 +185,37 @@ class CowMap {
   static constexpr std::size_t kMostEntries = std::is_trivially_copyable_v<Entry> ? 64 : 16;
   static constexpr std::size_t kMostChildren = 16;
 
-  using Level = std::vector<const Node*>;  // nodes of the same depth, in key order
+  /// A position in a walk in key order that can skip whole subtrees.
+  struct Cursor {
+    std::span<const Entry> entries;                                      // the rest of the current leaf
+    boost::container::small_vector<std::span<const Child>, 8> subtrees;  // the rest of each ancestor, if any
 
-  static void drop_shared(Level& level, Level other) {
-    std::ranges::sort(other);  // by address, which affects no result
-    std::erase_if(level, [&](const Node* node) { return std::ranges::binary_search(other, node); });
-  }
-
-  /// Replaces the nodes with their children. False if they have none.
-  static bool descend(Level& level) {
-    if (level.empty() || level.front()->is_leaf()) return false;
-    for (const Node* node : std::exchange(level, {})) {
-      for (const Child& child : node->children) level.push_back(child.node.get());
+    explicit Cursor(const Node* root) { enter(root); }
+    [[nodiscard]] const Node* next_subtree() const {
+      return subtrees.empty() ? nullptr : subtrees.back().front().node.get();
     }
-    return true;
-  }
-
-  static std::vector<const Entry*> entries_of(const Level& leaves) {
-    std::vector<const Entry*> entries;
-    for (const Node* leaf : leaves) {
-      for (const Entry& entry : leaf->entries) entries.push_back(&entry);
+    void skip_subtree() {
+      subtrees.back() = subtrees.back().subspan(1);
+      if (subtrees.back().empty()) subtrees.pop_back();
     }
-    return entries;
-  }
+    /// Moves to the next leaf if the current one is exhausted. Returns nullptr at the end.
+    [[nodiscard]] const Entry* current() {
+      if (entries.empty()) {
+        const Node* const next = next_subtree();
+        if (next == nullptr) return nullptr;
+        skip_subtree();
+        enter(next);
+      }
+      return entries.data();
+    }
+    void enter(const Node* node) {
+      if (node == nullptr) return;
+      for (; !node->is_leaf(); node = node->children.front().node.get()) {
+        if (node->children.size() > 1) subtrees.push_back(std::span(node->children).subspan(1));
+      }
+      entries = node->entries;
+    }
+  };
 
   static Node& own(Link& link) {
     if (!link) {
@@ -195,23 +226,43 @@ class CowMap {
     return *link;
   }
 
-  V& own_value(const K& key) {
+  Node& own_leaf(const K& key) {
     Node* node = &own(root_);
     while (!node->is_leaf()) node = &own(node->children[child_for(*node, key)].node);
-    return position(node->entries, key)->value;
+    return *node;
+  }
+
+  /// The last of `size` items that satisfies `holds`, or the first item if none does. Unlike std::partition_point it
+  /// does not branch on the comparisons, which random keys make unpredictable.
+  static std::size_t last_where(std::size_t size, auto holds) {
+    std::size_t index = 0;
+    while (size > 1) {
+      const std::size_t half = size / 2;
+      index += half * static_cast<std::size_t>(holds(index + half));
+      size -= half;
+    }
+    return index;
   }
 
   /// The child that holds `key` or would: the last that does not begin above it.
-  static std::size_t child_for(const Node& node, const K& key) {
-    const auto above = std::upper_bound(node.children.begin(), node.children.end(), key,
-                                        [](const K& k, const Child& child) { return Less{}(k, child.low); });
-    return above == node.children.begin() ? 0 : static_cast<std::size_t>(above - node.children.begin()) - 1;
+  static std::size_t child_for(const Node& node, const KeyView& key) {
+    return last_where(node.children.size(), [&](std::size_t i) { return !Less{}(key, node.children[i].low); });
   }
 
-  template <class Entries>
-  static auto position(Entries& entries, const K& key) {
-    return std::lower_bound(entries.begin(), entries.end(), key,
-                            [](const Entry& entry, const K& k) { return Less{}(entry.key, k); });
+  struct Position {
+    std::size_t index;  // of the first entry that is not below the key
+    bool found;
+  };
+  static Position position(const Node& leaf, const KeyView& key) {
+    const std::vector<Entry>& entries = leaf.entries;
+    if (entries.empty()) return {0, false};
+    if constexpr (requires { std::int64_t{key.value()}; }) {  // broker and partition ids are usually consecutive
+      const auto guess = static_cast<std::size_t>(std::int64_t{key.value()} - entries.front().key.value());
+      if (guess < entries.size() && entries[guess].key == key) return {guess, true};
+    }
+    const std::size_t last = last_where(entries.size(), [&](std::size_t i) { return !Less{}(key, entries[i].key); });
+    if (entries[last].key == key) return {last, true};
+    return {last == 0 && Less{}(key, entries.front().key) ? 0 : last + 1, false};
   }
 
   static const K& low(const Node& node) {
@@ -232,9 +283,9 @@ class CowMap {
       if (i + 1 < node->children.size()) right = node->children[i + 1].node.get();
       node = node->children[i].node.get();
     }
-    auto it = position(node->entries, key);
-    if (past && it != node->entries.end() && !Less{}(key, it->key)) ++it;
-    if (it != node->entries.end()) return {root, node, static_cast<std::size_t>(it - node->entries.begin())};
+    const auto [index, found] = position(*node, key);
+    const std::size_t first = past && found ? index + 1 : index;
+    if (first < node->entries.size()) return {root, node, first};
     return right == nullptr ? const_iterator{} : first_below(root, right);
   }
 
@@ -246,32 +297,37 @@ class CowMap {
   /// Finds `key`, or puts it in.
   static Put put_below(Link& link, const K& key) {
     Node& node = own(link);
-    if (node.is_leaf()) {
-      auto it = position(node.entries, key);
-      if (it != node.entries.end() && !Less{}(key, it->key)) return {&it->value, false, nullptr};
-      it = node.entries.insert(it, Entry{key, V{}});
-      const auto index = static_cast<std::size_t>(it - node.entries.begin());
-      Link upper = split(node, &Node::entries, kMostEntries, std::next(it) == node.entries.end());
-      const std::size_t kept = node.entries.size();
-      Entry& entry = index < kept ? node.entries[index] : upper->entries[index - kept];
-      return {&entry.value, true, std::move(upper)};
-    }
+    if (node.is_leaf()) return put_in_leaf(node, key);
     const std::size_t i = child_for(node, key);
     Put put = put_below(node.children[i].node, key);
     if (put.upper) {
       const auto after = node.children.begin() + static_cast<std::ptrdiff_t>(i) + 1;
       node.children.insert(after, {low(*put.upper), std::move(put.upper)});
-      put.upper = split(node, &Node::children, kMostChildren, i + 2 == node.children.size());
+      put.upper = node.children.size() > kMostChildren ? split(node, &Node::children, kMostChildren, i + 1) : nullptr;
     }
     return put;
   }
 
-  /// Halves an overfull node, or leaves it full if it grew at its end: keys that only rise fill their nodes.
+  static Put put_in_leaf(Node& leaf, const K& key) {
+    const auto [index, found] = position(leaf, key);
+    if (found) return {&leaf.entries[index].value, false, nullptr};
+    Link upper = leaf.entries.size() == kMostEntries ? split(leaf, &Node::entries, kMostEntries, index) : nullptr;
+    const bool goes_up = upper && index >= leaf.entries.size();
+    const std::size_t at = goes_up ? index - leaf.entries.size() : index;
+    std::vector<Entry>& entries = (goes_up ? *upper : leaf).entries;
+    if (entries.size() == entries.capacity()) {
+      entries.reserve(std::clamp<std::size_t>(4 * entries.size(), 4, kMostEntries));
+    }
+    Entry& entry = *entries.emplace(entries.begin() + static_cast<std::ptrdiff_t>(at));
+    entry.key = key;
+    return {&entry.value, true, std::move(upper)};
+  }
+
+  /// Halves a node that overflows at `index`, or leaves it full if that is its end: rising keys fill their nodes.
   template <class Items>
-  static Link split(Node& node, Items Node::*items, std::size_t most, bool at_end) {
+  static Link split(Node& node, Items Node::*items, std::size_t most, std::size_t index) {
     Items& all = node.*items;
-    if (all.size() <= most) return nullptr;
-    const auto middle = all.begin() + static_cast<std::ptrdiff_t>(at_end ? all.size() - 1 : all.size() / 2);
+    const auto middle = all.begin() + static_cast<std::ptrdiff_t>(index == most ? most : most / 2);
     Link upper(new Node);
     ((*upper).*items).assign(std::make_move_iterator(middle), std::make_move_iterator(all.end()));
     all.erase(middle, all.end());
@@ -281,7 +337,7 @@ class CowMap {
   static void erase_below(Link& link, const K& key) {
     Node& node = own(link);
     if (node.is_leaf()) {
-      node.entries.erase(position(node.entries, key));
+      node.entries.erase(node.entries.begin() + static_cast<std::ptrdiff_t>(position(node, key).index));
       return;
     }
     const std::size_t i = child_for(node, key);

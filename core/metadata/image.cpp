@@ -24,7 +24,7 @@ std::vector<std::int32_t> raw(const Replicas& replicas) {
 bool CollidingNamesAdjacent::operator()(std::string_view a, std::string_view b) const {
   const std::size_t common = std::min(a.size(), b.size());
   for (std::size_t i = 0; i < common; ++i) {
-    if (merged(a[i]) != merged(b[i])) return merged(a[i]) < merged(b[i]);
+    if (a[i] != b[i] && merged(a[i]) != merged(b[i])) return merged(a[i]) < merged(b[i]);
   }
   return a.size() != b.size() ? a.size() < b.size() : a < b;
 }
@@ -67,13 +67,8 @@ records::Rare<Directories> Image::directories(const Partition& partition, std::s
   return directories;
 }
 
-bool Image::is_active(NodeId broker) const {
-  const Broker* const found = brokers.find(broker);
-  return found != nullptr && found->active();
-}
-
 const Topic* Image::topic(std::string_view name) const {
-  const TopicId* const id = topics_by_name.find(std::string(name));
+  const TopicId* const id = topics_by_name.find(name);
   return id == nullptr ? nullptr : topics.find(*id);
 }
 

@@ -97,6 +97,7 @@ struct Partition {
   records::Rare<Reassignment> reassignment{};  // none: it stays where it is
   bool is_recovering = false;                  // its leader may lack what was committed (LeaderRecoveryState)
   [[nodiscard]] DirectoryId directory_of(NodeId replica) const;
+  [[nodiscard]] bool is_under_replicated() const { return isr.size() < replicas.size(); }
   friend bool operator==(const Partition&, const Partition&) = default;
 };
 
@@ -153,7 +154,10 @@ struct Image : Shared<Image> {
 
   /// Offset of the last record applied; -1 before the first.
   [[nodiscard]] Offset last_offset() const { return end_offset - 1; }
-  [[nodiscard]] bool is_active(NodeId broker) const;
+  [[nodiscard]] bool is_active(NodeId broker) const {
+    const Broker* const found = brokers.find(broker);
+    return found != nullptr && found->active();
+  }
   /// The replica's log directory works, as far as is known.
   [[nodiscard]] bool is_online(const Partition& partition, NodeId replica) const;
   /// It could be in the partition's ISR, if it has all records.

@@ -2,6 +2,7 @@
 // it. It must not know what was in the log.
 #include "core/metadata/image_records.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -21,10 +22,15 @@ records::Rare<records::Array<NodeId>> some(const auto& ids) {
 
 std::vector<records::MetadataRecords> image_records(const Image& image) {
   std::vector<records::MetadataRecords> batches;
+  records::MetadataRecords settings = settings_records(image.settings);
+  std::size_t remaining = image.features.size() + (image.migration == MigrationPhase::kNone ? 0 : 1) +
+                          image.controllers.size() + image.brokers.size() + image.topics.size() + settings.size();
+  for (const auto& [topic_id, topic] : image.topics) remaining += topic.partitions.size();
   const auto add = [&](records::MetadataRecord record) {
     if (batches.empty() || batches.back().size() == kRecordsPerBatch) {
-      batches.emplace_back().reserve(kRecordsPerBatch);
+      batches.emplace_back().reserve(std::min(remaining, kRecordsPerBatch));
     }
+    --remaining;
     batches.back().push_back(std::move(record));
   };
   // Whoever reads the rest has to know metadata.version (FeaturesImage.write).
@@ -78,7 +84,7 @@ std::vector<records::MetadataRecords> image_records(const Image& image) {
           .last_known_elr = some(last_known)});
     }
   }
-  for (records::MetadataRecord& record : settings_records(image.settings)) add(std::move(record));
+  for (records::MetadataRecord& record : settings) add(std::move(record));
   return batches;
 }
 

@@ -154,17 +154,20 @@ PartitionChangeRecord difference(const TopicPartition& id, const Partition& part
 
 ElectionRules rules_of(const Image& image, TopicId topic, ElectionRules rules) {
   if (image.settings.configs.empty()) return rules;
-  const ConfigResource resources[] = {{ResourceType::kBroker, ""},
-                                      {ResourceType::kTopic, image.topics.find(topic)->name}};
-  for (const ConfigResource& resource : resources) {
-    if (const std::string* value = image.settings.config(resource, "min.insync.replicas")) {
+  const auto apply_overrides = [&](const ConfigResource& resource) {
+    const auto* const configs = image.settings.configs.find(resource);
+    if (configs == nullptr) return;
+    if (const std::string* value = configs->find("min.insync.replicas")) {
       const std::size_t digits = std::min(value->find_first_not_of(" +"), value->size());
       std::from_chars(value->data() + digits, value->data() + value->size(), rules.min_isr);
     }
-    if (const std::string* value = image.settings.config(resource, "unclean.leader.election.enable")) {
+    if (const std::string* value = configs->find("unclean.leader.election.enable")) {
       rules.unclean = value->find_first_of("tT") != std::string::npos;  // of the valid values, any form of "true"
     }
-  }
+  };
+  apply_overrides({ResourceType::kBroker, {}});
+  const bool has_topic_configs = image.settings.configs.begin()->key.type <= ResourceType::kTopic;
+  if (has_topic_configs) apply_overrides({ResourceType::kTopic, image.topics.find(topic)->name});
   return rules;
 }
 

@@ -8,6 +8,12 @@
 #include "core/base/check.hpp"
 
 namespace kraft::metadata {
+namespace {
+
+/// `index % size` without a division, for an index below twice the size.
+std::size_t wrap_around(std::size_t index, std::size_t size) { return index < size ? index : index - size; }
+
+}  // namespace
 
 void ReplicaPlacer::Ring::start(Rng& rng) {
   if (brokers_.empty()) return;
@@ -27,10 +33,10 @@ std::optional<NodeId> ReplicaPlacer::Ring::next(std::size_t round) {
   if (round_ != round) {
     round_ = round;
     taken_ = 0;
-    offset_ = (offset_ + 1) % brokers_.size();
+    offset_ = wrap_around(offset_ + 1, brokers_.size());
   }
   if (taken_ == brokers_.size()) return std::nullopt;
-  return brokers_[(taken_++ + offset_) % brokers_.size()];
+  return brokers_[wrap_around(taken_++ + offset_, brokers_.size())];
 }
 
 ReplicaPlacer::ReplicaPlacer(const std::vector<UsableBroker>& brokers, Rng& rng) : rng_(&rng) {
@@ -52,7 +58,7 @@ ReplicaPlacer::ReplicaPlacer(const std::vector<UsableBroker>& brokers, Rng& rng)
   offset_ = static_cast<std::size_t>(rng.below(racks_.size()));
 }
 
-std::vector<NodeId> ReplicaPlacer::place(std::size_t replication_factor) {
+const std::vector<NodeId>& ReplicaPlacer::place(std::size_t replication_factor) {
   ENSURE_GT(replication_factor, 0U);
   ENSURE_LE(replication_factor, brokers_);
   // After as many partitions as there are unfenced brokers the stripes would repeat. (A single unfenced broker keeps
@@ -65,27 +71,28 @@ std::vector<NodeId> ReplicaPlacer::place(std::size_t replication_factor) {
     }
     round_ = 0;
   }
-  std::vector<NodeId> replicas;
-  replicas.reserve(replication_factor);
+  replicas_.clear();
+  replicas_.reserve(replication_factor);
+  const auto next_rack = [&](std::size_t rack) { return wrap_around(rack + 1, racks_.size()); };
   // The leader: the first unfenced broker from the beginning rack on.
   std::size_t leader_rack = offset_;
   std::optional<NodeId> leader;
-  while (!(leader = racks_[leader_rack].unfenced.next(round_))) leader_rack = (leader_rack + 1) % racks_.size();
-  replicas.push_back(*leader);
+  while (!(leader = racks_[leader_rack].unfenced.next(round_))) leader_rack = next_rack(leader_rack);
+  replicas_.push_back(*leader);
   // The followers: the racks in turn, the leader's passed over once.
   bool passed_leader = false;
-  for (std::size_t rack = offset_; replicas.size() < replication_factor; rack = (rack + 1) % racks_.size()) {
+  for (std::size_t rack = offset_; replicas_.size() < replication_factor; rack = next_rack(rack)) {
     if (rack == leader_rack && !passed_leader) {
       passed_leader = true;
       continue;
     }
     std::optional<NodeId> follower = racks_[rack].unfenced.next(round_);
     if (!follower) follower = racks_[rack].fenced.next(round_);
-    if (follower) replicas.push_back(*follower);
+    if (follower) replicas_.push_back(*follower);
   }
   ++round_;
-  offset_ = (offset_ + 1) % racks_.size();
-  return replicas;
+  offset_ = next_rack(offset_);
+  return replicas_;
 }
 
 }  // namespace kraft::metadata

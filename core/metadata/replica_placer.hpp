@@ -7,6 +7,7 @@
 // Every draw is from the Rng passed in, in order of rack, so placement is a function of brokers and stream.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,8 +28,9 @@ class ReplicaPlacer {
   /// Draws the starting points. At least one broker must be unfenced.
   ReplicaPlacer(const std::vector<UsableBroker>& brokers, Rng& rng);
 
-  /// The replicas of the next partition; `replication_factor` is within [1, number of brokers].
-  [[nodiscard]] std::vector<NodeId> place(std::size_t replication_factor);
+  /// The replicas of the next partition; `replication_factor` is within [1, number of brokers]. Valid until the
+  /// next call.
+  [[nodiscard]] const std::vector<NodeId>& place(std::size_t replication_factor);
 
  private:
   /// Brokers in turn: each once per round, the starting point moving by one with each round.
@@ -40,7 +42,7 @@ class ReplicaPlacer {
     [[nodiscard]] std::optional<NodeId> next(std::size_t round);
 
    private:
-    std::vector<NodeId> brokers_;
+    boost::container::small_vector<NodeId, 8> brokers_;
     std::size_t taken_ = 0;  // in this round
     std::size_t offset_ = 0;
     std::size_t round_ = 0;
@@ -57,6 +59,7 @@ class ReplicaPlacer {
   std::size_t unfenced_ = 0;
   std::size_t round_ = 0;
   std::size_t offset_ = 0;  // the rack that begins
+  std::vector<NodeId> replicas_;  // the result of `place`
 };
 
 }  // namespace kraft::metadata

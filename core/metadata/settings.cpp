@@ -56,7 +56,7 @@ void apply_one(Settings& settings, const ProducerIdsRecord& record) {
 
 }  // namespace
 
-const std::string* Settings::config(const ConfigResource& resource, const std::string& name) const {
+const std::string* Settings::config(const ConfigResource& resource, std::string_view name) const {
   const auto* found = configs.find(resource);
   return found == nullptr ? nullptr : found->find(name);
 }

@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -41,7 +42,7 @@ struct Settings {
   std::int64_t next_producer_id = 0;                           // the first that nobody has
 
   /// nullptr: nobody has set it for this very resource.
-  [[nodiscard]] const std::string* config(const ConfigResource& resource, const std::string& name) const;
+  [[nodiscard]] const std::string* config(const ConfigResource& resource, std::string_view name) const;
   friend bool operator==(const Settings&, const Settings&) = default;
 };
 

@@ -30,6 +30,7 @@ bool collides(std::string_view a, std::string_view b) {
 /// Brokers that leave get no new replicas; fenced ones may follow.
 std::vector<UsableBroker> usable_brokers(const Image& image) {
   std::vector<UsableBroker> usable;
+  usable.reserve(image.brokers.size());
   for (const auto& [id, broker] : image.brokers) {
     if (broker.in_controlled_shutdown && !broker.fenced) continue;
     usable.push_back({.id = id, .rack = broker.rack, .fenced = broker.fenced});
@@ -100,10 +101,17 @@ PartitionRecord new_partition(const Image& image, TopicId topic, std::size_t num
   record.partition_id = PartitionId(static_cast<std::int32_t>(number));
   record.replicas.assign(replicas.begin(), replicas.end());
   record.isr.reserve(record.replicas.size());
-  std::ranges::copy_if(record.replicas, std::back_inserter(record.isr),
-                       [&](NodeId replica) { return image.is_active(replica); });
+  bool has_directories = false;
+  for (const NodeId replica : replicas) {
+    const Broker* const broker = image.brokers.find(replica);
+    if (broker == nullptr) continue;
+    if (broker->active()) record.isr.push_back(replica);
+    has_directories = has_directories || !broker->log_dirs.empty();
+  }
   record.leader = record.isr.front();
-  if (auto directories = image.directories({}, replicas)) record.directories = std::move(*directories);
+  if (has_directories) {
+    if (auto directories = image.directories({}, replicas)) record.directories = std::move(*directories);
+  }
   record.leader_epoch = LeaderEpoch(0);
   record.partition_epoch = PartitionEpoch(0);
   return record;
@@ -159,10 +167,13 @@ Error add_partitions(const Image& image, const MorePartitions& asked, const std:
 }  // namespace
 
 bool is_valid_topic_name(std::string_view name) {
-  constexpr std::string_view kLegal = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  const auto is_legal = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  };
   constexpr std::size_t kMaxLength = 249;
   return !name.empty() && name.size() <= kMaxLength && name != "." && name != ".." &&
-         name.find_first_not_of(kLegal) == std::string_view::npos;
+         std::ranges::all_of(name, is_legal);
 }
 
 NewTopic placed_topic(std::string name, const std::vector<std::vector<NodeId>>& replicas) {

@@ -67,10 +67,10 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
   }
   converse(now, known, effects);
   if (state() != before) effects.notices.emplace_back(BrokerStateChanged{state()});
-  effects.wake_at = wake_at();
+  effects.wake_at = wake_at_ = next_deadline();
 }
 
-Time Broker::wake_at() const {
+Time Broker::next_deadline() const {
   if (state() == BrokerState::kShuttingDown) return kNever;
   return std::min({lifecycle_.wake_at(), heartbeats_.wake_at(), forwarding_.wake_at(), altering_.wake_at(),
                    state() == BrokerState::kRunning ? isrs_.wake_at() : kNever,
@@ -87,8 +87,8 @@ void Broker::receive(Time now, Rpc&& rpc, Effects& effects) {
   }
   if (const auto own = heartbeats_.receive(now, rpc, effects)) {
     lifecycle_.responded(now, *own->response);
-  } else if (const auto forwarded = forwarding_.receive(now, rpc, effects)) {
-    answer(*forwarded, effects);
+  } else if (auto forwarded = forwarding_.receive(now, rpc, effects)) {
+    answer(*std::move(forwarded), effects);
   } else if (const auto altered = altering_.receive(now, rpc, effects)) {
     isrs_.responded(now, *altered->response);
   } else if (const auto assigned = assigning_.receive(now, rpc, effects)) {
@@ -103,12 +103,12 @@ void Broker::sign(Body& body) const {
   }
 }
 
-void Broker::answer(const ControllerChannel::Result& result, Effects& effects) const {
+void Broker::answer(ControllerChannel::Result&& result, Effects& effects) const {
   effects.answers.push_back(
       Rpc{.from = self_,
           .to = result.request.client->id,
           .correlation_id = result.request.client->correlation_id,
-          .body = result.response ? *result.response : refusal(result.request.body, Error::kRequestTimedOut),
+          .body = result.response ? *std::move(result.response) : refusal(result.request.body, Error::kRequestTimedOut),
           .controller_id = std::nullopt});
 }
 
@@ -125,7 +125,7 @@ void Broker::converse(Time now, const Surroundings& known, Effects& effects) {
   heartbeats_.send(now, known.leader_id, next_correlation_id_, effects);
   failed.clear();
   forwarding_.expire(now, effects, failed);
-  for (const ControllerChannel::Result& result : failed) answer(result, effects);
+  for (ControllerChannel::Result& result : failed) answer(std::move(result), effects);
   forwarding_.send(now, known.leader_id, next_correlation_id_, effects);
   failed.clear();
   altering_.expire(now, effects, failed);

@@ -45,12 +45,13 @@ class Broker {
   [[nodiscard]] DirectoryId directory_of(const metadata::TopicPartition& id, const metadata::Image& image) const {
     return directories_.directory_of(id, image);
   }
-  [[nodiscard]] Time wake_at() const;
+  [[nodiscard]] Time wake_at() const { return wake_at_; }
 
  private:
+  [[nodiscard]] Time next_deadline() const;
   void receive(Time now, Rpc&& rpc, Effects& effects);
   void sign(Body& body) const;
-  void answer(const ControllerChannel::Result& result, Effects& effects) const;
+  void answer(ControllerChannel::Result&& result, Effects& effects) const;
   void converse(Time now, const Surroundings& known, Effects& effects);
   void tell_directories(Time now, const Surroundings& known, Effects& effects);
 
@@ -63,6 +64,7 @@ class Broker {
   AlterPartitionManager isrs_;
   AssignmentsManager directories_;
   CorrelationId next_correlation_id_;
+  Time wake_at_ = next_deadline();  // updated at the end of `step`, the only function that changes the members above
 };
 
 /// "RUNNING e57".

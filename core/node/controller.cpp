@@ -39,11 +39,7 @@ bool waits_for_zookeeper(const metadata::Image& image) { return image.migration 
 /// The configuration decides whether a new cluster has ELR. From then on the finalized feature level does.
 metadata::ElectionRules rules_in_force(const ControllerConfig& config, const metadata::Image& image) {
   metadata::ElectionRules rules = config.elections;
-  rules.eligible_leader_replicas = false;
-  for (const auto& [name, level] : image.features) {
-    rules.eligible_leader_replicas = name == std::string_view("eligible.leader.replicas.version");
-    if (rules.eligible_leader_replicas) break;
-  }
+  rules.eligible_leader_replicas = image.features.contains("eligible.leader.replicas.version");
   return rules;
 }
 
@@ -66,12 +62,6 @@ void Controller::step(Time now, Input&& input, metadata::ApplyCache& cache, Effe
   if (register_at_ <= now) register_self(step);
   if (active_ && active_->failed) resign(step);
   effects.wake_at = wake_at();
-}
-
-Time Controller::wake_at() const {
-  if (!active_) return register_at_;
-  return std::min({active_->next_no_op, active_->next_fence_check, active_->next_balance, active_->next_token_check,
-                   active_->next_unclean_election, register_at_});
 }
 
 /// As far as the input tells, which waited its turn: what came before it has been dealt with, what came later may still
@@ -146,7 +136,7 @@ void Controller::track_append(const Step& step, const Batches& appended) {
     const std::uint64_t before = active_->history;
     active_->history = metadata::extend(before, *batch);
     if (batch->end_offset() == active_->ahead->end_offset && !active_->shifted) {
-      active_->ahead = step.cache.adopt(before, batch, active_->ahead);
+      active_->ahead = step.cache.adopt(before, batch, std::move(active_->ahead));
     }
   }
 }
@@ -177,7 +167,7 @@ void Controller::settle_committed(const Step& step) {
     active_->migrating.reset();
   }
   if (active_->ahead->end_offset != committed) return;
-  active_->ahead = committed_image();
+  if (active_->ahead != committed_image()) active_->ahead = committed_image();
   active_->shifted = false;
 }
 

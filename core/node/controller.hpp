@@ -10,6 +10,7 @@
 // Raft it knows what RaftNews says, which may be late: what it appends after its epoch has ended is refused there.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -48,7 +49,11 @@ class Controller {
   }
   /// Answers that wait for a commit.
   [[nodiscard]] std::size_t pending_replies() const { return active_ ? active_->parked.size() : 0; }
-  [[nodiscard]] Time wake_at() const;
+  [[nodiscard]] Time wake_at() const {
+    if (!active_) return register_at_;
+    return std::min(std::min(std::min(active_->next_no_op, active_->next_fence_check), active_->next_balance),
+                    std::min(std::min(active_->next_token_check, active_->next_unclean_election), register_at_));
+  }
 
  private:
   /// What every part of one step needs.

@@ -34,7 +34,7 @@ void ControllerChannel::disconnected(Time now, const Disconnected& connection) {
   if (connection.channel == channel_ && in_flight_ && in_flight_->to == connection.peer) retry(now);
 }
 
-void ControllerChannel::expire(Time now, Effects& effects, std::vector<Result>& failed) {
+void ControllerChannel::expire_requests(Time now, Effects& effects, std::vector<Result>& failed) {
   if (in_flight_ && in_flight_->deadline <= now) {
     effects.hang_ups.push_back({in_flight_->to, channel_, request_timeout_});
     effects.notices.emplace_back(
@@ -51,13 +51,12 @@ void ControllerChannel::expire(Time now, Effects& effects, std::vector<Result>& 
   }
 }
 
-void ControllerChannel::send(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id,
-                             Effects& effects) {
-  if (!controller_ && look_up_at_ <= now) look_up(now, leader);
-  if (!controller_ && !leader && !queue_.empty()) {
+void ControllerChannel::send_first(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id,
+                                   Effects& effects) {
+  if (!controller_ && !leader) {
     effects.notices.emplace_back(RequestFailed{RequestFailed::Cause::kNoController, api_name(queue_.front().body)});
   }
-  if (in_flight_ || queue_.empty() || !controller_ || now < connect_at()) return;
+  if (in_flight_ || !controller_ || now < connect_at()) return;
   in_flight_ = InFlight{.request = std::move(queue_.front()),
                         .to = *controller_,
                         .correlation_id = next_correlation_id,

@@ -48,14 +48,19 @@ class ControllerChannel {
         expiry_(expiry),
         attempt_expiry_(socket_timeout <= give_up_after ? RequestFailed::Cause::kSocketTimeout : expiry) {}
 
-  void enqueue(Request request) { queue_.push_back(std::move(request)); }
+  void enqueue(Request&& request) { queue_.push_back(std::move(request)); }
   /// The end of a request, if `response` is that (its body is then taken); stale and retriable answers are none.
   [[nodiscard]] std::optional<Result> receive(Time now, Rpc& response, Effects& effects);
   void disconnected(Time now, const Disconnected& connection);
   /// Ends attempts, and then requests, that took too long.
-  void expire(Time now, Effects& effects, std::vector<Result>& failed);
+  void expire(Time now, Effects& effects, std::vector<Result>& failed) {
+    if (!queue_.empty() || (in_flight_ && in_flight_->deadline <= now)) expire_requests(now, effects, failed);
+  }
   /// Sends the head of the queue if nothing is in flight and somebody to send it to is known.
-  void send(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id, Effects& effects);
+  void send(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id, Effects& effects) {
+    if (!controller_ && look_up_at_ <= now) look_up(now, leader);
+    if (!queue_.empty()) send_first(now, leader, next_correlation_id, effects);
+  }
 
   [[nodiscard]] Time wake_at() const;
 
@@ -66,6 +71,8 @@ class ControllerChannel {
     CorrelationId correlation_id;
     Time deadline{};
   };
+  void expire_requests(Time now, Effects& effects, std::vector<Result>& failed);
+  void send_first(Time now, std::optional<NodeId> leader, CorrelationId& next_correlation_id, Effects& effects);
   void retry(Time now);
   void look_up(Time now, std::optional<NodeId> leader);
   [[nodiscard]] Time connect_at() const;

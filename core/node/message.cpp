@@ -23,8 +23,10 @@ std::string line(const Message& message) {
 }
 
 std::string_view api_name(const Body& body) {
-  const std::string_view name = by_request(body, []<class Asked>() { return protocol::kMessage<Asked>.name; });
-  return name.substr(0, name.rfind("Request"));
+  return by_request(body, []<class Asked>() {
+    const std::string_view name = protocol::kMessage<Asked>.name;
+    return name.substr(0, name.rfind("Request"));
+  });
 }
 
 std::string_view api_name(const raft::Body& body) {
@@ -53,7 +55,17 @@ NodeId to(const Message& message) {
   return visit([](const auto& m) { return m.to; }, message);
 }
 
-Error error_of(const Body& body) { return protocol::first_error(protocol::any(body)); }
+Error error_of(const Body& body) {
+  return visit(
+      [](const auto& held) {
+        if constexpr (requires { held.error_code; }) {
+          return held.error_code;
+        } else {
+          return protocol::first_error(protocol::any(held));
+        }
+      },
+      body);
+}
 
 Body refusal(const Body& body, Error error) {
   return visit(

@@ -10,8 +10,8 @@ void MetadataLoader::step(Time now, const RaftNews& news, metadata::ApplyCache& 
     for (const records::BatchRef& batch : news.snapshot->batches) effects.work.records_applied += batch->count;
     generator_.reset(now);
   }
+  if (!news.committed.empty()) image_ = cache.apply_all(image_, {&news.committed.front(), news.committed.size()});
   for (const records::BatchRef& batch : news.committed) {
-    image_ = cache.apply(image_, batch);
     effects.work.records_applied += batch->count;
     generator_.applied(batch->size_bytes);
     last_append_time_ = batch->append_time;
@@ -36,9 +36,8 @@ void MetadataLoader::find_placed(const RaftNews& news, Effects& effects) const {
     if (partition != nullptr && metadata::contains(partition->replicas, *broker_)) effects.placed.push_back(id);
   };
   for (const records::BatchRef& batch : news.committed) {
-    const auto* committed = get_if<records::MetadataRecords>(&batch->records);
-    if (committed == nullptr) continue;
-    for (const records::MetadataRecord& record : *committed) {
+    if (!batch->has<records::PartitionRecord>() && !batch->has<records::PartitionChangeRecord>()) continue;
+    for (const records::MetadataRecord& record : get<records::MetadataRecords>(batch->records)) {
       if (const auto* made = get_if<records::PartitionRecord>(&record)) look(*made);
       const auto* change = get_if<records::PartitionChangeRecord>(&record);
       if (change == nullptr) continue;
@@ -56,10 +55,12 @@ void MetadataLoader::find_returned(const RaftNews& news, metadata::ApplyCache& c
   const auto look = [&](const metadata::TopicPartition& id) {
     const metadata::Partition* partition = image_->partition(id);
     if (partition == nullptr || partition->leader != *broker_) return;
-    if (partition->isr.size() < partition->replicas.size()) effects.returned.push_back(id);
+    if (partition->is_under_replicated()) effects.returned.push_back(id);
   };
   const auto look_at_all_on = [&](NodeId broker) {
-    for (const metadata::TopicPartition& id : cache.replicas_on(*image_, broker)) look(id);
+    for (const auto& [id, leader] : cache.under_replicated_on(*image_, broker)) {
+      if (leader == *broker_) effects.returned.push_back(id);
+    }
   };
   if (news.snapshot != nullptr) look_at_all_on(*broker_);
   for (const records::BatchRef& batch : news.committed) {

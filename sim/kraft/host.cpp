@@ -5,19 +5,6 @@
 
 namespace kraftsim::kraft_host {
 
-const kraft::metadata::Image* Host::image() const {
-  if (const auto* c = controller()) return c->committed_image().get();
-  if (const auto* threads = get_if<BrokerThreads>(&process.above)) return threads->loader.image().get();
-  return nullptr;
-}
-
-Time Host::wake_at() const {
-  if (const auto* c = controller()) return std::min(replica()->wake_at(), c->wake_at());
-  return std::min(replica()->wake_at(), broker()->wake_at());
-}
-
-kraft::raft::ReplicaKey Host::key() const { return key_of(id, disk.generation()); }
-
 kraft::DirectoryId Host::log_dir(std::int32_t number) const {
   kraft::DirectoryId directory = key().directory_id;
   directory.high += static_cast<std::uint64_t>(number) - 1;
@@ -31,10 +18,6 @@ std::vector<kraft::DirectoryId> Host::log_dirs() const {
     if (!failed_log_dirs.contains(number)) working.push_back(log_dir(number));
   }
   return working;
-}
-
-kraft::raft::ReplicaKey key_of(NodeId id, std::uint64_t disk) {
-  return {id, kraft::DirectoryId{0x6b72616674736964U, (disk << 32U) | static_cast<std::uint64_t>(id.value())}};
 }
 
 const HostedReplica* leader_of(const std::vector<Host>& hosts) {

@@ -5,6 +5,7 @@
 // Raft's thread waits for its disk.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <deque>
@@ -63,6 +64,12 @@ struct BrokerThreads {
   kraft::node::MetadataLoader loader;
   kraft::node::Broker broker;
 };
+
+/// Log directories are named after their node and disk: identities must be the same in every run. (Configured voters of
+/// kraft.version 0 are known by their node alone: one whose disk was wiped votes again, KAFKA-14077.)
+[[nodiscard]] inline kraft::raft::ReplicaKey key_of(NodeId id, std::uint64_t disk) {
+  return {id, kraft::DirectoryId{0x6b72616674736964U, (disk << 32U) | static_cast<std::uint64_t>(id.value())}};
+}
 
 class MetadataDisk;
 
@@ -127,9 +134,15 @@ struct Host {
     return threads == nullptr ? nullptr : &threads->broker;
   }
   /// The metadata that the live process has applied; nullptr while it is down.
-  [[nodiscard]] const kraft::metadata::Image* image() const;
+  [[nodiscard]] const kraft::metadata::Image* image() const {
+    if (const auto* c = controller()) return c->committed_image().get();
+    if (const auto* threads = get_if<BrokerThreads>(&process.above)) return threads->loader.image().get();
+    return nullptr;
+  }
   /// When a timer of the live process is due, of whichever thread.
-  [[nodiscard]] Time wake_at() const;
+  [[nodiscard]] Time wake_at() const {
+    return std::min(replica()->wake_at(), controller() != nullptr ? controller()->wake_at() : broker()->wake_at());
+  }
   /// The ids of its log directories that work, if there are several. Of one alone nobody needs to know, but in a
   /// cluster that moves from ZooKeeper: there each broker says of every replica that it lies in it.
   [[nodiscard]] std::vector<kraft::DirectoryId> log_dirs() const;
@@ -141,7 +154,7 @@ struct Host {
   }
 
   /// Of the process that runs here, or of the next one: with each disk comes a new directory id.
-  [[nodiscard]] kraft::raft::ReplicaKey key() const;
+  [[nodiscard]] kraft::raft::ReplicaKey key() const { return key_of(id, disk.generation()); }
   /// Its disk, or one before it that it was known by, has lost what it had called durable. Where the voters are in the
   /// log, each is known with its directory: a new disk is a stranger that has promised nothing.
   [[nodiscard]] bool forgot(const cluster::ClusterSpec& cluster) const {
@@ -149,9 +162,6 @@ struct Host {
   }
 };
 
-/// Log directories are named after their node and disk: identities must be the same in every run. (Configured voters of
-/// kraft.version 0 are known by their node alone: one whose disk was wiped votes again, KAFKA-14077.)
-[[nodiscard]] kraft::raft::ReplicaKey key_of(NodeId id, std::uint64_t disk);
 /// Of the replicas that lead, the one in the largest epoch; nullptr if none does.
 [[nodiscard]] const HostedReplica* leader_of(const std::vector<Host>& hosts);
 /// A broker that serves clients.

@@ -2,8 +2,8 @@
 // walk over the brokers per image, however many partitions there are: the image counts them.
 #pragma once
 
+#include <boost/container/flat_map.hpp>
 #include <cstdint>
-#include <map>
 
 #include "core/metadata/image.hpp"
 #include "sim/cluster/observation.hpp"
@@ -18,9 +18,13 @@ class Leaderships {
   void look(const kraft::metadata::Image& image, Unreadable unreadable, Tell tell, bool again) {
     if (image.history == seen_ && !again) return;
     seen_ = image.history;
-    for (const auto& [broker, leads] : image.leaders) led_.try_emplace(broker);
-    for (auto& [broker, told] : led_) {
-      cluster::PartitionsLed leads{.partitions = image.leaders_on(broker)};
+    leaders_.diff(image.leaders, [&](kraft::NodeId broker, const std::int64_t* /*before*/, const std::int64_t* after) {
+      led_[broker].committed = after == nullptr ? 0 : *after;
+    });
+    leaders_ = image.leaders;
+    for (auto& [broker, counts] : led_) {
+      cluster::PartitionsLed& told = counts.reported;
+      cluster::PartitionsLed leads{.partitions = counts.committed};
       if (again || told.unreadable > 0) leads.unreadable = unreadable(broker);
       if (leads == told) continue;
       told = leads;
@@ -33,8 +37,14 @@ class Leaderships {
   }
 
  private:
+  struct Counts {
+    std::int64_t committed = 0;  // as in `leaders_`
+    cluster::PartitionsLed reported;
+  };
+
   std::uint64_t seen_ = 0;
-  std::map<kraft::NodeId, cluster::PartitionsLed> led_;
+  decltype(kraft::metadata::Image::leaders) leaders_;       // of the last image
+  boost::container::flat_map<kraft::NodeId, Counts> led_;  // every broker that has led a partition
   std::int64_t leaderless_ = 0;
 };
 

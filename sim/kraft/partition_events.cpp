@@ -22,6 +22,9 @@ struct PartitionChangeSummary {
 
   void add_topic(const kraft::TopicId& topic, const Topic* before, const Topic* after) {
     const Topic none;
+    if (moved.moves.empty() && (before == nullptr || after == nullptr)) {
+      moved.moves.reserve((before == nullptr ? after : before)->partitions.size());
+    }
     const auto leader = [](const Partition* partition) {
       return partition == nullptr ? cluster::LeadersMoved::kAbsent : partition->leader;
     };
@@ -90,6 +93,7 @@ PartitionEvents::Facts PartitionEvents::advance(kraft::NodeId controller,
   loss_reported_ = false;
 
   Facts facts;
+  if (!summary.moved.moves.empty()) facts.reserve(2 + summary.isrs.size());
   if (std::exchange(counts_, summary.counts) != summary.counts) facts.emplace_back(kraft::NodeId(-1), counts_);
   if (!summary.moved.moves.empty()) facts.emplace_back(kraft::NodeId(-1), std::move(summary.moved));
   for (const auto& [key, change] : summary.isrs) facts.emplace_back(key.second, change);

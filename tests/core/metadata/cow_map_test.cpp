@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/ids.hpp"
 #include "core/base/rng.hpp"
 
 namespace kraft::metadata {
@@ -96,6 +97,20 @@ TEST_CASE("every operation answers as std::map does, and no copy changes") {
     for (const auto& [copy, then] : copies) check_same(copy, then);
   });
   CHECK(ok);
+}
+
+TEST_CASE("ids are found whether or not they are consecutive") {
+  for (const int stride : {1, 2, 7}) {
+    CowMap<NodeId, int> map;
+    for (int i = -3; i < 200; ++i) map.upsert(NodeId(i * stride)) = i;
+    map.erase(NodeId(5 * stride));
+    for (int id = -30; id < 1500; ++id) {
+      const bool expected = id % stride == 0 && id >= -3 * stride && id < 200 * stride && id != 5 * stride;
+      const int* const found = map.find(NodeId(id));
+      REQUIRE((found != nullptr) == expected);
+      if (expected) CHECK(*found == id / stride);
+    }
+  }
 }
 
 TEST_CASE("equality is of contents, however they came about") {

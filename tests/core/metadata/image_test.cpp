@@ -152,6 +152,22 @@ TEST_CASE("a replica that replays its log by itself ends up with the others' ima
   }
 }
 
+TEST_CASE("a long replay leaves its starting image unchanged and ends with the shared image") {
+  ApplyCache cache;
+  const Ref<Image> start = share<Image>();
+  Ref<Image> others = start;
+  std::vector<BatchRef> batches;
+  for (int i = 0; i < 30; ++i) {
+    batches.push_back(no_op(others, i));
+    others = cache.apply(others, batches.back());
+  }
+  CHECK(cache.apply_all(start, batches) == others);
+  CHECK(start->end_offset == Offset(0));
+  const Ref<Image> alone = ApplyCache().apply_all(start, batches);
+  CHECK(*alone == *others);
+  CHECK(alone->history == others->history);
+}
+
 TEST_CASE("a batch on top of another history is computed, though offset and batch agree") {
   ApplyCache cache;
   const Ref<Image> one = apply(share<Image>(), *no_op(share<Image>(), 1));
