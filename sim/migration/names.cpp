@@ -112,25 +112,25 @@ zookeeper::Request Names::request(const metadata::ZnodeRequest& request) {
                      return read.children ? zookeeper::children(path(read.znode)) : zookeeper::get(path(read.znode));
                    },
                    [&](const metadata::ZnodeWrite& write) -> zookeeper::Request {
-                     zookeeper::Write result;
+                     zookeeper::Changes::Items changes;
                      for (const metadata::ZnodeChange& change : write) {
                        const zookeeper::Path where = path(change.znode);
                        switch (change.what) {
                          case metadata::ZnodeChange::What::kCheck:
-                           result.changes.push_back(zookeeper::Check{where, change.version});
+                           changes.push_back(zookeeper::Check{where, change.version});
                            break;
                          case metadata::ZnodeChange::What::kCreate:
-                           result.changes.push_back(zookeeper::Create{where, to_data(change.data), false});
+                           changes.push_back(zookeeper::Create{where, to_data(change.data), false});
                            break;
                          case metadata::ZnodeChange::What::kSet:
-                           result.changes.push_back(zookeeper::SetData{where, to_data(change.data), change.version});
+                           changes.push_back(zookeeper::SetData{where, to_data(change.data), change.version});
                            break;
                          case metadata::ZnodeChange::What::kDelete:
-                           result.changes.push_back(zookeeper::Delete{where, change.version});
+                           changes.push_back(zookeeper::Delete{where, change.version});
                            break;
                        }
                      }
-                     return result;
+                     return zookeeper::Write{zookeeper::Changes(std::move(changes))};
                    },
                },
                request);

@@ -60,7 +60,7 @@ void Session::timer(Time now, Effects& fx) {
 }
 
 void Session::absorb(Time now, ClientEffects& client, Effects& fx) {
-  for (auto& [server, packet] : client.sends) fx.request(server, std::move(packet));
+  for (auto& [server, message] : client.sends) fx.request(server, std::move(message));
   for (const auto& [server, socket] : client.closed) fx.disconnect(server);
   for (cluster::Reason& reason : client.reasons) fx.observe(node_, std::move(reason));
   for (const zookeeper::ClientEvent& event : client.events) {
@@ -75,11 +75,11 @@ void Session::absorb(Time now, ClientEffects& client, Effects& fx) {
       lost_answers_ = true;
       requests_.lost(lost->xid);
     } else if (const auto* replied = get_if<zookeeper::ClientReplied>(&event)) {
-      if (replied->result.error == zookeeper::Error::kSessionExpired) {
+      if (replied->result->error == zookeeper::Error::kSessionExpired) {
         requests_.lost(replied->xid);  // the next connect says the same
         continue;
       }
-      if (auto done = requests_.replied(now, replied->xid, replied->result)) {
+      if (auto done = requests_.replied(now, replied->xid, *replied->result)) {
         asking_ = false;
         answers_ = std::move(done->results);
       }

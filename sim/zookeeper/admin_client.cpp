@@ -31,6 +31,7 @@ void AdminClient::connection_lost(Time now, NodeId broker, Effects& fx) {
 }
 
 void AdminClient::timer(Time now, Effects& fx) {
+  if (wake_at() > now) return;
   const cluster::AdminClient::Due due = calls_.due(now);
   for (auto [operation, reason] : due.timeouts) {
     reason.request = reasons::api_name(requests_.at(operation));

@@ -125,7 +125,7 @@ void Broker::release_election(Time now, Effects& fx) {
 // ---- the session ----
 
 void Broker::absorb(Time now, ClientEffects& client, Effects& fx) {
-  for (auto& [server, packet] : client.sends) fx.request(server, std::move(packet));
+  for (auto& [server, message] : client.sends) fx.request(server, std::move(message));
   for (const auto& [server, socket] : client.closed) fx.disconnect(server);
   for (cluster::Reason& reason : client.reasons) fx.observe(self_, std::move(reason));
   for (const ClientEvent& event : client.events) handle(now, event, fx);
@@ -155,11 +155,11 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                  },
                  [&](const ClientClosed&) { exit_at_ = now + costs_.take(Service::kBrokerExit); },
                  [&](const ClientReplied& e) {
-                   if (e.result.error == Error::kSessionExpired) {
+                   if (e.result->error == Error::kSessionExpired) {
                      requests_.lost(e.xid);  // the socket will be closed, and the reconnect say the same
                      return;
                    }
-                   if (const auto done = requests_.replied(now, e.xid, e.result)) answered(now, *done, fx);
+                   if (auto done = requests_.replied(now, e.xid, *e.result)) answered(now, *std::move(done), fx);
                    pump(now, fx);
                  },
                  [&](const ClientLost& e) { requests_.lost(e.xid); },
@@ -185,13 +185,13 @@ void Broker::pump(Time now, Effects& fx) {
   absorb(now, client, fx);
 }
 
-void Broker::answered(Time now, const Requests::Done& done, Effects& fx) {
+void Broker::answered(Time now, Requests::Done&& done, Effects& fx) {
   const auto purpose = purposes_.extract(done.group);
   visit(overloaded{
                  [&](const Registration& r) { registration_answered(now, r.stage, done.results, fx); },
                  [&](const ForController&) {
                    Controller::Output out;
-                   controller_.results(now, done.results, out);
+                   controller_.results(now, std::move(done.results), out);
                    absorb(now, out, fx);
                  },
                  [&](const ForAdmin& a) { administration_answered(now, a.operation, done.results.front(), fx); },
@@ -230,7 +230,7 @@ void Broker::registered(Time now, Zxid epoch, Effects& fx) {
   life_ = Life::kRegistered;
   previous_session_ = client_->session();
   epoch_ = epoch;
-  for (const auto& [from, request] : std::exchange(early_, {})) take_request(now, from, request, fx);
+  for (const auto& [from, message] : std::exchange(early_, {})) take_request(now, from, message, fx);
   if (election_held_) return;
   Controller::Output out;
   controller_.elect(now, client_->session(), out);
@@ -239,31 +239,33 @@ void Broker::registered(Time now, Zxid epoch, Effects& fx) {
 
 // ---- packets ----
 
-void Broker::send(NodeId to, Packet packet, Effects& fx) {
+void Broker::send(NodeId to, MessageRef message, Effects& fx) {
   if (to == self_) {
-    loopback_.push_back(std::move(packet));
+    loopback_.push_back(std::move(message));
     return;
   }
+  const Packet& packet = message->packet;
   const bool is_answer = holds_alternative<ControllerReply>(packet) ||
                          holds_alternative<AlterPartitionReply>(packet) ||
                          holds_alternative<ControlledShutdownReply>(packet) ||
                          holds_alternative<AdminReply>(packet);
   if (is_answer) {
-    fx.respond(to, std::move(packet));
+    fx.respond(to, std::move(message));
   } else {
-    fx.request(to, std::move(packet));
+    fx.request(to, std::move(message));
   }
 }
 
 void Broker::absorb(Time now, Controller::Output& out, Effects& fx) {
   for (auto& [node, fact] : out.facts) fx.observe(node, std::move(fact));
-  for (auto& [to, packet] : out.sends) send(to, std::move(packet), fx);
+  for (auto& [to, message] : out.sends) send(to, std::move(message), fx);
   if (!controller_.is_active()) abandon_admin(fx);
   if (!out.group.empty()) ask(now, std::move(out.group), ForController{}, fx);
   if (out.compute) fx.compute_beside(kControllerThread, *out.compute);
 }
 
-void Broker::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
+void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx) {
+  const Packet& packet = message.packet;
   const auto to_client = [&](const auto&) {
     if (!client_) return;
     ClientEffects client;
@@ -283,7 +285,7 @@ void Broker::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
           [&](const Pong& p) { to_client(p); },
           [&](const ClientReply& p) { to_client(p); },
           [&](const WatchEvent& p) { to_client(p); },
-          [&](const ControllerRequest& p) { take_request(now, from, p, fx); },
+          [&](const ControllerRequest&) { take_request(now, from, MessageRef(&message), fx); },
           [&](const ControllerReply& p) {
             with_controller([&](auto& out) { controller_.broker_replied(now, from, p.number, out); });
           },
@@ -362,9 +364,9 @@ void Broker::timer(Time now, Effects& fx) {
     return;
   }
   for (std::size_t i = loopback_.size(); i > 0; --i) {
-    const Packet packet = std::move(loopback_.front());
+    const MessageRef message = std::move(loopback_.front());
     loopback_.pop_front();
-    receive(now, self_, packet, fx);
+    receive(now, self_, *message, fx);
   }
   if (connect_deadline_ <= now) {
     fx.observe(self_, reasons::exit_without_connection(config_.connection_timeout));

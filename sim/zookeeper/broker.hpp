@@ -10,6 +10,7 @@
 // again a second later, as a supervisor does.
 #pragma once
 
+#include <concepts>
 #include <deque>
 #include <map>
 #include <optional>
@@ -44,7 +45,7 @@ class Broker {
     start_delay_ = start_delay;
   }
   void crash();
-  void receive(Time now, NodeId from, const Packet& packet, Effects& fx);
+  void receive(Time now, NodeId from, const Message& message, Effects& fx);
   void connection_lost(Time now, NodeId peer, bool own, Effects& fx);
   void timer(Time now, Effects& fx);
   /// The thread has done what it was to compute.
@@ -122,18 +123,23 @@ class Broker {
   void handle(Time now, const ClientEvent& event, Effects& fx);
   void ask(Time now, std::vector<Request> requests, Purpose purpose, Effects& fx);
   void pump(Time now, Effects& fx);
-  void answered(Time now, const Requests::Done& done, Effects& fx);
+  void answered(Time now, Requests::Done&& done, Effects& fx);
   void registration_answered(Time now, Registration::Stage stage, const std::vector<Result>& results, Effects& fx);
   void registered(Time now, Zxid epoch, Effects& fx);
   void controller_timed_out(std::string_view api, Effects& fx);
-  void send(NodeId to, Packet packet, Effects& fx);
+  void send(NodeId to, MessageRef message, Effects& fx);
+  template <std::convertible_to<Packet> P>
+  void send(NodeId to, P&& packet, Effects& fx) {
+    send(to, kraft::share<Message>(std::forward<P>(packet)), fx);
+  }
   void ask_for_shutdown(Time now, Effects& fx);
   void shutdown_failed(Time now, Effects& fx);
   void close_logs(Effects& fx);
   void close_session(Time now, Effects& fx);
 
   // ---- broker_requests.cpp ----
-  void take_request(Time now, NodeId from, const ControllerRequest& request, Effects& fx);
+  /// `message` is a ControllerRequest.
+  void take_request(Time now, NodeId from, MessageRef message, Effects& fx);
   void begin_request(Effects& fx);
   void finish_request(Effects& fx);
   void finish_admin(bool create, TopicNumber topic, Effects& fx);
@@ -171,7 +177,7 @@ class Broker {
   Requests requests_;
   std::map<std::int64_t, Purpose> purposes_;  // of groups
   Controller controller_;
-  std::deque<Packet> loopback_;  // to itself; read when what has arrived is dealt with
+  std::deque<MessageRef> loopback_;  // to itself; read when what has arrived is dealt with
 
   // ---- the request handler ----
   NodeId known_controller_{-1};
@@ -180,8 +186,8 @@ class Broker {
   std::int64_t replicas_ = 0;
   bool knows_all_ = false;
   std::pair<std::int64_t, std::int64_t> handled_;  // the latest request: its controller's epoch, its number
-  std::deque<std::pair<NodeId, ControllerRequest>> handling_;  // the first is worked on
-  std::vector<std::pair<NodeId, ControllerRequest>> early_;    // arrived before it had started
+  std::deque<std::pair<NodeId, MessageRef>> handling_;  // ControllerRequests; the first is worked on
+  std::vector<std::pair<NodeId, MessageRef>> early_;    // arrived before it had started
   std::set<std::pair<PartitionKey, NodeId>> joined_;  // caught up, not yet in the ISR
   std::set<std::pair<PartitionKey, NodeId>> left_;    // fallen behind, and still in it
   std::map<PartitionKey, std::int32_t> leader_epochs_;  // of these changes

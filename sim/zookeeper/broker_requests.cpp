@@ -19,13 +19,14 @@ constexpr Duration kAlterPartitionBackoff = std::chrono::milliseconds(50);  // A
 
 // ---- the controller's requests ----
 
-void Broker::take_request(Time now, NodeId from, const ControllerRequest& request, Effects& fx) {
+void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx) {
+  const auto& request = get<ControllerRequest>(message->packet);
   if (is_closing()) return;
   // A broker in KRaft mode does not accept these requests, so they must not reach its next incarnation.
   if (life_ == Life::kDown && restart_at_ == kNever) return;
   if (!has_started()) {
     // Kafka opens its listeners after the registration, and the controller retries until then.
-    early_.emplace_back(from, request);
+    early_.emplace_back(from, std::move(message));
     return;
   }
   // Without the settings of a move it has no epoch of KRaft's, and fails (ZkBrokerEpochManager.isBrokerEpochStale).
@@ -51,7 +52,7 @@ void Broker::take_request(Time now, NodeId from, const ControllerRequest& reques
     isr_deadline_ = kNever;
     if (!joined_.empty() || !left_.empty()) ask_again_at_ = now;
   }
-  handling_.emplace_back(from, request);
+  handling_.emplace_back(from, std::move(message));
   if (handling_.size() == 1) begin_request(fx);
 }
 
@@ -65,13 +66,14 @@ void Broker::begin_request(Effects& fx) {
           [&](const UpdateMetadata& body) { return costs_.take(Service::kBrokerPartition, body.partitions); },
           [&](const StopReplica& body) { return costs_.take(Service::kBrokerReplica, body.partitions); },
       },
-      handling_.front().second.body);
+      get<ControllerRequest>(handling_.front().second->packet).body);
   fx.compute_beside(kHandlerThread, work);
 }
 
 void Broker::finish_request(Effects& fx) {
   if (handling_.empty()) return;  // of a session that is over
-  const auto [from, request] = std::move(handling_.front());
+  const auto [from, message] = std::move(handling_.front());
+  const auto& request = get<ControllerRequest>(message->packet);
   handling_.pop_front();
   if (!handling_.empty()) begin_request(fx);
   const std::pair<std::int64_t, std::int64_t> number(request.controller_epoch, request.number);

@@ -12,11 +12,12 @@ namespace {
 constexpr Duration kRetryPause = std::chrono::milliseconds(100);
 }
 
-void Channels::send(NodeId broker, NodeId controller, std::int64_t epoch, Body body, Sends& out) {
+void Channels::send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body, Sends& out) {
   const auto channel = brokers_.find(broker);
   if (channel == brokers_.end()) return;
   auto& queue = channel->second.queue;
-  queue.push_back({controller, epoch, ++last_number_, std::move(body), channel->second.broker_epoch});
+  queue.push_back(kraft::share<Message>(
+      ControllerRequest{controller, epoch, ++last_number_, std::move(body), channel->second.broker_epoch}));
   if (queue.size() == 1) out.emplace_back(broker, queue.front());
 }
 
@@ -24,36 +25,36 @@ void Channels::answered(NodeId broker, std::int64_t number, Sends& out) {
   const auto channel = brokers_.find(broker);
   if (channel == brokers_.end()) return;
   auto& queue = channel->second.queue;
-  if (queue.empty() || queue.front().number != number) return;  // the answer to an earlier sending of it
+  if (queue.empty() || channel->second.in_flight().number != number) return;  // the answer to an earlier sending of it
   queue.pop_front();
-  channel->second.retry_at = kraft::kNever;
+  retries_.erase(broker);
   if (!queue.empty()) out.emplace_back(broker, queue.front());
 }
 
 std::optional<cluster::Reason> Channels::connection_lost(Time now, NodeId broker) {
   const auto channel = brokers_.find(broker);
   if (channel == brokers_.end() || channel->second.queue.empty()) return std::nullopt;
-  channel->second.retry_at = now + kRetryPause;
-  return reasons::unreachable(reasons::api_name(channel->second.queue.front()), broker);
+  retries_[broker] = now + kRetryPause;
+  return reasons::unreachable(reasons::api_name(channel->second.in_flight()), broker);
 }
 
 void Channels::timer(Time now, Sends& out) {
-  for (auto& [broker, channel] : brokers_) {
-    if (channel.retry_at > now) continue;
-    channel.retry_at = kraft::kNever;
-    out.emplace_back(broker, channel.queue.front());
+  for (auto retry = retries_.begin(); retry != retries_.end();) {
+    const auto [broker, due] = *retry;
+    if (due <= now) out.emplace_back(broker, brokers_.at(broker).queue.front());
+    retry = due <= now ? retries_.erase(retry) : std::next(retry);
   }
 }
 
 Time Channels::wake_at() const {
   Time earliest = kraft::kNever;
-  for (const auto& [broker, channel] : brokers_) earliest = std::min(earliest, channel.retry_at);
+  for (const auto& [broker, due] : retries_) earliest = std::min(earliest, due);
   return earliest;
 }
 
 bool Channels::has_answered(NodeId broker, std::int64_t up_to) const {
   const auto channel = brokers_.find(broker);
-  return channel == brokers_.end() || channel->second.queue.empty() || channel->second.queue.front().number > up_to;
+  return channel == brokers_.end() || channel->second.queue.empty() || channel->second.in_flight().number > up_to;
 }
 
 }  // namespace kraftsim::zookeeper

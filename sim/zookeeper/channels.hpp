@@ -2,29 +2,35 @@
 // broker, sent again every 100 ms until the broker answers or is removed.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <deque>
-#include <map>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "core/base/variant.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/zookeeper/dense_map.hpp"
 #include "sim/zookeeper/packet.hpp"
 
 namespace kraftsim::zookeeper {
 
 class Channels {
  public:
-  using Sends = std::vector<std::pair<NodeId, Packet>>;
+  using Sends = boost::container::small_vector<std::pair<NodeId, MessageRef>, 4>;
   using Body = kraft::Variant<LeaderAndIsr, UpdateMetadata, StopReplica>;
 
   void open(NodeId broker, Zxid broker_epoch = {}) { brokers_[broker].broker_epoch = broker_epoch; }
-  void close(NodeId broker) { brokers_.erase(broker); }
-  void clear() { brokers_.clear(); }
+  void close(NodeId broker) {
+    brokers_.erase(broker);
+    retries_.erase(broker);
+  }
+  void clear() {
+    brokers_.clear();
+    retries_.clear();
+  }
 
   /// Behind what is queued for that broker; nothing if its channel is closed.
-  void send(NodeId broker, NodeId controller, std::int64_t epoch, Body body, Sends& out);
+  void send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body, Sends& out);
   /// The broker has answered what it was sent.
   void answered(NodeId broker, std::int64_t number, Sends& out);
   /// Returns a reason if a request was in flight.
@@ -38,11 +44,13 @@ class Channels {
 
  private:
   struct Channel {
-    std::deque<ControllerRequest> queue;  // the first is in flight
+    std::deque<MessageRef> queue;  // of ControllerRequests; the first is in flight
     Zxid broker_epoch{};
-    Time retry_at = kraft::kNever;
+
+    [[nodiscard]] const ControllerRequest& in_flight() const { return get<ControllerRequest>(queue.front()->packet); }
   };
-  std::map<NodeId, Channel> brokers_;
+  DenseMap<NodeId, Channel> brokers_;
+  DenseMap<NodeId, Time> retries_;  // when the request in flight is sent again; only after a lost connection
   std::int64_t last_number_ = 0;
 };
 

@@ -32,10 +32,6 @@ void Client::start(Time now, ClientEffects& fx) {
   connect(now, fx);
 }
 
-NodeId Client::server() const {
-  return state_ == State::kConnecting || state_ == State::kConnected ? hosts_[host_] : NodeId(-1);
-}
-
 // ---- connecting ----
 
 void Client::sleep_before_connect(Time now) {
@@ -49,7 +45,7 @@ void Client::connect(Time now, ClientEffects& fx) {
   state_ = State::kConnecting;
   socket_ = (std::int64_t{slot_} << 32U) | ((socket_ + 1) & 0xffffffff);
   last_heard_ = now;
-  send(now, ConnectRequest{socket_, session_, timeout_, last_zxid_}, fx);
+  send(now, kraft::share<Message>(ConnectRequest{socket_, session_, timeout_, last_zxid_}), fx);
   loop(now, fx);
 }
 
@@ -68,7 +64,7 @@ void Client::connected(Time now, const ConnectResponse& response, ClientEffects&
   if (!watches_.empty()) {
     SetWatches again{.socket = socket_, .since = last_zxid_};
     for (const auto& [watch, existed] : watches_) again.watches.push_back({watch, existed});
-    send(now, std::move(again), fx);
+    send(now, kraft::share<Message>(std::move(again)), fx);
   }
   fx.events.push_back(ClientConnected{new_session});
 }
@@ -120,22 +116,22 @@ void Client::receive(Time now, const Packet& packet, ClientEffects& fx) {
 
 void Client::replied(Time now, const ClientReply& reply, ClientEffects& fx) {
   ENSURE(!pending_.empty());
-  const Pending request = std::move(pending_.front());
+  const Pending request = pending_.front();
   pending_.pop_front();
   ENSURE_EQ(request.xid, reply.xid, "answers come in the order of requests");
   last_zxid_ = std::max(last_zxid_, reply.zxid);
-  if (const auto* read = get_if<Read>(&request.request); read != nullptr && read->watch) {
+  if (const std::optional<Read>& read = request.watching) {
     const bool existed = reply.result.error == Error::kNone;
     const WatchKind kind = read->what == Read::What::kChildren ? WatchKind::kChildren : WatchKind::kNode;
     if (existed || read->what == Read::What::kExists) watches_[{kind, read->path}] = existed;
   }
-  if (holds_alternative<CloseSession>(request.request)) {
+  if (request.closes) {
     end();
     fx.events.push_back(ClientClosed{});
   } else if (reply.result.error == Error::kSessionMoved) {
     lose_socket(now, true, reasons::rejected_by_server(Error::kSessionMoved, server()), fx);
   } else {
-    fx.events.push_back(ClientReplied{request.xid, reply.result});
+    fx.events.push_back(ClientReplied{request.xid, &reply.result});
   }
 }
 
@@ -155,15 +151,16 @@ void Client::timer(Time now, ClientEffects& fx) {
 std::int64_t Client::submit(Time now, Request request, ClientEffects& fx) {
   ENSURE(can_submit());
   const std::int64_t xid = next_xid_++;
-  pending_.push_back({xid, request});
-  send(now, ClientRequest{socket_, xid, std::move(request)}, fx);
+  pending_.push_back({.xid = xid, .closes = holds_alternative<CloseSession>(request)});
+  if (const auto* read = get_if<Read>(&request); read != nullptr && read->watch) pending_.back().watching = *read;
+  send(now, kraft::share<Message>(ClientRequest{socket_, xid, std::move(request)}), fx);
   loop(now, fx);
   return xid;
 }
 
-void Client::send(Time now, Packet packet, ClientEffects& fx) {
+void Client::send(Time now, MessageRef message, ClientEffects& fx) {
   last_sent_ = now;
-  fx.sends.emplace_back(hosts_[host_], std::move(packet));
+  fx.sends.emplace_back(hosts_[host_], std::move(message));
 }
 
 void Client::loop(Time now, ClientEffects& fx) {
@@ -180,7 +177,7 @@ void Client::loop(Time now, ClientEffects& fx) {
     // The second less is there so that a ping is not missed by a hair (ClientCnxn's comment: a race).
     const Duration to_next_ping = patience / 2 - idle - (idle > 1000ms ? 1000ms : 0ms);
     if (to_next_ping <= Duration::zero() || idle > kMaxSendPingInterval) {
-      send(now, Ping{socket_}, fx);
+      send(now, kraft::share<Message>(Ping{socket_}), fx);
     } else {
       sleep = std::min(sleep, to_next_ping);
     }

@@ -6,9 +6,11 @@
 // this side: only a server says so, at a reconnect. It must not know what the requests are for.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -28,7 +30,7 @@ struct ClientExpired {};
 struct ClientClosed {};
 struct ClientReplied {
   std::int64_t xid = 0;
-  Result result;
+  const Result* result = nullptr;  // in the packet that was passed to Client::receive
 };
 /// CONNECTIONLOSS: nobody knows whether the request was carried out.
 struct ClientLost {
@@ -41,9 +43,9 @@ using ClientEvent = kraft::Variant<ClientConnected, ClientDisconnected, ClientEx
                                    ClientLost, ClientWatched>;
 
 struct ClientEffects {
-  std::vector<std::pair<NodeId, Packet>> sends;
+  boost::container::small_vector<std::pair<NodeId, MessageRef>, 2> sends;
   std::vector<std::pair<NodeId, std::int64_t>> closed;  // sockets that the client itself has closed
-  std::vector<ClientEvent> events;
+  boost::container::small_vector<ClientEvent, 2> events;
   std::vector<cluster::Reason> reasons;
 };
 
@@ -65,14 +67,15 @@ class Client {
   [[nodiscard]] bool can_submit() const { return state_ == State::kConnecting || state_ == State::kConnected; }
   [[nodiscard]] SessionId session() const { return session_; }
   /// The server that the present socket is to, or is being made to; -1: none.
-  [[nodiscard]] NodeId server() const;
+  [[nodiscard]] NodeId server() const { return can_submit() ? hosts_[host_] : NodeId(-1); }
   [[nodiscard]] std::int64_t socket() const { return socket_; }
 
  private:
   enum class State : std::uint8_t { kIdle, kSleeping, kConnecting, kConnected };
   struct Pending {
     std::int64_t xid = 0;
-    Request request;
+    std::optional<Read> watching{};  // the request, if it sets a watch
+    bool closes = false;             // it is CloseSession
   };
 
   void sleep_before_connect(Time now);
@@ -82,7 +85,7 @@ class Client {
   void lose_socket(Time now, bool close, cluster::Reason reason, ClientEffects& fx);
   void end();
   void loop(Time now, ClientEffects& fx);
-  void send(Time now, Packet packet, ClientEffects& fx);
+  void send(Time now, MessageRef message, ClientEffects& fx);
 
   std::int32_t slot_;
   std::vector<NodeId> hosts_;

@@ -44,6 +44,23 @@ Send* next_to(NodeId peer, std::span<Act> acts) {
   return nullptr;
 }
 
+/// The number of messages that leave with this one, including itself.
+template <class Send>
+std::size_t segment_size(const Send& last) {
+  std::size_t size = 0;
+  for (const Send* send = &last; send != nullptr; send = send->previous) ++size;
+  return size;
+}
+
+template <class Send>
+world::PayloadRef take_segment(Send& last) {
+  if (last.previous == nullptr) return std::move(last.message);
+  CombinedSegment::Messages messages;
+  std::size_t index = segment_size(last);
+  for (Send* send = &last; send != nullptr; send = send->previous) messages[--index] = std::move(send->message);
+  return kraft::share<CombinedSegment>(std::move(messages));
+}
+
 world::WorldOptions with_links(world::WorldOptions options, const cluster::ClusterSpec& spec) {
   options.link = spec.link;
   options.connection = spec.connection;
@@ -92,6 +109,8 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       last_topic_(count_topics(spec.topics)) {
   ENSURE(!spec.coordinators.empty());
   ENSURE(!spec.brokers.empty());
+  servers_.reserve(spec.coordinators.size());
+  brokers_.reserve(spec.brokers.size());
   for (const auto& node : spec.coordinators) {
     world_->add_node(node.id, node.disk);
     servers_.try_emplace(node.id, node.id, ids(spec.coordinators), server_config(node.config), truth_.tree(),
@@ -99,10 +118,11 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
                          kraft::Rng::stream(seed, node.id.value(), "zookeeper.phase"));
   }
   if (world_.is_own()) world_->add_node(cluster::kClientNode, {});
+  const Racks racks = racks_of(spec.brokers);
   for (const auto& node : spec.brokers) {
     if (world_.is_own()) world_->add_node(node.id, node.disk);
-    brokers_.try_emplace(node.id, node.id, broker_config(node.config), ids(spec.coordinators), racks_of(spec.brokers),
-                         node.service, seed, in_use(*data_));
+    brokers_.try_emplace(node.id, node.id, broker_config(node.config), ids(spec.coordinators), racks, node.service,
+                         seed, in_use(*data_));
     if (spec.recovery) brokers_.at(node.id).set_topics_with_data(last_topic_);
   }
   if (!world_.is_own()) return;  // the rest is up to the larger cluster
@@ -150,11 +170,12 @@ void ZookeeperCluster::forget_last_event() {
 void ZookeeperCluster::handle(const world::Happening& happening) {
   forget_last_event();
   if (data_->handle(*world_, happening)) return settle_data();
-  Effects fx;
+  Effects& fx = event_effects_;
+  fx.clear();
   visit(overloaded{
                  [&](const world::Arrived& h) {
-                   for (const MessageRef& message : static_cast<const Segment&>(*h.payload).messages()) {
-                     arrived(h.node, h.from, message->packet, fx);
+                   for (const Message* message : static_cast<const Segment&>(*h.payload).messages()) {
+                     arrived(h.node, h.from, *message, fx);
                      if (fx.stop) break;  // the process has ended
                    }
                    carry_out(h.node, fx);
@@ -237,7 +258,8 @@ void ZookeeperCluster::ended(NodeId node) {
   if (active_controller_ == node) observe(node, cluster::ActiveControllerChanged{});
 }
 
-void ZookeeperCluster::arrived(NodeId node, NodeId from, const Packet& packet, Effects& fx) {
+void ZookeeperCluster::arrived(NodeId node, NodeId from, const Message& message, Effects& fx) {
+  const Packet& packet = message.packet;
   const Time now = world_->local_now(node);
   if (const auto server = servers_.find(node); server != servers_.end()) {
     // QuorumCnxManager.receiveConnection: a peer's new election connection replaces the previous one.
@@ -246,7 +268,7 @@ void ZookeeperCluster::arrived(NodeId node, NodeId from, const Packet& packet, E
     }
     server->second.receive(now, from, packet, fx);
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
-    broker->second.receive(now, from, packet, fx);
+    broker->second.receive(now, from, message, fx);
   } else if (const auto* reply = get_if<AdminReply>(&packet)) {
     admin_.receive(now, from, *reply, fx);
   } else {
@@ -305,13 +327,16 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
     const std::span<Act> later = std::span(acts).subspan(i + 1);
     /// Together with the next message to the same peer, unless that takes its time.
     const auto say = [&]<class Send>(Send& send, const auto& leave) {
-      said_.push_back({node, send.to, send.message});
-      send.together.push_back(std::move(send.message));
-      Send* next = send.together.size() < Segment::kMost ? next_to<Send>(send.to, later) : nullptr;
+      const Packet& packet = send.message->packet;
+      if (holds_alternative<ClientReply>(packet) || holds_alternative<WatchEvent>(packet) ||
+          holds_alternative<ConnectResponse>(packet)) {
+        said_.push_back({node, send.to, send.message});
+      }
+      Send* next = segment_size(send) < Segment::kMost ? next_to<Send>(send.to, later) : nullptr;
       if (next != nullptr) {
-        next->together = std::move(send.together);
+        next->previous = &send;
       } else {
-        leave(world::PayloadRef(new Segment(std::move(send.together))));
+        leave(take_segment(send));
       }
     };
     visit(overloaded{
@@ -341,29 +366,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
       to_write_[node] = fx.write_bytes;
     }
   }
-
-  Truth::Facts facts;
-  // A deposed leader may think that sessions expire, too.
-  if (!fx.expired.empty() && leader() == node) {
-    report_expiries(node, fx.expired);
-    truth_.sessions_expired(node, fx.expired, facts);
-    for (const SessionId session : fx.expired) {
-      const auto open = truth_.tree().sessions().find(session);
-      if (open != truth_.tree().sessions().end()) expired_.emplace_back(*open);
-    }
-  }
-  for (const Committed& committed : fx.committed) {
-    std::vector<Path> touched;
-    if (!truth_.commit(world_->local_now(node), node, committed, touched, facts)) continue;
-    if (spec_->tracks_partitions()) {
-      cluster::PartitionsChanged changed;
-      for (const Path& path : touched) partition_reader().add_if_partition(path, changed);
-      if (!changed.partitions.empty()) facts.emplace_back(node, std::move(changed));
-    }
-    committed_.push_back({committed.txn, std::move(touched)});
-  }
-  if (!fx.committed.empty()) truth_.report_partitions(node, facts);
-  for (auto& [who, fact] : facts) observe(who, std::move(fact));
+  if (!fx.expired.empty() || !fx.committed.empty()) record_decisions(node, fx);
   for (auto& [who, fact] : fx.facts) observe(who, std::move(fact));
   world_->note_digest(fingerprint(node));
 
@@ -378,28 +381,58 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
     timer->second = wake;
     world_->set_timer({node, on(kMainThread)}, wake);
   }
-  if (!fx.learned.empty()) {
-    data::DataPlane::News news;
-    for (const PartitionInUse& partition : fx.learned) {
-      const auto index = data_->find({partition.key.topic.value() - 1, partition.key.partition});
-      ENSURE(index.has_value(), "the controller knows what is in use");
-      data::PartitionState state{.replicas = partition.replicas,
-                                 .isr = partition.state.isr,
-                                 .active = partition.active,
-                                 .now = {partition.state.leader, kraft::LeaderEpoch(partition.state.leader_epoch)},
-                                 .version = partition.version,
-                                 .min_insync = own_min_insync(truth_.tree(), partition.key.topic)};
-      news.emplace_back(*index, std::move(state));
-    }
-    data_->learn(*world_, node, on(kHandlerThread), std::move(news));
-    settle_data();
-  }
+  if (!fx.learned.empty()) learn_partitions(node, fx.learned);
   if (!elections_released_ && !fx.committed.empty() && std::ranges::all_of(brokers_, [&](const auto& broker) {
         return truth_.is_registered(broker.first);
       })) {
     elections_released_ = true;
     world_->schedule(world_->now(), kReleaseElections, 0);
   }
+}
+
+/// Records the sessions that the server has expired and the transactions that it has committed.
+void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
+  Truth::Facts& facts = decision_facts_;
+  facts.clear();
+  // A deposed leader may think that sessions expire, too.
+  if (!fx.expired.empty() && leader() == server) {
+    report_expiries(server, fx.expired);
+    truth_.sessions_expired(server, fx.expired, facts);
+    for (const SessionId session : fx.expired) {
+      const auto open = truth_.tree().sessions().find(session);
+      if (open != truth_.tree().sessions().end()) expired_.emplace_back(*open);
+    }
+  }
+  const Time now = world_->local_now(server);
+  for (const Committed& committed : fx.committed) {
+    if (truth_.has_seen(*committed.txn)) continue;
+    CommittedTxn& recorded = committed_.emplace_back();
+    recorded.txn = committed.txn;
+    truth_.commit(now, server, committed, recorded.touched, facts);
+    if (!spec_->tracks_partitions()) continue;
+    cluster::PartitionsChanged changed;
+    for (const Path& path : recorded.touched) partition_reader().add_if_partition(path, changed);
+    if (!changed.partitions.empty()) facts.emplace_back(server, std::move(changed));
+  }
+  if (!fx.committed.empty()) truth_.report_partitions(server, facts);
+  for (auto& [who, fact] : facts) observe(who, std::move(fact));
+}
+
+void ZookeeperCluster::learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions) {
+  data::DataPlane::News news;
+  for (const PartitionInUse& partition : partitions) {
+    const auto index = data_->find({partition.key.topic.value() - 1, partition.key.partition});
+    ENSURE(index.has_value(), "the controller knows what is in use");
+    data::PartitionState state{.replicas = partition.replicas,
+                               .isr = partition.state.isr,
+                               .active = partition.active,
+                               .now = {partition.state.leader, kraft::LeaderEpoch(partition.state.leader_epoch)},
+                               .version = partition.version,
+                               .min_insync = own_min_insync(truth_.tree(), partition.key.topic)};
+    news.emplace_back(*index, std::move(state));
+  }
+  data_->learn(*world_, broker, on(kHandlerThread), std::move(news));
+  settle_data();
 }
 
 void ZookeeperCluster::report_expiries(NodeId leader, const std::vector<SessionId>& sessions) {
@@ -441,7 +474,7 @@ void ZookeeperCluster::want_isr(const data::DataPlane::WantedIsr& wanted) {
   carry_out(wanted.leader, fx);
 }
 
-void ZookeeperCluster::observe(NodeId node, cluster::Fact fact) {
+void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   if (const auto* change = get_if<cluster::ActiveControllerChanged>(&fact)) {
     if (change->controller == active_controller_) return;
     active_controller_ = change->controller;
@@ -459,6 +492,7 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact fact) {
 
 void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out) {
   if (spec_->recovery && data_.is_own()) data_->observe(observations_);
+  if (out.empty()) return out.swap(observations_);
   for (auto& observation : observations_) out.push_back(std::move(observation));
   observations_.clear();
 }

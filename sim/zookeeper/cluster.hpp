@@ -18,6 +18,7 @@
 #include "sim/data/data_plane.hpp"
 #include "sim/zookeeper/admin_client.hpp"
 #include "sim/zookeeper/broker.hpp"
+#include "sim/zookeeper/dense_map.hpp"
 #include "sim/zookeeper/partition_status.hpp"
 #include "sim/zookeeper/plain_sessions.hpp"
 #include "sim/zookeeper/server.hpp"
@@ -85,7 +86,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] const Broker& broker(NodeId node) const { return brokers_.at(node); }
   [[nodiscard]] const PlainSessions& sessions() const { return sessions_; }
   [[nodiscard]] const Truth& truth() const { return truth_; }
-  [[nodiscard]] const std::map<NodeId, Server>& servers() const { return servers_; }
+  [[nodiscard]] const DenseMap<NodeId, Server>& servers() const { return servers_; }
 
   // ---- of the last event, for invariants ----
   struct Told {
@@ -95,8 +96,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   };
   struct CommittedTxn {
     TxnRef txn;
-    std::vector<Path> touched;
+    TouchedPaths touched;
   };
+  /// The ConnectResponses, ClientReplies and WatchEvents that were sent. No invariant reads other packets here.
   [[nodiscard]] const std::vector<Told>& said() const { return said_; }
   /// For the first time.
   [[nodiscard]] const std::vector<CommittedTxn>& committed() const { return committed_; }
@@ -110,17 +112,19 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::NodeSpec& reconfigured(NodeId id);
   void started(NodeId node, Effects& fx);
   void ended(NodeId node);
-  void arrived(NodeId node, NodeId from, const Packet& packet, Effects& fx);
+  void arrived(NodeId node, NodeId from, const Message& message, Effects& fx);
   void connection_lost(const world::ConnectionLost& lost, Effects& fx);
   void timer_fired(NodeId node, Effects& fx);
   void release_elections();
   /// What a node did in one step.
   void carry_out(NodeId node, Effects& fx);
   void act(NodeId node, std::vector<Act>& acts);
+  void record_decisions(NodeId server, const Effects& fx);
+  void learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions);
   void report_expiries(NodeId leader, const std::vector<SessionId>& sessions);
   void settle_data();
   void advance_recovery();
-  void observe(NodeId node, cluster::Fact fact);
+  void observe(NodeId node, cluster::Fact&& fact);
   [[nodiscard]] Time wake_at(NodeId node) const;
   [[nodiscard]] std::uint64_t fingerprint(NodeId node) const;
   [[nodiscard]] TopicNumber number_of(const std::string& topic);
@@ -132,14 +136,14 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   std::shared_ptr<const cluster::ClusterSpec> spec_;
   cluster::Common<world::World> world_;
   Berth berth_;
-  std::map<NodeId, Server> servers_;
-  std::map<NodeId, Broker> brokers_;
+  DenseMap<NodeId, Server> servers_;
+  DenseMap<NodeId, Broker> brokers_;
   PlainSessions sessions_;
   AdminClient admin_;
   Truth truth_;
   cluster::Common<data::DataPlane> data_;
-  std::map<NodeId, Time> timers_;             // as the world has them
-  std::map<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
+  DenseMap<NodeId, Time> timers_;             // as the world has them
+  DenseMap<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
   std::map<NodeId, cluster::NodeSpec> settings_;  // of the nodes that were given others
   std::map<NodeId, data::ReplicaConfig> replica_configs_;  // with which the brokers last started
   std::map<std::string, TopicNumber> topics_;
@@ -152,6 +156,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   std::vector<Told> said_;
   std::vector<CommittedTxn> committed_;
   std::vector<std::pair<SessionId, Duration>> expired_;
+  // Buffers that are cleared before each use, and kept only for their capacity.
+  Effects event_effects_;       // of `handle`
+  Truth::Facts decision_facts_;  // of `record_decisions`
 };
 
 }  // namespace kraftsim::zookeeper

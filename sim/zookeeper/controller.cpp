@@ -42,7 +42,7 @@ void Controller::shutdown_requested(Time now, NodeId broker, Zxid broker_epoch, 
   if (active_) {
     post(now, ShutdownRequested{broker, broker_epoch}, out);
   } else {
-    out.sends.emplace_back(broker, ControlledShutdownReply{.error = kraft::Error::kNotController});
+    out.reply(broker, ControlledShutdownReply{.error = kraft::Error::kNotController});
   }
 }
 
@@ -50,7 +50,7 @@ void Controller::alter_partition(Time now, NodeId leader, const AlterPartition& 
   if (active_) {
     post(now, IsrsChange{leader, request}, out);
   } else {
-    out.sends.emplace_back(leader, AlterPartitionReply{.accepted = false});
+    out.reply(leader, AlterPartitionReply{.accepted = false});
   }
 }
 
@@ -132,7 +132,7 @@ void Controller::plan_shutdown(const ShutdownRequested& request, Output& out) {
   const NodeId broker = request.broker;
   if (!is_live(broker) || request.broker_epoch < live_.at(broker)) {
     const auto error = is_live(broker) ? kraft::Error::kStaleBrokerEpoch : kraft::Error::kBrokerNotAvailable;
-    out.sends.emplace_back(broker, ControlledShutdownReply{.error = error});
+    out.reply(broker, ControlledShutdownReply{.error = error});
     return;
   }
   shutting_down_.insert(broker);
@@ -285,11 +285,12 @@ Controller::Wait Controller::work(FinishFailover&, Step& step) {
 
 std::vector<NodeId> Controller::live_brokers() const {
   std::vector<NodeId> brokers;
+  brokers.reserve(live_.size());
   for (const auto& [broker, zxid] : live_) brokers.push_back(broker);
   return brokers;
 }
 
-void Controller::send(NodeId broker, Channels::Body body, Output& out) {
+void Controller::send(NodeId broker, Channels::Body&& body, Output& out) {
   ++requests_made_;
   channels_.send(broker, self_, epoch_, std::move(body), out.sends);
 }
@@ -321,17 +322,18 @@ std::vector<PartitionInUse> Controller::in_use(const Partitions& partitions) con
 
 void Controller::tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news,
                               Output& out) {
-  std::map<NodeId, LeaderAndIsr> requests;
+  DenseMap<NodeId, LeaderAndIsr> requests;
+  requests.reserve(racks_.size());
   for (const PartitionKey& key : partitions) {
     const Partition& partition = at(key);
     if (partition.version < 0) continue;
+    // Where there are data, a follower joins when it has them.
+    const bool has_data = std::ranges::binary_search(in_use_, key);
     for (const NodeId replica : partition.replicas) {
       LeaderAndIsr& request = requests[replica];
       ++request.partitions;
       const auto& [leader, leader_epoch, controller_epoch, isr] = partition.state;
       if (news.epochs && leader != kNoLeader) ++(leader == replica ? request.led : request.followed);
-      // Where there are data, a follower joins when it has them.
-      const bool has_data = std::ranges::binary_search(in_use_, key);
       if (!has_data && leader != kNoLeader && std::ranges::find(isr, replica) == isr.end()) {
         request.joining.emplace_back(leader, key);
       }

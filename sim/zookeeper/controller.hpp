@@ -30,6 +30,7 @@
 #include "sim/cluster/observation.hpp"
 #include "sim/zookeeper/channels.hpp"
 #include "sim/zookeeper/config.hpp"
+#include "sim/zookeeper/dense_map.hpp"
 #include "sim/zookeeper/placement.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 #include "sim/zookeeper/transaction.hpp"
@@ -49,6 +50,8 @@ class Controller {
     Channels::Sends sends;       // to brokers
     std::optional<Duration> compute;  // on its event thread, which then calls `computed`
     std::vector<std::pair<NodeId, cluster::Fact>> facts;
+
+    void reply(NodeId broker, Packet packet) { sends.emplace_back(broker, kraft::share<Message>(std::move(packet))); }
   };
 
   /// `in_use`: the partitions that producers and consumers use, in order.
@@ -179,7 +182,7 @@ class Controller {
     std::vector<NodeId> brokers{};
   };
   struct StartBrokers {
-    std::map<NodeId, Zxid> brokers{};
+    DenseMap<NodeId, Zxid> brokers{};
     Stage stage = Stage::kBegin;
   };
   struct ChangeIsrs {
@@ -240,7 +243,7 @@ class Controller {
             const LeaderNews& news = {});
   void tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news,
                     Output& out);
-  void send(NodeId broker, Channels::Body body, Output& out);
+  void send(NodeId broker, Channels::Body&& body, Output& out);
   /// What brokers are told of those among the partitions that are in use.
   [[nodiscard]] std::vector<PartitionInUse> in_use(const Partitions& partitions) const;
   void check_told(NodeId broker, Output& out);
@@ -253,7 +256,7 @@ class Controller {
   Wait work(WatchBrokers& job, Step& step);
   Wait work(ReadStates& job, Step& step);
   Wait work(ReadDeletions& job, Step& step);
-  void compare_brokers(const std::map<NodeId, Zxid>& seen);
+  void compare_brokers(const DenseMap<NodeId, Zxid>& seen);
 
   // ---- controller_partitions.cpp ----
   Wait work(TellAll& job, Step& step);
@@ -311,9 +314,9 @@ class Controller {
   bool ready_ = false;
   std::int64_t epoch_ = 0;
   std::int32_t epoch_version_ = 0;
-  std::map<NodeId, Zxid> live_;  // and the zxid that created the znode: the broker's epoch
+  DenseMap<NodeId, Zxid> live_;  // and the zxid that created the znode: the broker's epoch
   std::set<NodeId> shutting_down_;
-  std::map<TopicNumber, std::vector<Partition>> topics_;
+  DenseMap<TopicNumber, std::vector<Partition>> topics_;
   std::set<TopicNumber> to_delete_;  // waiting until all their replicas live
 
   SessionId session_;

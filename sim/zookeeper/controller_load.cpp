@@ -34,7 +34,7 @@ Controller::Wait Controller::work(ReadBrokers& job, Step& step) {
     }
     if (!reads.empty()) return ask(step, std::move(reads));
   }
-  std::map<NodeId, Zxid> seen;
+  DenseMap<NodeId, Zxid> seen;
   for (std::size_t i = 0; i < job.ids.size(); ++i) {
     const Result& result = (*step.results)[i];
     if (result.error == Error::kNone) seen[job.ids[i]] = result.created;
@@ -49,7 +49,7 @@ Controller::Wait Controller::work(ReadBrokers& job, Step& step) {
 }
 
 /// KafkaController.processBrokerChange: first the new, then the bounced (same id, newer znode), then the dead.
-void Controller::compare_brokers(const std::map<NodeId, Zxid>& seen) {
+void Controller::compare_brokers(const DenseMap<NodeId, Zxid>& seen) {
   StartBrokers fresh;
   FailBrokers bounced;
   StartBrokers restarted;
@@ -107,9 +107,9 @@ Controller::Wait Controller::work(ReadTopics& job, Step& step) {
     const Result& result = (*step.results)[i];
     if (result.error != Error::kNone) continue;  // deleted meanwhile
     auto& partitions = topics_[job.fresh[i]];
-    for (const Replicas& replicas : as<AssignmentData>(result.data).partitions) {
-      partitions.push_back({.replicas = replicas, .state = {}});
-    }
+    const std::vector<Replicas>& assignment = as<AssignmentData>(result.data).partitions;
+    partitions.reserve(assignment.size());
+    for (const Replicas& replicas : assignment) partitions.push_back({.replicas = replicas, .state = {}});
     if (!job.failover) plan_.push_back(CreatePartitions{.topic = job.fresh[i]});
   }
   return Wait::kNothing;

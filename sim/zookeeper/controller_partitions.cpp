@@ -50,13 +50,13 @@ Controller::Wait Controller::ask_writes(Step& step) {
 Controller::Partitions Controller::absorb_writes(const std::vector<Result>& results) {
   Partitions failed;
   std::size_t i = 0;
-  for (const auto& [key, state] : wanted_) {
+  for (auto& [key, state] : wanted_) {
     if (results[i++].error != Error::kNone) {
       failed.push_back(key);
       continue;
     }
     Partition& partition = at(key);
-    partition.state = state;
+    partition.state = std::move(state);
     partition.version += 1;
   }
   wanted_.clear();
@@ -131,7 +131,7 @@ Controller::Wait Controller::work(TakeOffline& job, Step& step) {
       for (const PartitionKey& key : job.partitions) {
         const Partition& partition = at(key);
         if (!contains(partition.state.isr, broker) || is_of_later(partition)) continue;
-        PartitionState& state = wanted_[key] = partition.state;
+        PartitionState& state = wanted_.insert_or_assign(wanted_.end(), key, partition.state)->second;
         if (state.leader == broker) state.leader = kNoLeader;
         if (state.isr.size() > 1) state.isr.erase(std::ranges::find(state.isr, broker));  // the last one stays
         state.leader_epoch += 1;
@@ -183,7 +183,7 @@ Controller::Wait Controller::write_elected(ElectLeaders& job, Step& step) {
     const bool is_unclean = clean == kNoLeader && unclean != job.unclean.end() && unclean->second;
     const NodeId leader = is_unclean ? elected_uncleanly(partition) : clean;
     if (leader == kNoLeader || is_of_later(partition)) continue;
-    PartitionState& state = wanted_[key] = partition.state;
+    PartitionState& state = wanted_.insert_or_assign(wanted_.end(), key, partition.state)->second;
     state.leader = leader;
     state.leader_epoch += 1;
     if (is_unclean) state.isr = {leader};
@@ -291,9 +291,9 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
     for (const auto& [key, member] : job.request.left) {
       if (!topics_.contains(key.topic) || at(key).state.leader != job.leader || member == job.leader) continue;
       if (is_fenced(key)) continue;
-      Replicas& isr = wanted_.try_emplace(key, at(key).state).first->second.isr;
-      std::erase(isr, member);
-      if (std::ranges::find(job.partitions, key) == job.partitions.end()) job.partitions.push_back(key);
+      const auto [wanted, is_first_change] = wanted_.try_emplace(key, at(key).state);
+      std::erase(wanted->second.isr, member);
+      if (is_first_change) job.partitions.push_back(key);
     }
     if (!wanted_.empty()) {
       job.stage = Stage::kWritten;
@@ -309,7 +309,7 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
            step.out);
     }
   }
-  step.out.sends.emplace_back(job.leader, AlterPartitionReply{.accepted = true});
+  step.out.reply(job.leader, AlterPartitionReply{.accepted = true});
   return Wait::kNothing;
 }
 
@@ -325,7 +325,7 @@ Controller::Wait Controller::work(StopFollowers& job, Step& step) {
 Controller::Wait Controller::work(AnswerShutdown& job, Step& step) {
   const Partitions led = partitions_where(
       [&](const Partition& p) { return p.state.leader == job.broker && p.replicas.size() > 1; });
-  step.out.sends.emplace_back(job.broker, ControlledShutdownReply{.done = led.empty()});
+  step.out.reply(job.broker, ControlledShutdownReply{.done = led.empty()});
   return Wait::kNothing;
 }
 

@@ -4,6 +4,7 @@
 // is said is held back by the object itself until it is told that the write is done.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -28,13 +29,13 @@ inline constexpr world::ThreadNumber kHandlerThread = 2;
 struct SendRequest {
   NodeId to;
   MessageRef message;
-  Segment::Messages together{};  // for the host: earlier ones that wait to leave with it
+  SendRequest* previous = nullptr;  // set by the host: an earlier act whose message leaves with this one
 };
 /// On the connection that `to` made to the node.
 struct SendResponse {
   NodeId to;
   MessageRef message;
-  Segment::Messages together{};
+  SendResponse* previous = nullptr;
 };
 /// Ends the node's own connection to `peer`.
 struct Disconnect {
@@ -67,12 +68,31 @@ struct Effects {
   std::vector<std::pair<NodeId, cluster::Fact>> facts;
   std::vector<PartitionInUse> learned;  // by a broker, from the controller
 
-  void request(NodeId to, Packet packet) { acts.push_back(SendRequest{to, kraft::share<Message>(std::move(packet))}); }
-  void respond(NodeId to, Packet packet) { acts.push_back(SendResponse{to, kraft::share<Message>(std::move(packet))}); }
+  /// Resets all members, but keeps their capacity.
+  void clear() {
+    acts.clear();
+    write_bytes = 0;
+    stop = false;
+    committed.clear();
+    expired.clear();
+    facts.clear();
+    learned.clear();
+  }
+
+  void request(NodeId to, MessageRef message) { acts.push_back(SendRequest{to, std::move(message)}); }
+  void respond(NodeId to, MessageRef message) { acts.push_back(SendResponse{to, std::move(message)}); }
+  template <std::convertible_to<Packet> P>
+  void request(NodeId to, P&& packet) {
+    request(to, kraft::share<Message>(std::forward<P>(packet)));
+  }
+  template <std::convertible_to<Packet> P>
+  void respond(NodeId to, P&& packet) {
+    respond(to, kraft::share<Message>(std::forward<P>(packet)));
+  }
   void disconnect(NodeId peer) { acts.push_back(Disconnect{peer}); }
   void compute(Duration cpu) { acts.push_back(Compute{cpu}); }
   void compute_beside(world::ThreadNumber thread, Duration cpu) { acts.push_back(ComputeBeside{thread, cpu}); }
-  void observe(NodeId node, cluster::Fact fact) { facts.emplace_back(node, std::move(fact)); }
+  void observe(NodeId node, cluster::Fact&& fact) { facts.emplace_back(node, std::move(fact)); }
 };
 
 }  // namespace kraftsim::zookeeper

@@ -12,6 +12,35 @@ namespace kraftsim::zookeeper {
 
 using Kind = Path::Kind;
 
+namespace {
+
+/// Adds the assignments and partitions of a group of topics, which are numbered from `first`.
+void add_partitions(InitialTree& tree, const cluster::TopicSpec& spec, const Racks& racks, std::int32_t first,
+                    InitialTree::ZnodeId nothing) {
+  // Placement depends only on the sum of topic number and partition. Consecutive topics are therefore overlapping
+  // windows of one layout, and share the znodes of its states.
+  const bool is_placed = spec.replicas.empty();
+  const std::vector<Replicas> layout =
+      is_placed ? place(racks, spec.partitions + spec.count - 1, spec.replication, first) : spec.replicas;
+  const auto partitions = is_placed ? spec.partitions : static_cast<std::int32_t>(layout.size());
+  std::vector<InitialTree::ZnodeId> states;
+  for (const Replicas& replicas : layout) {
+    states.push_back(tree.store(kraft::share<Data>(PartitionState{.leader = replicas.front(), .isr = replicas})));
+  }
+  for (std::int32_t i = 0; i < spec.count; ++i) {
+    ENSURE(!layout.empty() && partitions > 0, "a topic's replication is at most the number of brokers");
+    const TopicNumber topic(first + i);
+    const std::int32_t window = is_placed ? i : 0;
+    const auto replicas = layout.begin() + window;
+    tree.add(topic_path(topic), tree.store(kraft::share<Data>(AssignmentData{{replicas, replicas + partitions}})));
+    tree.add(topic_path(Kind::kPartitions, topic), nothing);
+    for (std::int32_t p = 0; p < partitions; ++p) tree.add(partition_path({topic, p}), nothing);
+    for (std::int32_t p = 0; p < partitions; ++p) tree.add(state_path({topic, p}), states.begin()[window + p]);
+  }
+}
+
+}  // namespace
+
 Racks racks_of(const std::vector<cluster::NodeSpec>& brokers) {
   std::set<std::string> names;
   for (const auto& broker : brokers) {
@@ -63,67 +92,35 @@ std::vector<std::pair<std::string, SettingData>> initial_settings() {
 
 kraft::Ref<InitialTree> make_initial_tree(const std::vector<cluster::TopicSpec>& topics, const Racks& racks,
                                           bool with_settings) {
-  std::vector<std::pair<Path, Znode>> znodes;
-  const auto nothing = kraft::share<Data>(NoData{});
-  const auto add = [&](const Path& path, DataRef data) { znodes.emplace_back(path, Znode{.data = std::move(data)}); };
-  const std::int32_t last = count_topics(topics);
-  const auto add_for_topics = [&](Kind kind) {
-    for (std::int32_t topic = 1; topic <= last; ++topic) add(topic_path(kind, TopicNumber(topic)), nothing);
-  };
-  znodes.reserve(static_cast<std::size_t>(count_znodes(topics)));
-
-  // In the order of paths: a kind after the other.
-  add(path(Kind::kFeature), nothing);
-  add(path(Kind::kControllerEpoch), kraft::share<Data>(ControllerEpochData{}));
-  add(path(Kind::kBrokerIds), nothing);
-  add(path(Kind::kTopics), nothing);
-  std::vector<DataRef> assignments;
-  for (const auto& spec : topics) {
-    for (std::int32_t i = 0; i < spec.count; ++i) {
-      const auto number = static_cast<std::int32_t>(assignments.size()) + 1;
-      auto assignment = spec.replicas.empty() ? place(racks, spec.partitions, spec.replication, number) : spec.replicas;
-      ENSURE(!assignment.empty(), "a topic's replication is at most the number of brokers");
-      assignments.push_back(kraft::share<Data>(AssignmentData{std::move(assignment)}));
-      add(topic_path(TopicNumber(number)), assignments.back());
-    }
+  InitialTree tree;
+  const auto nothing = tree.store(kraft::share<Data>(NoData{}));
+  for (const Kind kind :
+       {Kind::kFeature, Kind::kBrokerIds, Kind::kTopics, Kind::kDeleteTopics, Kind::kIsrChanges, Kind::kLogDirEvents}) {
+    tree.add(path(kind), nothing);
   }
-  add_for_topics(Kind::kPartitions);
-  const auto for_partitions = [&](const auto& add_one) {
-    PartitionKey key{TopicNumber(1), 0};
-    for (const DataRef& assignment : assignments) {
-      for (const Replicas& replicas : as<AssignmentData>(assignment).partitions) {
-        add_one(key, replicas);
-        ++key.partition;
-      }
-      key = {TopicNumber(key.topic.value() + 1), 0};
-    }
-  };
-  for_partitions([&](const PartitionKey& key, const Replicas&) { add(partition_path(key), nothing); });
-  for_partitions([&](const PartitionKey& key, const Replicas& replicas) {
-    add(state_path(key), kraft::share<Data>(PartitionState{.leader = replicas.front(), .isr = replicas}));
-  });
-  TopicNumber topic(0);
+  tree.add(path(Kind::kControllerEpoch), tree.store(kraft::share<Data>(ControllerEpochData{})));
+  std::int32_t first = 1;
   for (const auto& spec : topics) {
+    add_partitions(tree, spec, racks, first, nothing);
     SettingData own;
     if (spec.min_insync > 0) own.values[cluster::kMinInsync] = std::to_string(spec.min_insync);
-    const DataRef usual = own.values.empty() ? nothing : kraft::share<Data>(own);
+    const auto usual = own.values.empty() ? nothing : tree.store(kraft::share<Data>(own));
     own.values["retention.ms"] = "86400000";
-    const DataRef every_third = with_settings ? kraft::share<Data>(own) : usual;
-    for (std::int32_t i = 0; i < spec.count; ++i) {
-      topic = TopicNumber(topic.value() + 1);
-      add(topic_path(Kind::kTopicConfig, topic), topic.value() % 3 == 0 ? every_third : usual);
+    const auto every_third = with_settings ? tree.store(kraft::share<Data>(own)) : usual;
+    for (std::int32_t topic = first; topic < first + spec.count; ++topic) {
+      tree.add(topic_path(Kind::kTopicConfig, TopicNumber(topic)), topic % 3 == 0 ? every_third : usual);
     }
+    first += spec.count;
   }
-  for (const Kind kind : {Kind::kDeleteTopics, Kind::kIsrChanges, Kind::kLogDirEvents}) add(path(kind), nothing);
-  ENSURE_EQ(std::ssize(znodes), count_znodes(topics));
+  ENSURE_EQ(tree.summary().size, count_znodes(topics));
   if (with_settings) {
-    add(path(Kind::kSettings), nothing);
+    tree.add(path(Kind::kSettings), nothing);
     std::int32_t number = 0;
     for (auto& [name, setting] : initial_settings()) {
-      add({.kind = Kind::kSetting, .first = ++number}, kraft::share<Data>(std::move(setting)));
+      tree.add({.kind = Kind::kSetting, .first = ++number}, tree.store(kraft::share<Data>(std::move(setting))));
     }
   }
-  return kraft::share<InitialTree>(std::move(znodes));
+  return kraft::share<InitialTree>(std::move(tree));
 }
 
 }  // namespace kraftsim::zookeeper

@@ -162,19 +162,19 @@ std::int64_t bytes(const Packet& packet) {
 
 std::string Segment::text() const {
   std::string text;
-  for (const MessageRef& message : messages_) text += (text.empty() ? "" : " + ") + line(message->packet);
+  for (const Message* message : messages()) text += (text.empty() ? "" : " + ") + line(message->packet);
   return text;
 }
 
 std::int64_t Segment::size_bytes() const {
   std::int64_t total = 0;
-  for (const MessageRef& message : messages_) total += bytes(message->packet);
+  for (const Message* message : messages()) total += bytes(message->packet);
   return total;
 }
 
 std::uint64_t Segment::fingerprint() const {
   engine::Fingerprint all;
-  for (const MessageRef& message : messages_) all.add(message->packet);
+  for (const Message* message : messages()) all.add(message->packet);
   return all.value();
 }
 

@@ -6,9 +6,11 @@
 // clients can share one connection of the world.
 #pragma once
 
-#include <boost/container/static_vector.hpp>
+#include <array>
+#include <concepts>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -130,12 +132,6 @@ struct ClientReply {
   Zxid zxid{};  // the last one that the server has applied
   Result result{};
 };
-enum class WatchKind : std::uint8_t { kNode, kChildren };
-struct Watch {
-  WatchKind kind{};
-  Path path{};
-  friend constexpr auto operator<=>(const Watch&, const Watch&) = default;
-};
 /// A watch fired; it is gone.
 struct WatchEvent {
   std::int64_t socket = 0;
@@ -235,29 +231,58 @@ using Packet =
 [[nodiscard]] std::string line(const Packet& packet);
 [[nodiscard]] std::int64_t bytes(const Packet& packet);
 
-/// A packet, shared by all who are sent it.
-struct Message : kraft::Shared<Message> {
-  Packet packet;
-  explicit Message(Packet p) : packet(std::move(p)) {}
-};
-using MessageRef = kraft::Ref<Message>;
+struct Message;
 
 /// The packets that a node sends to another at one moment, as the world carries them: one write to the socket.
-class Segment final : public world::Payload {
+class Segment : public world::Payload {
  public:
   /// Kafka has ten requests in flight (zookeeper.max.in.flight.requests). If more of them travelled together, the
   /// server would be idle meanwhile, and reading take longer than it does.
   static constexpr std::size_t kMost = 3;
-  using Messages = boost::container::static_vector<MessageRef, kMost>;
 
-  explicit Segment(Messages messages) : messages_(std::move(messages)) {}
-  [[nodiscard]] const Messages& messages() const { return messages_; }
+  Segment(const Segment&) = delete;
+  Segment& operator=(const Segment&) = delete;
+
+  [[nodiscard]] std::span<const Message* const> messages() const { return {messages_.data(), size_}; }
   [[nodiscard]] std::string text() const override;
   [[nodiscard]] std::int64_t size_bytes() const override;
   [[nodiscard]] std::uint64_t fingerprint() const override;
 
+ protected:
+  Segment() = default;
+  /// The derived class keeps the message alive.
+  void append(const Message* message) { messages_[size_++] = message; }
+
  private:
-  Messages messages_;
+  std::uint8_t size_ = 0;
+  std::array<const Message*, kMost> messages_{};
+};
+
+/// A packet, shared by all its recipients. Most packets travel alone, so a message is also a segment of one packet.
+struct Message final : Segment {
+  Packet packet;
+  template <class P>
+    requires std::constructible_from<Packet, P>
+  explicit Message(P&& p) : packet(std::forward<P>(p)) {
+    append(this);
+  }
+};
+using MessageRef = kraft::Ref<Message>;
+
+/// A segment of several packets.
+class CombinedSegment final : public Segment {
+ public:
+  /// In the order of sending; unused elements are null.
+  using Messages = std::array<MessageRef, kMost>;
+
+  explicit CombinedSegment(Messages messages) : owned_(std::move(messages)) {
+    for (const MessageRef& message : owned_) {
+      if (message) append(message.get());
+    }
+  }
+
+ private:
+  Messages owned_;
 };
 
 }  // namespace kraftsim::zookeeper

@@ -107,8 +107,10 @@ void PartitionEvents::add_election(NodeId preferred, const PartitionState& befor
 void PartitionEvents::report(NodeId controller, Facts& facts) {
   if (std::exchange(reported_, counts_) != counts_) facts.emplace_back(NodeId(-1), counts_);
   if (!moved_.moves.empty()) facts.emplace_back(NodeId(-1), std::exchange(moved_, {}));
-  for (const auto& [key, change] : std::exchange(isrs_, {})) facts.emplace_back(key.second, change);
-  for (auto& [type, elected] : std::exchange(elections_, {})) facts.emplace_back(controller, std::move(elected));
+  for (const auto& [key, change] : isrs_) facts.emplace_back(key.second, change);
+  for (auto& [type, elected] : elections_) facts.emplace_back(controller, std::move(elected));
+  isrs_.clear();
+  elections_.clear();
 }
 
 }  // namespace kraftsim::zookeeper

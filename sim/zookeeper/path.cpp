@@ -8,14 +8,6 @@ namespace kraftsim::zookeeper {
 
 using Kind = Path::Kind;
 
-std::optional<Path> listed_parent(const Path& child) {
-  if (child.kind == Kind::kBroker) return path(Kind::kBrokerIds);
-  if (child.kind == Kind::kTopic) return path(Kind::kTopics);
-  if (child.kind == Kind::kDeleteTopic) return path(Kind::kDeleteTopics);
-  if (child.kind == Kind::kSetting) return path(Kind::kSettings);
-  return std::nullopt;
-}
-
 std::optional<Kind> child_kind(Kind parent) {
   if (parent == Kind::kBrokerIds) return Kind::kBroker;
   if (parent == Kind::kTopics) return Kind::kTopic;

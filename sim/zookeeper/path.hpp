@@ -1,9 +1,10 @@
 // Path: a znode of Kafka's layout (KafkaZkClient's ZkData), as a kind and its numbers.
 //
-// Children of one parent are neighbours in the order of paths, so that a listing is a range.
+// The children of a listed parent are all of one kind, and differ in their first number.
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -36,6 +37,8 @@ struct Path {
     kSettings,            // /config, /kafka-acl and /latest_producer_id_block, but for /config/topics
     kSetting,             // a znode there
   };
+  static constexpr std::size_t kKinds = static_cast<std::size_t>(Kind::kSetting) + 1;
+
   Kind kind{};
   std::int32_t first = 0;   // broker id, or the number of a topic or a setting
   std::int32_t second = 0;  // partition
@@ -55,9 +58,23 @@ struct Path {
 }
 
 /// The parent, if it is a znode that anyone lists or watches for children.
-[[nodiscard]] std::optional<Path> listed_parent(const Path& child);
+[[nodiscard]] constexpr std::optional<Path> listed_parent(const Path& child) {
+  using Kind = Path::Kind;
+  if (child.kind == Kind::kBroker) return path(Kind::kBrokerIds);
+  if (child.kind == Kind::kTopic) return path(Kind::kTopics);
+  if (child.kind == Kind::kDeleteTopic) return path(Kind::kDeleteTopics);
+  if (child.kind == Kind::kSetting) return path(Kind::kSettings);
+  return std::nullopt;
+}
 /// What the children of a listed parent are.
 [[nodiscard]] std::optional<Path::Kind> child_kind(Path::Kind parent);
+
+enum class WatchKind : std::uint8_t { kNode, kChildren };
+struct Watch {
+  WatchKind kind{};
+  Path path{};
+  friend constexpr auto operator<=>(const Watch&, const Watch&) = default;
+};
 
 /// "/brokers/topics/17/partitions/3/state".
 [[nodiscard]] std::string line(const Path& path);

@@ -13,7 +13,7 @@ namespace kraftsim::zookeeper {
 using Racks = std::map<NodeId, std::int32_t>;
 
 /// The replicas of each partition, the preferred leader first; empty if there are too few brokers. `start` turns the
-/// ring, so that topics do not all begin at one broker.
+/// ring, so that topics do not all begin at one broker. The replicas of partition p depend only on `start + p`.
 [[nodiscard]] std::vector<Replicas> place(const Racks& brokers, std::int32_t partitions, std::int32_t replication,
                                           std::int32_t start);
 

@@ -29,6 +29,8 @@ PlainSessions::PlainSessions(NodeId node, const std::vector<cluster::ZookeeperCl
     }
   }
   opened_.resize(clients_.size());
+  deadlines_.resize(2 * clients_.size(), kraft::kNever);
+  is_connected_.resize(clients_.size());
 }
 
 void PlainSessions::start(Time now, Effects& fx) {
@@ -44,7 +46,7 @@ void PlainSessions::open(Time now, std::size_t index, Effects& fx) {
 }
 
 void PlainSessions::absorb(Time now, std::size_t index, ClientEffects& client, Effects& fx) {
-  for (auto& [server, packet] : client.sends) fx.request(server, std::move(packet));
+  for (auto& [server, message] : client.sends) fx.request(server, std::move(message));
   for (const auto& [server, socket] : client.closed) {
     // The shared connection is closed with the last socket on it.
     if (std::ranges::any_of(clients_, [&, s = server](const Client& other) { return other.server() == s; })) {
@@ -66,11 +68,23 @@ void PlainSessions::absorb(Time now, std::size_t index, ClientEffects& client, E
     } else if (const auto* reply = get_if<ClientReplied>(&event)) {
       writer.next = now + *writer.every;
       // The znode may be there from a write whose answer was lost.
-      const bool written = reply->result.error == Error::kNone;
-      writer.has_written = writer.has_written || written || reply->result.error == Error::kNodeExists;
+      const bool written = reply->result->error == Error::kNone;
+      writer.has_written = writer.has_written || written || reply->result->error == Error::kNodeExists;
       if (written) fx.observe(node_, cluster::SessionWrote{now - writer.asked});
     }
   }
+  update_summary(index);
+}
+
+void PlainSessions::update_summary(std::size_t index) {
+  const bool is_connected = clients_[index].is_connected();
+  if (is_connected != is_connected_[index]) {
+    is_connected_[index] = is_connected;
+    connected_ = is_connected ? connected_ + 1 : connected_ - 1;
+  }
+  std::size_t node = clients_.size() + index;
+  deadlines_[node] = std::min(clients_[index].wake_at(), writers_[index].next);
+  for (node /= 2; node > 0; node /= 2) deadlines_[node] = std::min(deadlines_[2 * node], deadlines_[2 * node + 1]);
 }
 
 void PlainSessions::write(Time now, std::size_t index, Effects& fx) {
@@ -101,24 +115,15 @@ void PlainSessions::connection_lost(Time now, NodeId server, Effects& fx) {
 }
 
 void PlainSessions::timer(Time now, Effects& fx) {
-  for (std::size_t i = 0; i < clients_.size(); ++i) {
+  const std::size_t clients = clients_.size();
+  for (std::size_t i = 0; i < clients && wake_at() <= now; ++i) {
+    if (deadlines_[clients + i] > now) continue;
     if (writers_[i].next <= now) write(now, i, fx);
     if (clients_[i].wake_at() > now) continue;
     ClientEffects client;
     clients_[i].timer(now, client);
     absorb(now, i, client, fx);
   }
-}
-
-Time PlainSessions::wake_at() const {
-  Time earliest = kraft::kNever;
-  for (const Client& client : clients_) earliest = std::min(earliest, client.wake_at());
-  for (const Writer& writer : writers_) earliest = std::min(earliest, writer.next);
-  return earliest;
-}
-
-std::size_t PlainSessions::connected() const {
-  return static_cast<std::size_t>(std::ranges::count_if(clients_, &Client::is_connected));
 }
 
 }  // namespace kraftsim::zookeeper

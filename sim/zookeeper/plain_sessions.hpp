@@ -22,8 +22,8 @@ class PlainSessions {
   void receive(Time now, const Packet& packet, std::int64_t socket, Effects& fx);
   void connection_lost(Time now, NodeId server, Effects& fx);
   void timer(Time now, Effects& fx);
-  [[nodiscard]] Time wake_at() const;
-  [[nodiscard]] std::size_t connected() const;
+  [[nodiscard]] Time wake_at() const { return clients_.empty() ? kraft::kNever : deadlines_[1]; }
+  [[nodiscard]] std::size_t connected() const { return connected_; }
   /// How often a session has expired so far.
   [[nodiscard]] std::int64_t expired() const { return expired_; }
 
@@ -38,6 +38,7 @@ class PlainSessions {
   void open(Time now, std::size_t index, Effects& fx);
   void write(Time now, std::size_t index, Effects& fx);
   void absorb(Time now, std::size_t index, ClientEffects& client, Effects& fx);
+  void update_summary(std::size_t index);
 
   NodeId node_;
   std::vector<NodeId> servers_;
@@ -47,6 +48,13 @@ class PlainSessions {
   std::vector<std::int32_t> opened_;  // sessions so far, by client
   std::vector<Writer> writers_;       // by client
   std::int64_t expired_ = 0;
+
+  // Derived from `clients_` and `writers_`. Every step of a client ends in `absorb`, which updates these.
+  /// A tournament tree: element `clients + i` is the next deadline of client i, and element n is the minimum of the
+  /// elements 2n and 2n + 1.
+  std::vector<Time> deadlines_;
+  std::vector<bool> is_connected_;  // by client
+  std::size_t connected_ = 0;
 };
 
 }  // namespace kraftsim::zookeeper

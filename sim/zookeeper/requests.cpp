@@ -50,7 +50,8 @@ void Requests::pump(Time now, Client& client, ClientEffects& fx) {
         sent.index = group.again.back();
         group.again.pop_back();
       }
-      in_flight_[client.submit(now, request(group, sent), fx)] = sent;
+      sent.xid = client.submit(now, request(group, sent), fx);
+      in_flight_.push_back(sent);
     }
   }
 }
@@ -58,17 +59,29 @@ void Requests::pump(Time now, Client& client, ClientEffects& fx) {
 Request Requests::request(const Group& group, const Sent& sent) {
   if (sent.count == 1) return group.requests[sent.index];
   ReadAll all;
+  all.paths.reserve(sent.count);
   for (const Request& one : std::span(group.requests).subspan(sent.index, sent.count)) {
     all.paths.push_back(get<Read>(one).path);
   }
   return all;
 }
 
+std::optional<Requests::Sent> Requests::take(std::int64_t xid) {
+  const auto found = std::ranges::find(in_flight_, xid, &Sent::xid);
+  if (found == in_flight_.end()) return std::nullopt;
+  const Sent sent = *found;
+  if (found == in_flight_.begin()) {
+    in_flight_.pop_front();
+  } else {
+    in_flight_.erase(found);
+  }
+  return sent;
+}
+
 std::optional<Requests::Done> Requests::replied(Time now, std::int64_t xid, const Result& result) {
-  const auto it = in_flight_.find(xid);
-  if (it == in_flight_.end()) return std::nullopt;  // given up meanwhile
-  const Sent sent = it->second;
-  in_flight_.erase(it);
+  const std::optional<Sent> taken = take(xid);
+  if (!taken) return std::nullopt;  // given up meanwhile
+  const Sent& sent = *taken;
   Group& group = groups_.at(sent.group);
   group.answered += sent.count;
   if (sent.count == 1) {
@@ -88,11 +101,9 @@ std::optional<Requests::Done> Requests::replied(Time now, std::int64_t xid, cons
 }
 
 void Requests::lost(std::int64_t xid) {
-  const auto it = in_flight_.find(xid);
-  if (it == in_flight_.end()) return;
-  const Sent& sent = it->second;
-  for (std::size_t i = 0; i < sent.count; ++i) groups_.at(sent.group).again.push_back(sent.index + i);
-  in_flight_.erase(it);
+  const std::optional<Sent> sent = take(xid);
+  if (!sent) return;
+  for (std::size_t i = 0; i < sent->count; ++i) groups_.at(sent->group).again.push_back(sent->index + i);
 }
 
 void Requests::clear() {

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <utility>
@@ -50,6 +51,7 @@ class Requests {
     bool waits_for_server = true;  // rather than for the network, as far as is known
   };
   struct Sent {
+    std::int64_t xid = 0;
     std::int64_t group = 0;
     std::size_t index = 0;
     std::size_t count = 1;  // more: they travel as one
@@ -58,11 +60,13 @@ class Requests {
 
   [[nodiscard]] static std::size_t travel_together(const Group& group);
   [[nodiscard]] static Request request(const Group& group, const Sent& sent);
+  /// Removes the request from those in flight.
+  [[nodiscard]] std::optional<Sent> take(std::int64_t xid);
 
   std::int32_t max_in_flight_;
   std::int64_t last_group_ = 0;
   std::map<std::int64_t, Group> groups_;
-  std::map<std::int64_t, Sent> in_flight_;  // by xid
+  std::deque<Sent> in_flight_;  // in the order of sending, which is the order of the responses
 };
 
 }  // namespace kraftsim::zookeeper

@@ -55,16 +55,6 @@ void Server::crash() {
   watches_.clear();
 }
 
-bool Server::is_leader() const {
-  const auto* leading = get_if<Leading>(&role_);
-  return leading != nullptr && leading->stage == Leading::Stage::kServing;
-}
-
-bool Server::is_serving() const {
-  const auto* following = get_if<Following>(&role_);
-  return is_leader() || (following != nullptr && following->stage == Following::Stage::kServing);
-}
-
 const SessionTracker* Server::tracker() const {
   return is_leader() ? &get<Leading>(role_).tracker : nullptr;
 }
@@ -257,14 +247,15 @@ void Server::flush(Effects& fx) {
   if (writing_ || unwritten_ == 0) return;
   fx.write_bytes = std::exchange(unwritten_, 0);
   writing_ = disk_.log.size();
-  after_write_ = std::exchange(after_next_write_, {});
+  after_write_.swap(after_next_write_);  // with no write in progress, `after_write_` is empty
 }
 
 void Server::write_done(Time now, Effects& fx) {
   disk_.synced = std::max(disk_.synced, writing_.value());
   writing_.reset();
   if (disk_.previous && disk_.synced >= disk_.previous->log_size) disk_.previous.reset();
-  for (Act& act : std::exchange(after_write_, {})) fx.acts.push_back(std::move(act));
+  for (Act& act : after_write_) fx.acts.push_back(std::move(act));
+  after_write_.clear();
   visit(overloaded{
                  [](const Looking&) {},
                  [&](Following& following) {
@@ -273,8 +264,9 @@ void Server::write_done(Time now, Effects& fx) {
                    fx.request(following.leader, Ack{following.acked});
                  },
                  [&](Leading& leading) {
+                   const Zxid synced = last_synced();
                    for (Outstanding& txn : leading.outstanding) {
-                     if (txn.zxid <= last_synced() && !txn.durable) txn.durable = now;
+                     if (txn.zxid <= synced && !txn.durable) txn.durable = now;
                    }
                    if (leading.stage == Leading::Stage::kServing) advance_commit(leading, fx);
                    serve_if_synced(now, leading, fx);
@@ -287,13 +279,12 @@ void Server::write_done(Time now, Effects& fx) {
 
 void Server::apply_until(Zxid zxid, Effects& fx) {
   while (applied_ < disk_.log.size() && disk_.log[applied_]->zxid <= zxid) {
-    const TxnRef txn = disk_.log[applied_++];
-    apply(*txn, fx);
+    apply(*disk_.log[applied_++], fx);
   }
 }
 
 void Server::apply(const Txn& txn, Effects& fx) {
-  std::vector<Path> touched;
+  TouchedPaths touched;
   tree_.apply(txn, touched);
   if (!is_serving()) return;  // history: nobody watches or waits
   fx.compute(costs_.take(Service::kWrite));

@@ -27,8 +27,10 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "sim/zookeeper/config.hpp"
+#include "sim/zookeeper/dense_map.hpp"
 #include "sim/zookeeper/effects.hpp"
 #include "sim/zookeeper/election.hpp"
+#include "sim/zookeeper/path_map.hpp"
 #include "sim/zookeeper/service_costs.hpp"
 #include "sim/zookeeper/session_tracker.hpp"
 #include "sim/zookeeper/znode_tree.hpp"
@@ -53,9 +55,15 @@ class Server {
   [[nodiscard]] Time wake_at() const;
 
   /// In broadcast, as the leader.
-  [[nodiscard]] bool is_leader() const;
+  [[nodiscard]] bool is_leader() const {
+    const auto* leading = get_if<Leading>(&role_);
+    return leading != nullptr && leading->stage == Leading::Stage::kServing;
+  }
   /// Takes clients.
-  [[nodiscard]] bool is_serving() const;
+  [[nodiscard]] bool is_serving() const {
+    const auto* following = get_if<Following>(&role_);
+    return is_leader() || (following != nullptr && following->stage == Following::Stage::kServing);
+  }
   [[nodiscard]] const ServerConfig& config() const { return config_; }
   [[nodiscard]] std::int64_t epoch() const { return disk_.current_epoch; }
   /// "looking", "following", "leading".
@@ -113,7 +121,7 @@ class Server {
     Time deadline = kraft::kNever;  // of discovery and synchronisation
     std::int64_t epoch = 0;         // once decided
     std::set<NodeId> accepted_by;   // learners that accepted the epoch from this leader
-    std::map<NodeId, Learner> learners;
+    DenseMap<NodeId, Learner> learners;
     Zxid last_proposed{};
     Zxid committed{};
     std::deque<Outstanding> outstanding;
@@ -155,6 +163,7 @@ class Server {
   [[nodiscard]] Txn::Body decide(const Leading& leading, NodeId origin, SessionId session,
                                  const kraft::Variant<Request, OpenSession>& request) const;
   void propose(Time now, Leading& leading, SessionId session, std::int64_t xid, Txn::Body body, Effects& fx);
+  static void broadcast(const Leading& leading, const MessageRef& message, Effects& fx);
   void advance_commit(Leading& leading, Effects& fx);
   bool revalidate(Time now, Leading& leading, SessionId session, NodeId owner);
   void leader_timer(Time now, Leading& leading, Effects& fx);
@@ -172,7 +181,8 @@ class Server {
   // ---- server_clients.cpp ----
   struct Pending {
     std::int64_t xid = 0;
-    std::optional<Request> request;  // none: a ping
+    enum class Kind : std::uint8_t { kPing, kRead, kWrite } kind = Kind::kPing;
+    Request read{};  // of kRead
   };
   struct Socket {
     SessionId session = kNoSession;
@@ -194,7 +204,7 @@ class Server {
   void answer_read(ConnectionKey key, std::int64_t xid, const Request& request, Effects& fx);
   void answer_transaction(const Txn& txn, Effects& fx);
   void establish(ConnectionKey key, Socket& socket, bool fresh, Effects& fx);
-  void fire_watches(const std::vector<Path>& touched, Zxid zxid, Effects& fx);
+  void fire_watches(const TouchedPaths& touched, Zxid zxid, Effects& fx);
   void fire(const Watch& watch, Effects& fx);
   void close_socket(ConnectionKey key, Effects& fx);
   void forget_socket(ConnectionKey key);
@@ -237,7 +247,7 @@ class Server {
   std::map<ConnectionKey, Socket> sockets_;
   std::vector<ConnectionKey> opened_;  // with early requests, in this step
   std::map<SessionId, ConnectionKey> local_;  // the socket of each session that uses this server
-  std::map<Watch, std::set<ConnectionKey>> watches_;
+  WatchMap<std::set<ConnectionKey>> watches_;
 };
 
 }  // namespace kraftsim::zookeeper

@@ -57,6 +57,7 @@ void Server::establish(ConnectionKey key, Socket& socket, bool fresh, Effects& f
 
 /// What clients have sent on the heels of their request to connect.
 void Server::read_early(Time now, Effects& fx) {
+  if (opened_.empty()) return;
   for (const ConnectionKey& key : std::exchange(opened_, {})) {
     const auto socket = sockets_.find(key);
     if (socket == sockets_.end()) continue;
@@ -74,10 +75,7 @@ void Server::forget_socket(ConnectionKey key) {
   if (socket == sockets_.end()) return;
   local_.erase(socket->second.session);
   sockets_.erase(socket);
-  for (auto it = watches_.begin(); it != watches_.end();) {
-    it->second.erase(key);
-    it = it->second.empty() ? watches_.erase(it) : std::next(it);
-  }
+  watches_.for_each_value([&](std::set<ConnectionKey>& watchers) { watchers.erase(key); });
 }
 
 void Server::close_all_sockets(Effects& fx) {
@@ -107,12 +105,14 @@ void Server::receive_request(Time now, ConnectionKey key, const ClientRequest& r
     return;
   }
   touch(now, socket.session);
-  if (is_read(request.request) && socket.pending.empty()) {
+  if (!is_read(request.request)) {
+    socket.pending.push_back({request.xid, Pending::Kind::kWrite});
+    to_leader(now, socket.session, request.xid, request.request, fx);
+  } else if (socket.pending.empty()) {
     answer_read(key, request.xid, request.request, fx);
-    return;
+  } else {
+    socket.pending.push_back({request.xid, Pending::Kind::kRead, request.request});
   }
-  socket.pending.push_back({request.xid, request.request});
-  if (!is_read(request.request)) to_leader(now, socket.session, request.xid, request.request, fx);
 }
 
 void Server::receive_ping(Time now, ConnectionKey key, Effects& fx) {
@@ -145,6 +145,7 @@ void Server::answer_read(ConnectionKey key, std::int64_t xid, const Request& req
   if (const auto* all = get_if<ReadAll>(&request)) {
     fx.compute(costs_.take(Service::kRead, std::ssize(all->paths)));
     Result result;
+    result.each.reserve(all->paths.size());
     for (const Path& path : all->paths) result.each.push_back(tree_.read({.path = path}));
     fx.respond(key.node, ClientReply{key.number, xid, tree_.last_zxid(), std::move(result)});
     return;
@@ -179,10 +180,10 @@ void Server::answer_transaction(const Txn& txn, Effects& fx) {
     socket.pending.pop_front();
     while (!socket.pending.empty()) {
       const Pending& next = socket.pending.front();
-      if (!next.request) {
+      if (next.kind == Pending::Kind::kPing) {
         answer_ping(key, fx);
-      } else if (is_read(*next.request)) {
-        answer_read(key, next.xid, *next.request, fx);
+      } else if (next.kind == Pending::Kind::kRead) {
+        answer_read(key, next.xid, next.read, fx);
       } else {
         break;
       }
@@ -211,19 +212,22 @@ void Server::set_watches(ConnectionKey key, const SetWatches& request, Effects& 
   }
 }
 
-void Server::fire_watches(const std::vector<Path>& touched, Zxid zxid, Effects& fx) {
+void Server::fire_watches(const TouchedPaths& touched, Zxid zxid, Effects& fx) {
   for (const Path& path : touched) {
     fire({WatchKind::kNode, path}, fx);
+    const auto parent = listed_parent(path);
+    if (!parent) continue;
     const Znode* znode = tree_.find(path);
     const bool came_or_went = znode == nullptr || znode->created == zxid;
-    if (const auto parent = listed_parent(path); came_or_went && parent) fire({WatchKind::kChildren, *parent}, fx);
+    if (came_or_went) fire({WatchKind::kChildren, *parent}, fx);
   }
 }
 
 void Server::fire(const Watch& watch, Effects& fx) {
-  const auto watchers = watches_.extract(watch);  // one shot
-  if (watchers.empty()) return;
-  for (const ConnectionKey& key : watchers.mapped()) fx.respond(key.node, WatchEvent{key.number, watch});
+  const std::set<ConnectionKey>* watchers = watches_.find(watch);
+  if (watchers == nullptr) return;
+  for (const ConnectionKey& key : *watchers) fx.respond(key.node, WatchEvent{key.number, watch});
+  watches_.erase(watch);  // one shot
 }
 
 }  // namespace kraftsim::zookeeper

@@ -1,6 +1,7 @@
 // The leader: Leader, LearnerHandler, PrepRequestProcessor and SessionTracker of ZooKeeper, as steps. Whatever it
 // decides becomes a transaction before it takes effect, the end of a session included.
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -200,19 +201,23 @@ Txn::Body Server::decide(const Leading& leading, NodeId origin, SessionId sessio
 
 void Server::propose(Time now, Leading& leading, SessionId session, std::int64_t xid, Txn::Body body, Effects& fx) {
   leading.last_proposed += 1;
-  const TxnRef txn = kraft::share<Txn>(leading.last_proposed, session, xid, std::move(body));
-  std::vector<Path> touched;
+  TxnRef txn = kraft::share<Txn>(leading.last_proposed, session, xid, std::move(body));
+  TouchedPaths touched;
   leading.ahead.apply(*txn, touched);
   append(txn);
   leading.outstanding.push_back({.zxid = txn->zxid, .proposed = now});
-  const auto message = kraft::share<Message>(Proposal{txn});
+  broadcast(leading, kraft::share<Message>(Proposal{std::move(txn)}), fx);
+}
+
+void Server::broadcast(const Leading& leading, const MessageRef& message, Effects& fx) {
   for (const auto& [id, learner] : leading.learners) {
-    if (learner.forwarding) fx.acts.push_back(SendResponse{id, message});
+    if (learner.forwarding) fx.respond(id, message);
   }
 }
 
 void Server::advance_commit(Leading& leading, Effects& fx) {
-  std::vector<Zxid> acked{last_synced()};
+  boost::container::small_vector<Zxid, 7> acked;
+  acked.push_back(last_synced());
   for (const auto& [id, learner] : leading.learners) {
     if (learner.synced) acked.push_back(learner.acked);
   }
@@ -227,10 +232,7 @@ void Server::advance_commit(Leading& leading, Effects& fx) {
     fx.committed.push_back({.txn = disk_.log[i], .proposed = done.proposed, .durable = done.durable});
     leading.outstanding.pop_front();
   }
-  const auto message = kraft::share<Message>(Commit{commit});
-  for (const auto& [id, learner] : leading.learners) {
-    if (learner.forwarding) fx.acts.push_back(SendResponse{id, message});
-  }
+  broadcast(leading, kraft::share<Message>(Commit{commit}), fx);
   apply_until(commit, fx);
 }
 

@@ -36,8 +36,8 @@ void SessionTracker::remove(SessionId session) {
 bool SessionTracker::touch(Time now, SessionId session) {
   const auto it = sessions_.find(session);
   if (it == sessions_.end() || it->second.bucket == kraft::kNever) return false;
+  if (now + it->second.timeout < it->second.bucket) return true;
   const Time bucket = bucket_at(now + it->second.timeout);
-  if (bucket <= it->second.bucket) return true;
   leave_bucket(session, it->second);
   it->second.bucket = bucket;
   buckets_[bucket].insert(session);

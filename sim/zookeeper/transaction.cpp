@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 #include "core/base/overloaded.hpp"
 
 namespace kraftsim::zookeeper {
@@ -22,18 +24,14 @@ std::string ids(const Replicas& replicas) {
   return text;
 }
 
-std::int64_t bytes(const Changes& changes) {
-  std::int64_t total = 0;
-  for (const Change& change : changes) {
-    total += kPath + visit(overloaded{
-                                    [](const Check&) { return std::int64_t{8}; },
-                                    [](const Create& c) { return zookeeper::bytes(c.data) + 30; },
-                                    [](const SetData& c) { return zookeeper::bytes(c.data) + 8; },
-                                    [](const Delete&) { return std::int64_t{8}; },
-                                },
-                                change);
-  }
-  return total;
+std::int64_t change_bytes(const Change& change) {
+  return kPath + visit(overloaded{
+                           [](const Check&) { return std::int64_t{8}; },
+                           [](const Create& c) { return bytes(c.data) + 30; },
+                           [](const SetData& c) { return bytes(c.data) + 8; },
+                           [](const Delete&) { return std::int64_t{8}; },
+                       },
+                       change);
 }
 
 std::string line(const Changes& changes) {
@@ -55,6 +53,22 @@ std::string line(const Changes& changes) {
 }
 
 }  // namespace
+
+Changes::List::List(std::span<Change> moved) {
+  for (Change& change : moved) {
+    bytes += change_bytes(change);
+    items.push_back(std::move(change));
+  }
+}
+
+Changes::Changes(Change only) : list_(kraft::share<List>(std::span(&only, 1))) {}
+
+Changes::Changes(Change first, Change second) {
+  std::array both{std::move(first), std::move(second)};
+  list_ = kraft::share<List>(both);
+}
+
+Changes::Changes(Items items) : list_(kraft::share<List>(std::span(items.data(), items.size()))) {}
 
 std::int64_t bytes(const DataRef& data) {
   if (!data) return 0;
@@ -96,7 +110,7 @@ std::int64_t bytes(const Request& request) {
   return kHeader + visit(overloaded{
                                   [](const Read&) { return kPath; },
                                   [](const ReadAll& r) { return (kHeader + kPath) * std::ssize(r.paths); },
-                                  [](const Write& w) { return bytes(w.changes); },
+                                  [](const Write& w) { return w.changes.bytes(); },
                                   [](const CloseSession&) { return std::int64_t{0}; },
                               },
                               request);
@@ -141,7 +155,7 @@ std::int64_t bytes(const Txn& txn) {
   return kHeader + visit(overloaded{
                                   [](const OpenSession&) { return std::int64_t{4}; },
                                   [](const EndSession&) { return std::int64_t{60}; },
-                                  [](const Changes& c) { return bytes(c); },
+                                  [](const Changes& c) { return c.bytes(); },
                                   [](const Refused&) { return std::int64_t{4}; },
                               },
                               txn.body);

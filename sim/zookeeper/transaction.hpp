@@ -9,6 +9,7 @@
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -104,7 +105,33 @@ struct Delete {
   std::int32_t version = kAnyVersion;
 };
 using Change = kraft::Variant<Check, Create, SetData, Delete>;
-using Changes = boost::container::small_vector<Change, 2>;
+
+/// The changes of one write. The list is immutable, so the request, its retries and the transaction share it.
+class Changes {
+ public:
+  using Items = boost::container::small_vector<Change, 2>;
+
+  Changes(Change only);  // NOLINT: implicit, so that `Write{{Create{...}}}` reads as a list
+  Changes(Change first, Change second);
+  explicit Changes(Items items);
+
+  [[nodiscard]] const Change* begin() const { return list_->items.data(); }
+  [[nodiscard]] const Change* end() const { return begin() + size(); }
+  [[nodiscard]] std::size_t size() const { return list_->items.size(); }
+  [[nodiscard]] bool empty() const { return size() == 0; }
+  [[nodiscard]] const Change& front() const { return list_->items.front(); }
+  [[nodiscard]] const Change& operator[](std::size_t index) const { return list_->items[index]; }
+  /// The size on the wire.
+  [[nodiscard]] std::int64_t bytes() const { return list_->bytes; }
+
+ private:
+  struct List : kraft::Shared<List> {
+    explicit List(std::span<Change> moved);
+    Items items;
+    std::int64_t bytes = 0;
+  };
+  kraft::Ref<List> list_;
+};
 
 struct Read {
   enum class What : std::uint8_t { kData, kExists, kChildren } what = What::kData;

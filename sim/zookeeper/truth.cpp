@@ -40,8 +40,7 @@ void Truth::sessions_expired(NodeId leader, const std::vector<SessionId>& sessio
                                                  .cause = "session timeout"});
 }
 
-bool Truth::commit(Time now, NodeId leader, const Committed& committed, std::vector<Path>& touched, Facts& facts) {
-  if (committed.txn->zxid <= tree_.last_zxid()) return false;
+void Truth::commit(Time now, NodeId leader, const Committed& committed, TouchedPaths& touched, Facts& facts) {
   const auto controller_before = controller();
   events_.add(tree_, *committed.txn);
   tree_.apply(*committed.txn, touched);
@@ -55,7 +54,6 @@ bool Truth::commit(Time now, NodeId leader, const Committed& committed, std::vec
                                                        .committed = now});
   }
   for (const Path& path : touched) observe(path, controller_before, facts);
-  return true;
 }
 
 void Truth::report_partitions(NodeId leader, Facts& facts) {
@@ -73,12 +71,11 @@ void Truth::report_partitions(NodeId leader, Facts& facts) {
 }
 
 void Truth::observe(const Path& touched, std::optional<NodeId> controller_before, Facts& facts) const {
+  if (touched.kind != Path::Kind::kBroker && touched.kind != Path::Kind::kController) return;
   const bool exists = tree_.find(touched) != nullptr;
   if (touched.kind == Path::Kind::kBroker) {
     facts.emplace_back(NodeId(touched.first), cluster::BrokerFenceChanged{.fenced = !exists});
-  }
-  if (touched.kind != Path::Kind::kController) return;
-  if (exists) {
+  } else if (exists) {
     // The same transaction has counted the epoch up.
     facts.emplace_back(*controller(), PhaseReached{.phase = Phase::kElected, .epoch = controller_epoch(), .cause = {}});
   } else {

@@ -19,9 +19,10 @@ class Truth {
 
   explicit Truth(ZnodeTree tree) : tree_(std::move(tree)), events_(tree_) {}
 
-  /// As reported by `leader` at `now`, by its clock.
-  /// False if it is known already; else `touched` receives the paths that it changed.
-  bool commit(Time now, NodeId leader, const Committed& committed, std::vector<Path>& touched, Facts& facts);
+  [[nodiscard]] bool has_seen(const Txn& txn) const { return txn.zxid <= tree_.last_zxid(); }
+  /// Applies a transaction that it has not seen, as reported by `leader` at `now`, by its clock. `touched` receives the
+  /// paths that it changed.
+  void commit(Time now, NodeId leader, const Committed& committed, TouchedPaths& touched, Facts& facts);
   /// What the commits since the last call have done to topics, leaders and ISRs; the first call tells all.
   void report_partitions(NodeId leader, Facts& facts);
   /// The leader has let sessions expire.

@@ -3,88 +3,59 @@
 #include "sim/zookeeper/znode_tree.hpp"
 
 #include <algorithm>
-#include <limits>
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 
 namespace kraftsim::zookeeper {
 
-namespace {
+// ---- totals and listings ----
 
-NodeId leader_of(const Znode& state) { return as<PartitionState>(state.data).leader; }
-
-auto position(const InitialTree::Znodes& znodes, const Path& path) {
-  return std::ranges::lower_bound(znodes, path, {}, &std::pair<Path, Znode>::first);
+void TreeSummary::count(const Path& path, const Znode& znode, std::int64_t by) {
+  size += by;
+  if (path.kind != Path::Kind::kPartitionState) return;
+  partitions += by;
+  led[as<PartitionState>(znode.data).leader] += by;
 }
 
-}  // namespace
+void TreeSummary::set_listed(const Path& path, bool exists) {
+  const auto parent = listed_parent(path);
+  if (!parent) return;
+  std::vector<std::int32_t>& numbers = children[static_cast<std::size_t>(parent->kind)];
+  const auto position = std::ranges::lower_bound(numbers, path.first);
+  const bool is_listed = position != numbers.end() && *position == path.first;
+  if (exists && !is_listed) numbers.insert(position, path.first);
+  if (!exists && is_listed) numbers.erase(position);
+}
 
 // ---- the initial table ----
 
-InitialTree::InitialTree(Znodes ascending) : znodes_(std::move(ascending)) {
-  for (std::size_t i = 0; i < znodes_.size(); ++i) {
-    const auto& [path, znode] = znodes_[i];
-    if (i > 0) ENSURE(znodes_[i - 1].first < path);
-    if (path.kind != Path::Kind::kPartitionState) continue;
-    ++partitions_;
-    ++led_[leader_of(znode)];
-    const auto topic = static_cast<std::size_t>(path.first);
-    if (states_.size() <= topic) states_.resize(topic + 1, i);
-  }
+InitialTree::ZnodeId InitialTree::store(DataRef data) {
+  znodes_.push_back({.data = std::move(data)});
+  return static_cast<ZnodeId>(znodes_.size() - 1);
 }
 
-const Znode* InitialTree::find(const Path& path) const {
-  // Almost everything that is asked for is the state of a partition, and they are numbered without gaps.
-  if (path.kind == Path::Kind::kPartitionState && static_cast<std::size_t>(path.first) < states_.size()) {
-    const std::size_t guess = states_[static_cast<std::size_t>(path.first)] + static_cast<std::size_t>(path.second);
-    if (guess < znodes_.size() && znodes_[guess].first == path) return &znodes_[guess].second;
-  }
-  const auto it = position(znodes_, path);
-  return it != znodes_.end() && it->first == path ? &it->second : nullptr;
+void InitialTree::add(const Path& path, ZnodeId znode) {
+  ENSURE(find(path) == nullptr);
+  index_.assign(path, znode);
+  summary_.count(path, znodes_[znode], 1);
+  summary_.set_listed(path, true);
 }
 
 // ---- what has changed since ----
 
-ZnodeTree::ZnodeTree(kraft::Ref<InitialTree> initial)
-    : initial_(std::move(initial)),
-      size_(std::ssize(initial_->znodes())),
-      partitions_(initial_->partitions()),
-      led_(initial_->led()) {}
+ZnodeTree::ZnodeTree(kraft::Ref<InitialTree> initial) : initial_(std::move(initial)), summary_(initial_->summary()) {}
 
-std::int64_t ZnodeTree::leaderless() const {
-  const auto found = led_.find(kNoLeader);
-  return found == led_.end() ? 0 : found->second;
-}
+std::int64_t ZnodeTree::leaderless() const { return led().contains(kNoLeader) ? led().at(kNoLeader) : 0; }
 
 const Znode* ZnodeTree::find(const Path& path) const {
-  if (const auto it = changed_.find(path); it != changed_.end()) return it->second ? &*it->second : nullptr;
+  if (const std::optional<Znode>* changed = changed_.find(path)) return *changed ? &**changed : nullptr;
   return initial_->find(path);
 }
 
-std::vector<std::int32_t> ZnodeTree::children(const Path& parent) const {
-  const auto kind = child_kind(parent.kind);
-  ENSURE(kind.has_value());
-  const Path first{*kind, std::numeric_limits<std::int32_t>::min(), 0};
-  const auto is_child = [&](const Path& path) { return path.kind == *kind; };
-
-  std::vector<std::int32_t> numbers;
-  const InitialTree::Znodes& initial = initial_->znodes();
-  auto old = position(initial, first);
-  auto changed = changed_.lower_bound(first);
-  for (;;) {
-    const bool more_old = old != initial.end() && is_child(old->first);
-    const bool more_changed = changed != changed_.end() && is_child(changed->first);
-    if (!more_old && !more_changed) return numbers;
-    if (more_changed && (!more_old || changed->first <= old->first)) {
-      if (changed->second) numbers.push_back(changed->first.first);
-      if (more_old && old->first == changed->first) ++old;
-      ++changed;
-    } else {
-      numbers.push_back(old->first.first);
-      ++old;
-    }
-  }
+const std::vector<std::int32_t>& ZnodeTree::children(const Path& parent) const {
+  ENSURE(child_kind(parent.kind).has_value());
+  return summary_.children[static_cast<std::size_t>(parent.kind)];
 }
 
 Result ZnodeTree::read(const Read& read) const {
@@ -125,29 +96,30 @@ Refused ZnodeTree::refuse(const Changes& changes) const {
   return {.error = Error::kNone};
 }
 
-void ZnodeTree::apply(const Txn& txn, std::vector<Path>& touched) {
+void ZnodeTree::apply(const Txn& txn, TouchedPaths& touched) {
   ENSURE_LT(last_zxid_, txn.zxid);
   last_zxid_ = txn.zxid;
   const auto change = kraft::overloaded{
       [](const Check&) {},
       [&](const Create& c) {
-        const Znode& znode = at(c.path).emplace(Znode{.data = c.data,
-                                                      .created = txn.zxid,
-                                                      .modified = txn.zxid,
-                                                      .children_modified = txn.zxid,
-                                                      .owner = c.ephemeral ? txn.session : kNoSession});
-        count(c.path, znode, 1);
+        const Znode& znode = changed_[c.path].emplace(Znode{.data = c.data,
+                                                            .created = txn.zxid,
+                                                            .modified = txn.zxid,
+                                                            .children_modified = txn.zxid,
+                                                            .owner = c.ephemeral ? txn.session : kNoSession});
+        summary_.count(c.path, znode, 1);
+        summary_.set_listed(c.path, true);
         if (c.ephemeral) ephemerals_[txn.session].push_back(c.path);
         touch_parent(c.path);
         touched.push_back(c.path);
       },
       [&](const SetData& c) {
-        Znode& znode = at(c.path).value();
-        count(c.path, znode, -1);
+        Znode& znode = at(c.path);
+        summary_.count(c.path, znode, -1);
         znode.data = c.data;
         znode.version += 1;
         znode.modified = txn.zxid;
-        count(c.path, znode, 1);
+        summary_.count(c.path, znode, 1);
         touched.push_back(c.path);
       },
       [&](const Delete& c) {
@@ -178,31 +150,29 @@ void ZnodeTree::apply(const Txn& txn, std::vector<Path>& touched) {
              txn.body);
 }
 
-std::optional<Znode>& ZnodeTree::at(const Path& path) {
-  const auto [it, is_new] = changed_.try_emplace(path);
-  if (is_new) {
-    if (const Znode* initial = initial_->find(path)) it->second = *initial;
-  }
-  return it->second;
+Znode& ZnodeTree::at(const Path& path) {
+  if (std::optional<Znode>* changed = changed_.find(path)) return changed->value();
+  const Znode* initial = initial_->find(path);
+  ENSURE(initial != nullptr);
+  return changed_[path].emplace(*initial);
 }
 
 void ZnodeTree::remove(const Path& path) {
-  std::optional<Znode>& znode = at(path);
-  count(path, znode.value(), -1);
-  znode.reset();
-}
-
-void ZnodeTree::count(const Path& path, const Znode& znode, std::int64_t by) {
-  size_ += by;
-  if (path.kind != Path::Kind::kPartitionState) return;
-  partitions_ += by;
-  led_[leader_of(znode)] += by;
+  const Znode* znode = find(path);
+  ENSURE(znode != nullptr);
+  summary_.count(path, *znode, -1);
+  summary_.set_listed(path, false);
+  if (initial_->find(path) != nullptr) {
+    changed_[path].reset();
+  } else {
+    changed_.erase(path);
+  }
 }
 
 void ZnodeTree::touch_parent(const Path& child) {
   const auto parent = listed_parent(child);
   if (!parent) return;
-  at(*parent).value().children_modified = last_zxid_;
+  at(*parent).children_modified = last_zxid_;
 }
 
 }  // namespace kraftsim::zookeeper

@@ -1,10 +1,12 @@
 // ZnodeTree: the replicated state of ZooKeeper, as far as Kafka uses it.
 //
-// What the run starts with is one immutable sorted table that all servers share; each keeps only what has changed
+// What the run starts with is one immutable table that all servers share; each keeps only what has changed
 // since. So three servers with some hundred thousand partitions, and every fork of them, cost little more than one. It
 // must not know who asks: sessions are numbers, watches are the servers' own affair.
 #pragma once
 
+#include <array>
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -12,6 +14,8 @@
 #include <vector>
 
 #include "core/base/shared.hpp"
+#include "sim/zookeeper/dense_map.hpp"
+#include "sim/zookeeper/path_map.hpp"
 #include "sim/zookeeper/transaction.hpp"
 
 namespace kraftsim::zookeeper {
@@ -26,25 +30,42 @@ struct Znode {
 };
 
 /// How many partitions each broker leads; kNoLeader leads those without one.
-using Leaderships = std::map<NodeId, std::int64_t>;
+using Leaderships = DenseMap<NodeId, std::int64_t>;
 
-/// The state that a run starts with.
+/// The paths that one transaction changes.
+using TouchedPaths = boost::container::small_vector<Path, 2>;
+
+/// Totals and child listings of a tree. They are updated with every change, so that no query scans the znodes.
+struct TreeSummary {
+  std::int64_t size = 0;
+  std::int64_t partitions = 0;
+  Leaderships led;
+  std::array<std::vector<std::int32_t>, Path::kKinds> children;  // by the kind of the parent, in ascending order
+
+  void count(const Path& path, const Znode& znode, std::int64_t by);
+  void set_listed(const Path& path, bool exists);
+};
+
+/// The state that a run starts with. Paths with equal data can share one Znode.
 class InitialTree : public kraft::Shared<InitialTree> {
  public:
-  using Znodes = std::vector<std::pair<Path, Znode>>;
-  explicit InitialTree(Znodes ascending);
+  using ZnodeId = PathIndex::Slot;
 
-  [[nodiscard]] const Znodes& znodes() const { return znodes_; }
+  /// Stores a znode, to be added under any number of paths.
+  [[nodiscard]] ZnodeId store(DataRef data);
+  void add(const Path& path, ZnodeId znode);
+
   /// nullptr if there is none.
-  [[nodiscard]] const Znode* find(const Path& path) const;
-  [[nodiscard]] std::int64_t partitions() const { return partitions_; }
-  [[nodiscard]] const Leaderships& led() const { return led_; }
+  [[nodiscard]] const Znode* find(const Path& path) const {
+    const ZnodeId znode = index_.find(path);
+    return znode == PathIndex::kAbsent ? nullptr : &znodes_[znode];
+  }
+  [[nodiscard]] const TreeSummary& summary() const { return summary_; }
 
  private:
-  Znodes znodes_;
-  std::vector<std::size_t> states_;  // by topic number: where the states of its partitions begin
-  std::int64_t partitions_ = 0;
-  Leaderships led_;
+  PathIndex index_;
+  std::vector<Znode> znodes_;
+  TreeSummary summary_;
 };
 
 class ZnodeTree {
@@ -54,39 +75,36 @@ class ZnodeTree {
   /// nullptr if there is none.
   [[nodiscard]] const Znode* find(const Path& path) const;
   /// The numbers that name the children.
-  [[nodiscard]] std::vector<std::int32_t> children(const Path& parent) const;
+  [[nodiscard]] const std::vector<std::int32_t>& children(const Path& parent) const;
   [[nodiscard]] Result read(const Read& read) const;
 
   /// Why the changes cannot be made in this state; Error::kNone if they can.
   [[nodiscard]] Refused refuse(const Changes& changes) const;
   /// Zxids ascend. `touched` receives every path that came, went or changed, in order.
-  void apply(const Txn& txn, std::vector<Path>& touched);
+  void apply(const Txn& txn, TouchedPaths& touched);
 
   /// Sessions that are open, with their time-outs.
   [[nodiscard]] const std::map<SessionId, Duration>& sessions() const { return sessions_; }
   [[nodiscard]] Zxid last_zxid() const { return last_zxid_; }
-  [[nodiscard]] std::int64_t size() const { return size_; }
+  [[nodiscard]] std::int64_t size() const { return summary_.size; }
   [[nodiscard]] const kraft::Ref<InitialTree>& initial() const { return initial_; }
   /// Partitions whose state is written, and those among them without a leader.
-  [[nodiscard]] std::int64_t partitions() const { return partitions_; }
+  [[nodiscard]] std::int64_t partitions() const { return summary_.partitions; }
   [[nodiscard]] std::int64_t leaderless() const;
-  [[nodiscard]] const Leaderships& led() const { return led_; }
+  [[nodiscard]] const Leaderships& led() const { return summary_.led; }
 
  private:
-  /// The znode, to be changed, created or deleted; empty if there is none.
-  std::optional<Znode>& at(const Path& path);
+  /// The znode, which must exist, to be changed.
+  Znode& at(const Path& path);
   void remove(const Path& path);
-  void count(const Path& path, const Znode& znode, std::int64_t by);
   void touch_parent(const Path& child);
 
   kraft::Ref<InitialTree> initial_;
-  std::map<Path, std::optional<Znode>> changed_;  // none: deleted
+  PathMap<std::optional<Znode>> changed_;  // none: a znode of the initial tree is deleted
   std::map<SessionId, Duration> sessions_;
   std::map<SessionId, std::vector<Path>> ephemerals_;
   Zxid last_zxid_;
-  std::int64_t size_ = 0;
-  std::int64_t partitions_ = 0;
-  Leaderships led_;
+  TreeSummary summary_;
 };
 
 }  // namespace kraftsim::zookeeper

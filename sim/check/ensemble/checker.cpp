@@ -33,9 +33,10 @@ std::optional<Violation> EnsembleChecker::after_event(const zookeeper::Zookeeper
         }
       },
       happening.what);
-  const ensemble::Step step{.cluster = cluster, .number = ++steps_, .arrived = arrived, .node = node};
+  const ensemble::Step step(cluster, ++steps_, arrived, node);
   std::optional<Violation> found;
   const auto ask = [&]<class Invariant>(Invariant& invariant, auto&... others) {
+    if (!invariant.applies(step)) return false;
     Broken broken = invariant.check(step, others...);
     if (broken) found = Violation{Invariant::kCard.name, std::move(*broken)};
     return broken.has_value();

@@ -17,9 +17,9 @@ class OneEnsembleLeader {
   static constexpr Card kCard{"OneEnsembleLeader", "A ZooKeeper ensemble has at most one leader in each epoch.",
                               "Zab (Junqueira, Reed, Serafini 2011), primary order", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) { return step.is_at_leader(); }
   [[nodiscard]] Broken check(const Step& step) {
-    const zookeeper::Server* server = step.server();
-    if (server == nullptr || !server->is_leader()) return {};
+    const zookeeper::Server* server = step.server;
     const auto [first, fresh] = leaders_.try_emplace(server->epoch(), step.node);
     if (fresh || first->second == step.node) return {};
     return fmt::format("n{} and n{} both lead epoch {}", first->second.value(), step.node.value(), server->epoch());
@@ -36,14 +36,12 @@ class SameTransactions {
                               "Every ZooKeeper server applies all committed transactions, in order.",
                               "Zab (Junqueira, Reed, Serafini 2011), total order", kDelta};
 
+  [[nodiscard]] bool applies(const Step& step) const { return step.has_commits() || seen_.is_outdated(step); }
   [[nodiscard]] Broken check(const Step& step) {
     for (const CommittedTxn& committed : step.committed()) history_.push_back(committed.txn);
-    const zookeeper::Server* server = step.server();
-    if (server == nullptr) return {};
-    const auto applied = server->applied();
-    std::size_t& seen = seen_[step.node];
-    if (applied.size() < seen) seen = 0;  // it has started anew
-    for (; seen < applied.size(); ++seen) {
+    if (step.server == nullptr) return {};
+    const auto applied = step.server->applied();
+    for (std::size_t& seen = seen_.resume(step); seen < applied.size(); ++seen) {
       if (seen < history_.size() && applied[seen].get() == history_[seen].get()) continue;
       return fmt::format("n{} applies {} at position {}, but that transaction is {}", step.node.value(),
                          line(*applied[seen]), seen, seen < history_.size() ? line(*history_[seen]) : "not committed");
@@ -54,7 +52,7 @@ class SameTransactions {
 
  private:
   std::vector<zookeeper::TxnRef> history_;
-  std::map<NodeId, std::size_t> seen_;  // so many of what a server has applied
+  AppliedCursors seen_;
 };
 
 class LeaderHasCommitted {
@@ -63,9 +61,9 @@ class LeaderHasCommitted {
                               "A new leader of a ZooKeeper ensemble has every committed transaction.",
                               "Zab (Junqueira, Reed, Serafini 2011), Lemma 6", kDelta};
 
+  [[nodiscard]] bool applies(const Step& step) const { return step.is_at_leader() && step.server->epoch() > epoch_; }
   [[nodiscard]] Broken check(const Step& step, const SameTransactions& committed) {
-    const zookeeper::Server* server = step.server();
-    if (server == nullptr || !server->is_leader() || server->epoch() <= epoch_) return {};
+    const zookeeper::Server* server = step.server;
     epoch_ = server->epoch();
     if (server->applied().size() >= committed.history().size()) return {};
     return fmt::format("n{} leads epoch {} with {} of {} committed transactions", step.node.value(), epoch_,
@@ -83,14 +81,16 @@ class MajorityHasCommitted {
       "Every transaction that a ZooKeeper leader commits is on the disks of a majority of servers.",
       "Zab (Junqueira, Reed, Serafini 2011)", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] static Broken check(const Step& step) {
-    if (step.committed().empty()) return {};
     const zookeeper::TxnRef& last = step.committed().back().txn;  // which nobody has without those before it
     const auto& servers = step.cluster.servers();
     const auto holders = std::ranges::count_if(servers, [&](const auto& server) {
       const auto durable = server.second.durable();
-      const auto found = std::ranges::lower_bound(durable, last->zxid, {}, &zookeeper::Txn::zxid);
-      return found != durable.end() && found->get() == last.get();
+      // Zxids ascend, and only uncommitted transactions follow it, so the search starts at the end.
+      const auto found =
+          std::find_if(durable.rbegin(), durable.rend(), [&](const auto& txn) { return txn->zxid <= last->zxid; });
+      return found != durable.rend() && found->get() == last.get();
     });
     if (2 * holders > std::ssize(servers)) return {};
     return fmt::format("{} is on only {} of {} disks", line(*last), holders, servers.size());

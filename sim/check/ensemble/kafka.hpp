@@ -12,14 +12,14 @@
 namespace kraftsim::check::ensemble {
 
 /// What the transaction writes there; nullptr: it does not.
-[[nodiscard]] inline zookeeper::DataRef data_at(const zookeeper::Txn& txn, const Path& path) {
+[[nodiscard]] inline const zookeeper::DataRef* data_at(const zookeeper::Txn& txn, const Path& path) {
   const auto* changes = get_if<zookeeper::Changes>(&txn.body);
   if (changes == nullptr) return nullptr;
   for (const zookeeper::Change& change : *changes) {
     const auto* create = get_if<zookeeper::Create>(&change);
     const auto* set = get_if<zookeeper::SetData>(&change);
-    if (create != nullptr && create->path == path) return create->data;
-    if (set != nullptr && set->path == path) return set->data;
+    if (create != nullptr && create->path == path) return create->data ? &create->data : nullptr;
+    if (set != nullptr && set->path == path) return set->data ? &set->data : nullptr;
   }
   return nullptr;
 }
@@ -29,10 +29,11 @@ class OneControllerAnEpoch {
   static constexpr Card kCard{"OneControllerAnEpoch", "At most one broker is the controller in each controller epoch.",
                               "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) {
+    return cluster::is_broker(step.node) && step.cluster.broker(step.node).controller().is_active();
+  }
   [[nodiscard]] Broken check(const Step& step) {
-    if (step.node == NodeId(-1) || !cluster::is_broker(step.node)) return {};
     const zookeeper::Controller& controller = step.cluster.broker(step.node).controller();
-    if (!controller.is_active()) return {};
     const auto [first, fresh] = controllers_.try_emplace(controller.epoch(), step.node);
     if (fresh || first->second == step.node) return {};
     return fmt::format("n{} and n{} are both the controller in epoch {}", first->second.value(), step.node.value(),
@@ -50,19 +51,20 @@ class OldControllersWriteNothing {
       "Once a controller has been elected, earlier controllers cannot change any partition's state.", "KAFKA-6082",
       kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
     for (const CommittedTxn& committed : step.committed()) {
       for (const Path& path : committed.touched) {
-        const zookeeper::DataRef data = data_at(*committed.txn, path);
+        const zookeeper::DataRef* data = data_at(*committed.txn, path);
         if (data == nullptr) continue;
         if (path.kind == Path::Kind::kControllerEpoch) {
-          epoch_ = zookeeper::as<zookeeper::ControllerEpochData>(data).epoch;
+          epoch_ = zookeeper::as<zookeeper::ControllerEpochData>(*data).epoch;
         }
         if (path.kind == Path::Kind::kController) {
-          kraft_epoch_ = zookeeper::as<zookeeper::ControllerData>(data).kraft_epoch;
+          kraft_epoch_ = zookeeper::as<zookeeper::ControllerData>(*data).kraft_epoch;
         }
         if (path.kind != Path::Kind::kPartitionState) continue;
-        const std::int64_t written_in = zookeeper::as<zookeeper::PartitionState>(data).controller_epoch;
+        const std::int64_t written_in = zookeeper::as<zookeeper::PartitionState>(*data).controller_epoch;
         if (kraft_epoch_ >= 0 ? written_in == kraft_epoch_ : written_in >= epoch_) continue;
         return fmt::format("{} was written in epoch {} after epoch {} began", line(path), written_in,
                            kraft_epoch_ >= 0 ? kraft_epoch_ : epoch_);
@@ -83,16 +85,17 @@ class PartitionStatesSound {
       "In the state stored in ZooKeeper, a partition's leader is in its ISR and its leader epoch never decreases.",
       "PartitionStateMachine; ReplicaStateMachine", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
     for (const CommittedTxn& committed : step.committed()) {
       for (const Path& path : committed.touched) {
         if (path.kind != Path::Kind::kPartitionState) continue;
-        const zookeeper::DataRef data = data_at(*committed.txn, path);
+        const zookeeper::DataRef* data = data_at(*committed.txn, path);
         if (data == nullptr) {
           epochs_.erase(path);
           continue;
         }
-        const auto& state = zookeeper::as<zookeeper::PartitionState>(data);
+        const auto& state = zookeeper::as<zookeeper::PartitionState>(*data);
         const bool led = state.leader != zookeeper::kNoLeader;
         if (led && std::ranges::count(state.isr, state.leader) != 1) {
           return fmt::format("{} is led by n{}, which is not in the ISR", line(path), state.leader.value());
@@ -108,7 +111,7 @@ class PartitionStatesSound {
   }
 
  private:
-  std::map<Path, std::int32_t> epochs_;  // of those that were written since the beginning
+  zookeeper::PathMap<std::int32_t> epochs_;  // of those that were written since the beginning
 };
 
 }  // namespace kraftsim::check::ensemble

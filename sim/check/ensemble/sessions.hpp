@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -19,6 +20,7 @@ class EphemeralsLiveAsSessions {
                               "An ephemeral znode exists for exactly as long as the session that created it.",
                               "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
     bool ended = false;
     for (const CommittedTxn& committed : step.committed()) {
@@ -40,7 +42,9 @@ class EphemeralsLiveAsSessions {
   void note(SessionId session, const zookeeper::Change& change) {
     if (const auto* create = get_if<zookeeper::Create>(&change); create != nullptr && create->ephemeral) {
       own_[session].insert(create->path);
+      ephemeral_kinds_[static_cast<std::size_t>(create->path.kind)] = true;
     } else if (const auto* remove = get_if<zookeeper::Delete>(&change)) {
+      if (!ephemeral_kinds_[static_cast<std::size_t>(remove->path.kind)]) return;
       for (auto& [owner, paths] : own_) paths.erase(remove->path);
     }
   }
@@ -61,6 +65,7 @@ class EphemeralsLiveAsSessions {
 
   std::set<SessionId> open_;
   std::map<SessionId, std::set<Path>> own_;
+  std::array<bool, Path::kKinds> ephemeral_kinds_{};  // true for every kind of path that was ever in `own_`
 };
 
 class SessionsExpireOfSilence {
@@ -70,13 +75,18 @@ class SessionsExpireOfSilence {
       "A session expires only after the ensemble leader has seen no activity from it for the full session timeout.",
       "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta};
 
+  [[nodiscard]] bool applies(const Step& step) const {
+    if (step.server == nullptr) return false;
+    if (!step.said().empty()) return true;
+    return step.is_at_leader() && (step.server->epoch() > epoch_ || !step.cluster.expired().empty() ||
+                                   step.has_heard<zookeeper::QuorumPong, zookeeper::Ping, zookeeper::ClientRequest>());
+  }
   [[nodiscard]] Broken check(const Step& step) {
     // Its expiries come before what it hears in the same event.
-    const zookeeper::Server* server = step.server();
-    if (server == nullptr) return {};
-    const Time now = step.cluster.world().local_now(step.node);
+    const zookeeper::Server* server = step.server;
     note_sockets(step);
     if (!server->is_leader()) return {};
+    const Time now = step.cluster.world().local_now(step.node);
     if (server->epoch() > epoch_) {  // a new leader lets all begin anew
       epoch_ = server->epoch();
       began_ = now;
@@ -133,6 +143,9 @@ class ClientsNeverGoBack {
       "A ZooKeeper client never receives a response from a state older than one it has already seen.",
       "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta};
 
+  [[nodiscard]] static bool applies(const Step& step) {
+    return step.has_heard<zookeeper::ConnectResponse, zookeeper::ClientReply>();
+  }
   [[nodiscard]] Broken check(const Step& step) {
     for (const auto* response : step.heard<zookeeper::ConnectResponse>()) {
       clients_[client(step.node, response->socket)].socket = response->socket;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -18,11 +19,14 @@ class WatchesFireOnce {
   static constexpr Card kCard{"WatchesFireOnce", "A watch fires once each time it is set.",
                               "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta};
   using Set = std::map<ConnectionKey, std::uint64_t>;  // who watches, and since which step
+  using Watches = zookeeper::WatchMap<Set>;
 
+  [[nodiscard]] static bool applies(const Step& step) {
+    return step.server != nullptr &&
+           (!step.said().empty() || step.has_heard<zookeeper::ClientRequest, zookeeper::SetWatches>());
+  }
   [[nodiscard]] Broken check(const Step& step) {
-    const zookeeper::Server* server = step.server();
-    if (server == nullptr) return {};
-    std::map<Watch, Set>& set = set_[step.node];
+    Watches& set = set_[step.node];
     for (const auto* request : step.heard<zookeeper::ClientRequest>()) {
       const auto* read = get_if<zookeeper::Read>(&request->request);
       const ConnectionKey key{step.arrived->from, request->socket};
@@ -38,23 +42,21 @@ class WatchesFireOnce {
       }
       const auto* event = get_if<zookeeper::WatchEvent>(&told.message->packet);
       if (event == nullptr) continue;
-      const auto watch = set.find(event->watch);
-      if (watch == set.end() || watch->second.erase({told.to, event->socket}) == 0) {
+      Set* watchers = set.find(event->watch);
+      if (watchers == nullptr || watchers->erase({told.to, event->socket}) == 0) {
         return fmt::format("n{} was notified about {} without having a watch on it", told.to.value(),
                            line(event->watch.path));
       }
+      if (watchers->empty()) set.erase(event->watch);
     }
     return {};
   }
 
   /// Those that are set on the server; nullptr: none.
-  [[nodiscard]] Set* find(NodeId server, const Watch& watch) {
-    const auto found = set_[server].find(watch);
-    return found == set_[server].end() ? nullptr : &found->second;
-  }
+  [[nodiscard]] Set* find(NodeId server, const Watch& watch) { return set_[server].find(watch); }
 
  private:
-  void answered(ConnectionKey key, const zookeeper::ClientReply& reply, const Step& step, std::map<Watch, Set>& set) {
+  void answered(ConnectionKey key, const zookeeper::ClientReply& reply, const Step& step, Watches& set) {
     const auto asked = asked_.extract({step.node, key, reply.xid});
     if (asked.empty()) return;
     const zookeeper::Read& read = asked.mapped();
@@ -64,7 +66,7 @@ class WatchesFireOnce {
     set[{of_children ? zookeeper::WatchKind::kChildren : zookeeper::WatchKind::kNode, read.path}][key] = step.number;
   }
 
-  std::map<NodeId, std::map<Watch, Set>> set_;  // by server
+  DenseMap<NodeId, Watches> set_;  // by server
   std::map<std::tuple<NodeId, ConnectionKey, std::int64_t>, zookeeper::Read> asked_;  // by server, socket and xid
 };
 
@@ -74,15 +76,18 @@ class WatchesMissNothing {
                               "A client that watches a znode receives the watch event before it can read the change.",
                               "ZooKeeper Programmer's Guide, ZooKeeper Watches", kDelta};
 
+  [[nodiscard]] bool applies(const Step& step) const { return step.has_commits() || seen_.is_outdated(step); }
   [[nodiscard]] Broken check(const Step& step, WatchesFireOnce& watches) {
-    for (const CommittedTxn& committed : step.committed()) touched_.push_back(committed.touched);
-    const zookeeper::Server* server = step.server();
+    for (const CommittedTxn& committed : step.committed()) {
+      for (const Path& path : committed.touched) touched_.push_back(path);
+      bounds_.push_back(touched_.size());
+    }
+    const zookeeper::Server* server = step.server;
     if (server == nullptr) return {};
-    std::size_t& seen = seen_[step.node];
     const std::size_t applied = server->applied().size();
-    if (applied < seen) seen = 0;
-    for (; seen < applied; ++seen) {  // all of which are committed: SameTransactions is asked first
-      for (const Path& path : touched_[seen]) {
+    // All of these are committed: SameTransactions is checked first.
+    for (std::size_t& seen = seen_.resume(step); seen < applied; ++seen) {
+      for (const Path& path : std::span(touched_).subspan(bounds_[seen], bounds_[seen + 1] - bounds_[seen])) {
         if (auto late = unheard(step, *server, {zookeeper::WatchKind::kNode, path}, watches)) return late;
       }
     }
@@ -103,8 +108,9 @@ class WatchesMissNothing {
     return {};
   }
 
-  std::vector<std::vector<Path>> touched_;  // by each committed transaction
-  std::map<NodeId, std::size_t> seen_;      // so many of what a server has applied
+  std::vector<Path> touched_;           // by the committed transactions, in order
+  std::vector<std::size_t> bounds_{0};  // transaction i has the paths from bounds_[i] to bounds_[i + 1]
+  AppliedCursors seen_;
 };
 
 }  // namespace kraftsim::check::ensemble

@@ -28,8 +28,8 @@ struct PlayedClient {
   template <class P>
   std::vector<P> sent() {
     std::vector<P> found;
-    for (const auto& [to, packet] : fx.sends) {
-      if (const auto* p = get_if<P>(&packet)) found.push_back(*p);
+    for (const auto& [to, message] : fx.sends) {
+      if (const auto* p = get_if<P>(&message->packet)) found.push_back(*p);
     }
     return found;
   }

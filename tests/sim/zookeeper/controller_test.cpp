@@ -47,7 +47,7 @@ struct PlayedController {
   /// Each broker's session has its id; the controller's has kSession.
   void apply(Txn::Body body, NodeId session) { apply(std::move(body), SessionId(session.value())); }
   void apply(Txn::Body body, SessionId session) {
-    std::vector<Path> touched;
+    TouchedPaths touched;
     zxid += 1;
     tree.apply(Txn(zxid, session, 0, std::move(body)), touched);
   }
@@ -70,7 +70,8 @@ struct PlayedController {
       const auto group = std::move(out.group);
       const bool computes = out.compute.has_value();
       out = {};
-      for (const auto& [to, packet] : sends) {
+      for (const auto& [to, message] : sends) {
+        const Packet& packet = message->packet;
         const auto* request = get_if<ControllerRequest>(&packet);
         if (request == nullptr) {
           replies.push_back(packet);

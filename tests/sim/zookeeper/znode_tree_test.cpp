@@ -23,7 +23,7 @@ ZnodeTree make_tree() {
 struct Applied {
   ZnodeTree tree = make_tree();
   Zxid zxid = first_zxid(1);
-  std::vector<Path> touched;
+  TouchedPaths touched;
   void apply(Txn::Body body, SessionId session = SessionId(1)) {
     zxid += 1;
     touched.clear();
