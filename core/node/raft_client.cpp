@@ -7,12 +7,6 @@
 
 namespace kraft::node {
 
-void RaftEffects::clear() {
-  raft.clear();
-  news.reset();
-  committed.clear();
-}
-
 template class BasicRaftClient<raft::Replica>;
 
 std::string line(const BatchCommitted& batch) {

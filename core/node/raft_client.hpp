@@ -30,7 +30,11 @@ struct RaftEffects {
   std::optional<RaftNews> news;
   std::vector<BatchCommitted> committed;
 
-  void clear();
+  void clear() {
+    raft.clear();
+    news.reset();
+    committed.clear();
+  }
 };
 
 /// `Replica` has the step function and the accessors of raft::Replica. The definitions are in raft_client_impl.hpp.
@@ -46,6 +50,8 @@ class BasicRaftClient {
 
   /// Steps the replica; `effects` must be clear.
   void step(Time now, raft::Input&& input, RaftEffects& effects);
+  /// Equivalent to the input `Receive{message}`, without copying the message.
+  void step(Time now, const raft::Message& message, RaftEffects& effects);
 
   [[nodiscard]] const Replica& replica() const { return replica_; }
 
@@ -57,6 +63,8 @@ class BasicRaftClient {
     Time appended{};
     std::optional<Time> durable;
   };
+  void check_for_news(Time now, RaftEffects& effects);
+  void make_news(Time now, const raft::LeaderAndEpoch& leader, bool leads, RaftEffects& effects);
   void note_appended(Time now, const raft::Appended& appended, RaftNews& news);
   void note_committed(Time now, RaftEffects& effects);
   void tell_committed(RaftNews& news);

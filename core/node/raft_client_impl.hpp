@@ -18,7 +18,17 @@ void BasicRaftClient<Replica>::step(Time now, raft::Input&& input, RaftEffects& 
     for (Write& write : writes_) write.durable = write.durable.value_or(now);
   }
   replica_.step(now, std::move(input), effects.raft);
+  check_for_news(now, effects);
+}
 
+template <class Replica>
+void BasicRaftClient<Replica>::step(Time now, const raft::Message& message, RaftEffects& effects) {
+  replica_.step(now, message, effects.raft);
+  check_for_news(now, effects);
+}
+
+template <class Replica>
+void BasicRaftClient<Replica>::check_for_news(Time now, RaftEffects& effects) {
   const bool leading = replica_.role() == raft::Role::kLeader;
   bool appended = false;
   bool stopped = false;  // an only voter leads to the end
@@ -37,8 +47,14 @@ void BasicRaftClient<Replica>::step(Time now, raft::Input&& input, RaftEffects& 
   const Offset committed = replica_.high_watermark().value_or(Offset(0));
   const bool told_all = committed <= told_ && told_ >= replica_.log().start_offset() && told_ > Offset(0);
   if (!appended && (told_all || committed == Offset(0)) && leader == told_leader_ && leads == told_leads_) return;
+  make_news(now, leader, leads, effects);
+}
 
-  RaftNews news;
+template <class Replica>
+void BasicRaftClient<Replica>::make_news(Time now, const raft::LeaderAndEpoch& leader, bool leads,
+                                         RaftEffects& effects) {
+  const bool leading = replica_.role() == raft::Role::kLeader;
+  RaftNews& news = effects.news.emplace();
   news.leader = leader;
   news.leads = leads;
   for (const raft::Notice& notice : effects.raft.notices) {
@@ -51,7 +67,6 @@ void BasicRaftClient<Replica>::step(Time now, raft::Input&& input, RaftEffects& 
   if (news.leads) news.next_offset = replica_.next_append_offset();
   told_leader_ = news.leader;
   told_leads_ = news.leads;
-  effects.news = std::move(news);
 }
 
 /// What lingered together counts as one batch. One of Raft's own has nobody who waits for it.

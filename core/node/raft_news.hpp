@@ -3,18 +3,18 @@
 // reader's hands.
 #pragma once
 
-#include <boost/container/small_vector.hpp>
 #include <optional>
 
 #include "core/base/ids.hpp"
 #include "core/raft/types.hpp"
 #include "core/raft/voter_history.hpp"
+#include "core/records/batch_list.hpp"
 #include "core/records/record.hpp"
 #include "core/records/snapshot.hpp"
 
 namespace kraft::node {
 
-using Batches = boost::container::small_vector<records::BatchRef, 2>;
+using Batches = records::BatchList;
 
 struct RaftNews {
   raft::LeaderAndEpoch leader{};  // as the replica knows it

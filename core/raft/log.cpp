@@ -63,12 +63,12 @@ bool Log::holds(const OffsetAndEpoch& end) const {
 
 const records::RecordBatch* Log::find(Offset offset) const {
   if (offset < start_offset() || offset >= end_) return nullptr;
-  const auto after = std::ranges::upper_bound(batches_, offset, {}, [](const auto& b) { return b->base_offset; });
-  return std::prev(after)->get();
+  return batches_[index_of(offset + 1) - 1].get();
 }
 
 std::size_t Log::index_of(Offset offset) const {
-  if (offset >= end_) return batches_.size();
+  if (offset >= end_ || batches_.empty() || offset > batches_.back()->base_offset) return batches_.size();
+  if (offset == batches_.back()->base_offset) return batches_.size() - 1;
   // Nearly always it is among the last few: looking back from the end in doubling strides touches only those.
   std::size_t last = batches_.size();  // no batch from here on is wanted
   std::size_t stride = 1;
@@ -82,7 +82,7 @@ std::size_t Log::index_of(Offset offset) const {
   return static_cast<std::size_t>(first - batches_.begin());
 }
 
-void Log::read(Offset offset, Offset end, std::int64_t max_bytes, std::vector<records::BatchRef>& out) const {
+void Log::read(Offset offset, Offset end, std::int64_t max_bytes, records::BatchList& out) const {
   if (offset >= end_) return;
   std::size_t i = index_of(offset);
   ENSURE(i < batches_.size() && batches_[i]->base_offset == offset, "batches are read whole");
@@ -96,16 +96,18 @@ void Log::read(Offset offset, Offset end, std::int64_t max_bytes, std::vector<re
 }
 
 Epoch Log::epoch_before(Offset offset) const {
+  if (!epochs_.empty() && offset > epochs_.back().start) return epochs_.back().epoch;
   const auto after = std::ranges::lower_bound(epochs_, offset, {}, &EpochStart::start);
   return after == epochs_.begin() ? start_.epoch : std::prev(after)->epoch;
 }
 
 OffsetAndEpoch Log::end_offset_for_epoch(Epoch epoch) const {
+  if (!epochs_.empty() && epoch >= epochs_.back().epoch) return end();
   const auto after = std::ranges::upper_bound(epochs_, epoch, {}, &EpochStart::epoch);
   if (after == epochs_.begin()) {
     return {.offset = start_offset(), .epoch = start_.epoch <= epoch ? start_.epoch : Epoch(0)};
   }
-  return {.offset = after == epochs_.end() ? end_ : after->start, .epoch = std::prev(after)->epoch};
+  return {.offset = after->start, .epoch = std::prev(after)->epoch};
 }
 
 }  // namespace kraft::raft

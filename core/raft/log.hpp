@@ -14,6 +14,7 @@
 
 #include "core/base/ids.hpp"
 #include "core/raft/types.hpp"
+#include "core/records/batch_list.hpp"
 #include "core/records/record.hpp"
 
 namespace kraft::raft {
@@ -50,7 +51,7 @@ class Log {
   /// Index into batches() of the first batch with base_offset >= offset.
   [[nodiscard]] std::size_t index_of(Offset offset) const;
   /// Batches from `offset` (a boundary) up to `end`: at least one if there is any, at most `max_bytes` otherwise.
-  void read(Offset offset, Offset end, std::int64_t max_bytes, std::vector<records::BatchRef>& out) const;
+  void read(Offset offset, Offset end, std::int64_t max_bytes, records::BatchList& out) const;
   /// Epoch of the record just before `offset`, which is not before the start.
   [[nodiscard]] Epoch epoch_before(Offset offset) const;
   /// The largest epoch not above `epoch` that the log knows, and its end offset (KIP-595; Kafka's endOffsetForEpoch).

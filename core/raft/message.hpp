@@ -18,6 +18,7 @@
 #include "core/base/rpc.hpp"
 #include "core/base/variant.hpp"
 #include "core/raft/types.hpp"
+#include "core/records/batch_list.hpp"
 #include "core/records/record.hpp"
 #include "core/records/snapshot.hpp"
 
@@ -94,7 +95,7 @@ struct FetchResponse {
   LeaderAndEpoch leader{};
   std::optional<Offset> high_watermark{};
   std::optional<DivergingEpoch> diverging{};
-  std::vector<records::BatchRef> batches{};
+  records::BatchList batches{};
   std::optional<OffsetAndEpoch> snapshot_id{};  // the log does not reach back so far: take this first (KIP-630)
   /// Bytes of the records that it carries.
   [[nodiscard]] std::int64_t contents() const {

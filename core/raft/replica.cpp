@@ -107,24 +107,40 @@ void Replica::step(Time now, Input&& input, Effects& effects) {
     handle(turn, std::move(input));  // it lingers, and `Persisted` finds it
     return;
   }
-  ENSURE_EQ(persisting_, holds_alternative<Persisted>(input), "after a Persist comes Persisted, and only then");
-  persisting_ = false;
-  if (stopped_) return;
+  if (!begin_step(holds_alternative<Persisted>(input))) return;
   handle(turn, std::move(input));
-  poll(turn);
+  finish_step(turn);
+}
 
-  persisting_ = effects.persist.has_value();
+void Replica::step(Time now, const Message& message, Effects& effects) {
+  effects.wake_at = kNever;
+  Turn turn{.now = now, .out = effects};
+  if (!begin_step(/*is_persisted=*/false)) return;
+  receive(turn, message);
+  finish_step(turn);
+}
+
+bool Replica::begin_step(bool is_persisted) {
+  ENSURE_EQ(persisting_, is_persisted, "after a Persist comes Persisted, and only then");
+  persisting_ = false;
+  return !stopped_;
+}
+
+void Replica::finish_step(Turn& turn) {
+  poll(turn);
+  persisting_ = turn.out.persist.has_value();
   wake_at_ = kNever;
   if (!stopped_) {
     const Time clean_at = snapshots_.size() > 1 ? next_clean_ : kNever;
-    wake_at_ = std::min({role_deadline(), requests_.deadline(), shutdown_deadline_.value_or(kNever), clean_at});
+    wake_at_ = std::min(std::min(role_deadline(), requests_.deadline()),
+                        std::min(shutdown_deadline_.value_or(kNever), clean_at));
   }
-  ENSURE(turn.others_wait || wake_at_ > now, "a wake-up that is not in the future is a busy loop (KAFKA-17751)");
-  effects.wake_at = wake_at_ = std::max(wake_at_, now);
+  ENSURE(turn.others_wait || wake_at_ > turn.now, "a wake-up that is not in the future is a busy loop (KAFKA-17751)");
+  turn.out.wake_at = wake_at_ = std::max(wake_at_, turn.now);
 }
 
 void Replica::handle(Turn& turn, Input&& input) {
-  visit(overloaded{[&](Receive& i) { receive(turn, std::move(i.message)); },
+  visit(overloaded{[&](Receive& i) { receive(turn, i.message); },
                         // The first Tick after a restart writes what the restart made of the disk.
                         [&](Tick&) {
                           if (superseded_by_) persist(turn, ResetLog{.snapshot_id = *superseded_by_}, true);
@@ -149,7 +165,7 @@ void Replica::handle(Turn& turn, Input&& input) {
              input);
 }
 
-void Replica::receive(Turn& turn, Message&& message) {
+void Replica::receive(Turn& turn, const Message& message) {
   const NodeId from = message.from;
   const CorrelationId id = message.correlation_id;
   // A failure, or an answer that teaches nothing, closes the connection for a while. (Kafka asks again at once after
@@ -170,12 +186,12 @@ void Replica::receive(Turn& turn, Message&& message) {
                         [&](const EndQuorumEpochResponse& r) {
                           if (!is_stale()) settle(accept(turn, from, r));
                         },
-                        [&](FetchResponse& r) {
-                          if (!is_stale()) settle(accept(turn, std::move(r)));
+                        [&](const FetchResponse& r) {
+                          if (!is_stale()) settle(accept(turn, r));
                         },
                         [&](const FetchSnapshotRequest& r) { say(turn, from, id, answer(turn, r)); },
-                        [&](FetchSnapshotResponse& r) {
-                          if (!is_stale()) settle(accept(turn, std::move(r)));
+                        [&](const FetchSnapshotResponse& r) {
+                          if (!is_stale()) settle(accept(turn, r));
                         },
                         [&](const AddRaftVoterRequest& r) { answer_change(turn, from, id, r); },
                         [&](const RemoveRaftVoterRequest& r) { answer_change(turn, from, id, r); },
@@ -281,7 +297,7 @@ void Replica::poll_leader(Turn& turn) {
     if (turn.now >= leader.accumulator.deadline() && !turn.others_wait) drain_accumulator(turn);
     if (turn.now >= leader.begin_epoch_deadline) begin_quorum_epoch(turn);
     leader.purgatory.complete_expired(turn.now, [&](const ParkedFetch& fetch) {
-      say(turn, fetch.from, fetch.correlation_id, read(fetch.fetch_offset));
+      send_records(turn, fetch.from, fetch.correlation_id, fetch.fetch_offset);
     });
   }
 }
@@ -345,9 +361,10 @@ Time Replica::role_deadline() const {
     case Role::kFollower: return is_voter_ ? quorum_.as<Follower>().fetch_deadline : kNever;
     case Role::kLeader: {
       const Leader& leader = quorum_.as<Leader>();
-      return std::min({leader.check_quorum_deadline, leader.begin_epoch_deadline, leader.accumulator.deadline(),
-                       leader.purgatory.deadline(),
-                       leader.pending_change ? leader.pending_change->deadline : kNever});
+      const Time for_quorum = std::min(leader.check_quorum_deadline, leader.begin_epoch_deadline);
+      const Time for_records = std::min(leader.accumulator.deadline(), leader.purgatory.deadline());
+      const Time for_change = leader.pending_change ? leader.pending_change->deadline : kNever;
+      return std::min(std::min(for_quorum, for_records), for_change);
     }
   }
   return kNever;
@@ -355,15 +372,18 @@ Time Replica::role_deadline() const {
 
 // ---- what a step says, writes and commits ----
 
-void Replica::say(Turn& turn, NodeId to, CorrelationId id, Body&& body, bool as_bootstrap) {
+std::vector<Message>& Replica::outbox(Turn& turn) {
   // After a write of this step nothing leaves before the write is durable: it may promise what was written.
-  std::vector<Message>& outbox = turn.out.persist ? turn.out.persist->then : turn.out.sends;
-  outbox.emplace_back(self_.id, to, id, std::move(body), as_bootstrap);
+  return turn.out.persist ? turn.out.persist->then : turn.out.sends;
 }
 
-void Replica::ask(Turn& turn, NodeId to, Body&& request, bool as_bootstrap) {
+void Replica::say(Turn& turn, NodeId to, CorrelationId id, Body&& body) {
+  outbox(turn).emplace_back(self_.id, to, id, std::move(body));
+}
+
+void Replica::ask(Turn& turn, NodeId to, Body&& request) {
   const CorrelationId id = requests_.on_send(to, turn.now);
-  say(turn, to, id, std::move(request), as_bootstrap);
+  say(turn, to, id, std::move(request));
 }
 
 void Replica::persist(Turn& turn, Write&& write, bool sync) {

@@ -37,6 +37,8 @@ class Replica {
   Replica(const Config& config, ReplicaKey self, VoterSet configured, Durable durable, Rng rng, Time now);
   /// Consumes one input. `effects` must be clear; see step.hpp for what the host then owes.
   void step(Time now, Input&& input, Effects& effects);
+  /// Equivalent to the input `Receive{message}`, without copying the message.
+  void step(Time now, const Message& message, Effects& effects);
 
   // ---- views ----
   [[nodiscard]] const Config& config() const { return config_; }
@@ -83,8 +85,11 @@ class Replica {
   enum class Verdict : std::uint8_t { kGoOn, kDone, kFailed };
 
   // replica.cpp: dispatch, deadlines, and how a step says, writes and commits
+  /// False if the replica has stopped, and ignores the input.
+  [[nodiscard]] bool begin_step(bool is_persisted);
+  void finish_step(Turn& turn);
   void handle(Turn& turn, Input&& input);
-  void receive(Turn& turn, Message&& message);
+  void receive(Turn& turn, const Message& message);
   void poll(Turn& turn);
   void poll_unattached(Turn& turn);
   void poll_prospective(Turn& turn);
@@ -95,8 +100,9 @@ class Replica {
   [[nodiscard]] bool is_shutdown_done(Time now) const;
   [[nodiscard]] bool has_expired(Time election_deadline, Time now) const;
   [[nodiscard]] Time role_deadline() const;
-  void say(Turn& turn, NodeId to, CorrelationId id, Body&& body, bool as_bootstrap = false);
-  void ask(Turn& turn, NodeId to, Body&& request, bool as_bootstrap = false);
+  [[nodiscard]] static std::vector<Message>& outbox(Turn& turn);
+  void say(Turn& turn, NodeId to, CorrelationId id, Body&& body);
+  void ask(Turn& turn, NodeId to, Body&& request);
   void persist(Turn& turn, Write&& write, bool sync);
   void commit(Turn& turn, Offset high_watermark);
 
@@ -108,7 +114,7 @@ class Replica {
   [[nodiscard]] std::optional<OffsetAndEpoch> snapshot_instead(const FetchRequest& request) const;
   FetchSnapshotResponse answer(Turn& turn, const FetchSnapshotRequest& request);
   void fetch_snapshot(Turn& turn, NodeId from);
-  bool accept(Turn& turn, FetchSnapshotResponse&& response);
+  bool accept(Turn& turn, const FetchSnapshotResponse& response);
   void install(Turn& turn, records::SnapshotRef snapshot);
 
   // replica_voters.cpp: KIP-853, changes of the voter set and of kraft.version
@@ -159,7 +165,7 @@ class Replica {
   // replica_leader.cpp: the leader's log and its end of Fetch
   void append_records(Turn& turn, Append&& append);
   void drain_accumulator(Turn& turn);
-  void append_as_leader(Turn& turn, std::vector<records::BatchRef>&& batches);
+  void append_as_leader(Turn& turn, records::BatchList&& batches);
   void append_control_as_leader(Turn& turn, records::ControlRecords&& records);
   void on_persisted(Turn& turn);
   void update_high_watermark(Turn& turn);
@@ -167,20 +173,20 @@ class Replica {
   [[nodiscard]] Error check(const FetchRequest& request) const;
   [[nodiscard]] Error check_leader_request(Epoch epoch) const;
   [[nodiscard]] std::optional<DivergingEpoch> divergence(const FetchRequest& request) const;
-  [[nodiscard]] FetchResponse read(Offset offset) const;
+  void send_records(Turn& turn, NodeId to, CorrelationId id, Offset offset);
   void complete_parked_fetches(Turn& turn);
 
   // replica_fetch.cpp: the follower's end of Fetch
   void fetch(Turn& turn, NodeId from, bool as_bootstrap = false);
   void fetch_from_any(Turn& turn);
-  bool accept(Turn& turn, FetchResponse&& response);
+  bool accept(Turn& turn, const FetchResponse& response);
   void truncate(Turn& turn, const DivergingEpoch& diverging);
   /// Nothing before this may go: it is committed.
   [[nodiscard]] Offset known_committed() const {
     const Offset in_snapshot = snapshots_.empty() ? Offset(0) : snapshots_.back()->header.end_offset;
     return std::max({committed_.value_or(Offset(0)), log_.start_offset(), in_snapshot});
   }
-  void append_as_follower(Turn& turn, std::vector<records::BatchRef>&& batches);
+  void append_as_follower(Turn& turn, const records::BatchList& fetched);
 
   Config config_;
   ReplicaKey self_;

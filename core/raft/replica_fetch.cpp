@@ -12,27 +12,31 @@
 namespace kraft::raft {
 
 void Replica::fetch(Turn& turn, NodeId from, bool as_bootstrap) {
-  ask(turn, from,
-      FetchRequest{.current_leader_epoch = epoch(),
-                   .replica = self_,
-                   .fetch_offset = log_.end_offset(),
-                   .last_fetched_epoch = log_.last_epoch(),
-                   .max_wait = config_.fetch_max_wait,
-                   .high_watermark = config_.fetch_tells_high_watermark ? committed_ : FetchRequest::kNotTold},
-      as_bootstrap);
+  const CorrelationId id = requests_.on_send(from, turn.now);
+  const FetchRequest request{
+      .current_leader_epoch = epoch(),
+      .replica = self_,
+      .fetch_offset = log_.end_offset(),
+      .last_fetched_epoch = log_.last_epoch(),
+      .max_wait = config_.fetch_max_wait,
+      .high_watermark = config_.fetch_tells_high_watermark ? committed_ : FetchRequest::kNotTold};
+  outbox(turn).emplace_back(self_.id, from, id, request, as_bootstrap);
 }
 
 void Replica::fetch_from_any(Turn& turn) {
   if (requests_.has_any_in_flight()) return;
   // Voters whom its settings do not name may know the leader, and be the only ones who do: those that they name may all
   // have been removed. So may the leader that it last heard of. (Kafka asks the bootstrap servers alone.)
-  std::vector<NodeId> others = voters().ids();
-  if (const auto leader = leader_id(); leader && !voters().contains(*leader)) others.push_back(*leader);
-  std::erase(others, self_.id);
+  RequestManager::Peers others;
+  for (const Voter& voter : voters().voters()) {
+    if (voter.id != self_.id) others.push_back(voter.id);
+  }
+  const auto leader = leader_id();
+  if (leader && *leader != self_.id && !voters().contains(*leader)) others.push_back(*leader);
   if (const auto server = requests_.random_ready(rng_, others)) fetch(turn, *server, /*as_bootstrap=*/true);
 }
 
-bool Replica::accept(Turn& turn, FetchResponse&& response) {
+bool Replica::accept(Turn& turn, const FetchResponse& response) {
   const Verdict verdict = judge(turn, response.error, response.leader);
   if (role() == Role::kFollower && !is_voter_ && response.error == Error::kNotLeaderOrFollower &&
       response.leader == quorum_.leader_and_epoch() && !requests_.is_bootstrap(*leader_id())) {
@@ -53,7 +57,7 @@ bool Replica::accept(Turn& turn, FetchResponse&& response) {
     follower.fetching = PartialSnapshot{.id = *response.snapshot_id};
     return true;
   }
-  append_as_follower(turn, std::move(response.batches));
+  append_as_follower(turn, response.batches);
   // Never past what this log holds: only that much was proved to be the leader's.
   if (response.high_watermark) commit(turn, std::min(log_.end_offset(), *response.high_watermark));
   return true;
@@ -75,11 +79,14 @@ void Replica::truncate(Turn& turn, const DivergingEpoch& diverging) {
   if (voters_changed) on_voters_changed(turn);
 }
 
-void Replica::append_as_follower(Turn& turn, std::vector<records::BatchRef>&& batches) {
+void Replica::append_as_follower(Turn& turn, const records::BatchList& fetched) {
   // A leader's log has no later epoch than its own; a batch that says otherwise was overwritten while it was read
   // (KAFKA-18723).
-  const auto newer = std::ranges::find_if(batches, [&](const auto& batch) { return batch->epoch > epoch(); });
-  batches.erase(newer, batches.end());
+  records::BatchList batches;
+  for (const records::BatchRef& batch : fetched) {
+    if (batch->epoch > epoch()) break;
+    batches.push_back(batch);
+  }
   if (batches.empty()) return;
   const Offset base = log_.end_offset();
   const Offset voters_since = history_.latest().offset;

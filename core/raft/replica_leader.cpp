@@ -26,7 +26,7 @@ void Replica::append_records(Turn& turn, Append&& append) {
 }
 
 void Replica::drain_accumulator(Turn& turn) {
-  std::vector<records::BatchRef> batches;
+  records::BatchList batches;
   Offset base = log_.end_offset();
   for (records::MetadataRecords& records : quorum_.as<Leader>().accumulator.drain()) {
     batches.push_back(records::make_batch(base, epoch(), turn.now, std::move(records)));
@@ -35,7 +35,7 @@ void Replica::drain_accumulator(Turn& turn) {
   append_as_leader(turn, std::move(batches));
 }
 
-void Replica::append_as_leader(Turn& turn, std::vector<records::BatchRef>&& batches) {
+void Replica::append_as_leader(Turn& turn, records::BatchList&& batches) {
   const Offset base = log_.end_offset();
   const Offset voters_since = history_.latest().offset;
   for (const records::BatchRef& batch : batches) {
@@ -71,7 +71,7 @@ void Replica::update_high_watermark(Turn& turn) {
   commit(turn, *leader.high_watermark);
   // Or followers would learn of it only with the next records (KAFKA-14145).
   leader.purgatory.complete_committed(*leader.high_watermark, [&](const ParkedFetch& fetch) {
-    say(turn, fetch.from, fetch.correlation_id, read(fetch.fetch_offset));
+    send_records(turn, fetch.from, fetch.correlation_id, fetch.fetch_offset);
   });
 }
 
@@ -114,7 +114,7 @@ void Replica::answer_fetch(Turn& turn, NodeId from, CorrelationId id, const Fetc
   }
   const bool has_news = request.fetch_offset < log_.end_offset() || leader.high_watermark > request.high_watermark;
   if (has_news || request.max_wait == Duration(0)) {
-    say(turn, from, id, read(request.fetch_offset));
+    send_records(turn, from, id, request.fetch_offset);
   } else {
     leader.purgatory.park({.from = from,
                            .correlation_id = id,
@@ -147,15 +147,16 @@ std::optional<DivergingEpoch> Replica::divergence(const FetchRequest& request) c
   return DivergingEpoch{.epoch = end.epoch, .end_offset = end.offset};
 }
 
-FetchResponse Replica::read(Offset offset) const {
+/// Responds to a fetch with the batches from `offset` on, if there are any.
+void Replica::send_records(Turn& turn, NodeId to, CorrelationId id, Offset offset) {
   FetchResponse response{.leader = quorum_.leader_and_epoch(), .high_watermark = high_watermark()};
   log_.read(offset, log_.end_offset(), config_.fetch_max_bytes, response.batches);
-  return response;
+  outbox(turn).emplace_back(self_.id, to, id, std::move(response));
 }
 
 void Replica::complete_parked_fetches(Turn& turn) {
   quorum_.as<Leader>().purgatory.complete_all([&](const ParkedFetch& fetch) {
-    say(turn, fetch.from, fetch.correlation_id, read(fetch.fetch_offset));
+    send_records(turn, fetch.from, fetch.correlation_id, fetch.fetch_offset);
   });
 }
 

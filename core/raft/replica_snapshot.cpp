@@ -108,7 +108,7 @@ void Replica::fetch_snapshot(Turn& turn, NodeId from) {
                            .max_bytes = config_.fetch_snapshot_max_bytes});
 }
 
-bool Replica::accept(Turn& turn, FetchSnapshotResponse&& response) {
+bool Replica::accept(Turn& turn, const FetchSnapshotResponse& response) {
   const Verdict verdict = judge(turn, response.error, response.leader);
   const bool is_gone = response.error == Error::kSnapshotNotFound || response.error == Error::kPositionOutOfRange;
   if (verdict != Verdict::kGoOn && !is_gone) return verdict == Verdict::kDone;
@@ -127,7 +127,7 @@ bool Replica::accept(Turn& turn, FetchSnapshotResponse&& response) {
   partial.received += response.bytes;
   if (partial.received < response.snapshot->size_bytes) return true;
   follower.fetching.reset();
-  install(turn, std::move(response.snapshot));
+  install(turn, response.snapshot);
   return true;
 }
 

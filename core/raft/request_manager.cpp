@@ -25,7 +25,7 @@ CorrelationId RequestManager::on_send(NodeId peer, Time now) {
   last_id_ += 1;
   connection->state = State::kAwaiting;
   connection->in_flight = last_id_;
-  connection->until = now + request_timeout_;
+  set_until(*connection, now + request_timeout_);
   connection->last_asked = last_id_;
   connection->last_due = connection->until;
   connection->first_due = std::min(connection->first_due, connection->last_due);
@@ -33,19 +33,20 @@ CorrelationId RequestManager::on_send(NodeId peer, Time now) {
 }
 
 bool RequestManager::on_answer(NodeId peer, CorrelationId id) {
-  if (Connection* connection = find(peer); connection != nullptr && connection->first_due != kNever) {
+  Connection* connection = find(peer);
+  if (connection != nullptr && connection->first_due != kNever) {
     connection->first_due = id < connection->last_asked ? connection->last_due : kNever;
   }
-  return is_expected(peer, id);
+  return expects(connection, id);
 }
 
 void RequestManager::on_response(NodeId peer, CorrelationId id, bool success, Time now) {
-  if (!is_expected(peer, id)) return;
-  Connection& connection = *find(peer);
+  Connection* connection = find(peer);
+  if (!expects(connection, id)) return;
   if (success) {
-    open(connection);
+    open(*connection);
   } else {
-    back_off(connection, now, State::kBackingOff);
+    back_off(*connection, now, State::kBackingOff);
   }
 }
 
@@ -56,14 +57,15 @@ void RequestManager::on_disconnect(NodeId peer, Time now) {
   if (connection->state == State::kAwaiting) back_off(*connection, now, State::kFailed);
 }
 
-void RequestManager::expire(Time now, std::vector<NodeId>& timed_out) {
+void RequestManager::expire_connections(Time now, std::vector<NodeId>& timed_out) {
+  next_expiry_ = kNever;
   for (Connection& connection : connections_) {
-    if (std::min(connection.until, connection.first_due) > now) continue;
+    if (std::min(connection.until, connection.first_due) <= now) open(connection);
     if (connection.first_due <= now) {
       timed_out.push_back(connection.peer);
       connection.first_due = kNever;
     }
-    open(connection);
+    next_expiry_ = std::min(next_expiry_, std::min(connection.until, connection.first_due));
   }
 }
 
@@ -77,8 +79,9 @@ bool RequestManager::has_failed(NodeId peer) const {
   return connection != nullptr && connection->state == State::kFailed;
 }
 
-bool RequestManager::is_expected(NodeId peer, CorrelationId id) const {
-  const Connection* connection = find(peer);
+bool RequestManager::is_expected(NodeId peer, CorrelationId id) const { return expects(find(peer), id); }
+
+bool RequestManager::expects(const Connection* connection, CorrelationId id) {
   return connection != nullptr && connection->state == State::kAwaiting && connection->in_flight == id;
 }
 
@@ -91,13 +94,14 @@ bool RequestManager::has_any_in_flight() const {
   return std::ranges::any_of(connections_, [](const Connection& c) { return c.state == State::kAwaiting; });
 }
 
-std::optional<NodeId> RequestManager::random_ready(Rng& rng, const std::vector<NodeId>& others) const {
-  boost::container::small_vector<NodeId, 8> ready;
+std::optional<NodeId> RequestManager::random_ready(Rng& rng, const Peers& others) const {
+  Peers ready;
   for (const Connection& connection : connections_) {
     if (connection.is_bootstrap && connection.state == State::kReady) ready.push_back(connection.peer);
   }
   for (const NodeId peer : others) {
-    if (!is_bootstrap(peer) && is_ready(peer)) ready.push_back(peer);
+    const Connection* known = find(peer);
+    if (known == nullptr || (!known->is_bootstrap && known->state == State::kReady)) ready.push_back(peer);
   }
   if (ready.empty()) return std::nullopt;
   return ready[static_cast<std::size_t>(rng.below(ready.size()))];
@@ -122,7 +126,12 @@ RequestManager::Connection* RequestManager::find(NodeId peer) {
 void RequestManager::back_off(Connection& connection, Time now, State why) {
   open(connection);
   connection.state = why;
-  connection.until = now + retry_backoff_;
+  set_until(connection, now + retry_backoff_);
+}
+
+void RequestManager::set_until(Connection& connection, Time until) {
+  connection.until = until;
+  next_expiry_ = std::min(next_expiry_, until);
 }
 
 }  // namespace kraft::raft

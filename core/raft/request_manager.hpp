@@ -19,6 +19,8 @@ namespace kraft::raft {
 
 class RequestManager {
  public:
+  using Peers = boost::container::small_vector<NodeId, 8>;
+
   /// Correlation ids count on from the clock's nanoseconds at `start`: a node that restarts does not take the answer to
   /// a request of its earlier life, which its leader may have parked, for that of a later one.
   RequestManager(const std::vector<NodeId>& bootstrap_servers, Duration request_timeout, Duration retry_backoff,
@@ -37,7 +39,9 @@ class RequestManager {
   void on_disconnect(NodeId peer, Time now);
   /// Ends what is over: back-offs, and requests that timed out, whose peers are added to `timed_out`: their connections
   /// are to be closed.
-  void expire(Time now, std::vector<NodeId>& timed_out);
+  void expire(Time now, std::vector<NodeId>& timed_out) {
+    if (now >= next_expiry_) expire_connections(now, timed_out);
+  }
 
   [[nodiscard]] bool is_ready(NodeId peer) const;
   /// Its connection was lost with a request in flight, and the back-off is not over.
@@ -46,7 +50,7 @@ class RequestManager {
   [[nodiscard]] bool has_any_in_flight() const;
   [[nodiscard]] bool is_bootstrap(NodeId peer) const;
   /// One of the bootstrap servers and of `others`, among those that are ready, drawn; none if there is none.
-  [[nodiscard]] std::optional<NodeId> random_ready(Rng& rng, const std::vector<NodeId>& others = {}) const;
+  [[nodiscard]] std::optional<NodeId> random_ready(Rng& rng, const Peers& others = {}) const;
   /// When `expire` has something to end that holds the replica up. A connection on which a forgotten request is not
   /// answered can wait until somebody looks.
   [[nodiscard]] Time deadline() const;
@@ -74,6 +78,9 @@ class RequestManager {
 
   [[nodiscard]] const Connection* find(NodeId peer) const;
   [[nodiscard]] Connection* find(NodeId peer);
+  [[nodiscard]] static bool expects(const Connection* connection, CorrelationId id);
+  void expire_connections(Time now, std::vector<NodeId>& timed_out);
+  void set_until(Connection& connection, Time until);
   static void open(Connection& connection) {
     connection.state = State::kReady;
     connection.in_flight = {};
@@ -85,6 +92,9 @@ class RequestManager {
   Duration request_timeout_;
   Duration retry_backoff_;
   CorrelationId last_id_;
+  /// A lower bound of `until` and `first_due` over all connections. `first_due` is only ever lowered to a new `until`,
+  /// so `set_until` maintains the bound; `expire_connections` makes it exact.
+  Time next_expiry_ = kNever;
 };
 
 }  // namespace kraft::raft

@@ -83,14 +83,6 @@ std::string line(const Notice& notice) {
       notice);
 }
 
-void Effects::clear() {
-  sends.clear();
-  persist.reset();
-  disconnects.clear();
-  notices.clear();
-  wake_at = kNever;
-}
-
 std::string line(const Effects& effects, std::optional<Time> now) {
   std::string text;
   const auto add = [&](const std::string& item) { text += (text.empty() ? "" : "; ") + item; };

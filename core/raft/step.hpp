@@ -74,7 +74,7 @@ struct WriteQuorumState {
   QuorumStateData data{};
 };
 struct AppendBatches {
-  std::vector<records::BatchRef> batches{};
+  records::BatchList batches{};
 };
 struct TruncateLog {
   Offset end_offset{};
@@ -170,7 +170,13 @@ struct Effects {
   Time wake_at = kNever;
 
   /// Ready for the next step, keeping the memory.
-  void clear();
+  void clear() {
+    sends.clear();
+    persist.reset();
+    disconnects.clear();
+    notices.clear();
+    wake_at = kNever;
+  }
 };
 /// With `now`, the time until the node is to be woken instead of the time at which.
 [[nodiscard]] std::string line(const Effects& effects, std::optional<Time> now = {});

@@ -20,11 +20,6 @@ std::string line(const KRaftVersionRange& range) { return fmt::format("{}-{}", r
 
 std::string line(const VoterSet& voters) { return line(voters.ids()); }
 
-bool matches(const ReplicaKey& a, const ReplicaKey& b) {
-  return a.id == b.id &&
-         (a.directory_id == b.directory_id || a.directory_id.is_zero() || b.directory_id.is_zero());
-}
-
 VoterSet::VoterSet(std::vector<Voter> voters) : voters_(std::move(voters)) {
   std::ranges::sort(voters_);
   for (std::size_t i = 1; i < voters_.size(); ++i) ENSURE_NE(voters_[i - 1].id, voters_[i].id, "voter ids are unique");
@@ -34,15 +29,6 @@ VoterSet::VoterSet(const std::vector<ReplicaKey>& keys) {
   std::vector<Voter> voters;
   for (const ReplicaKey& key : keys) voters.push_back({key});
   *this = VoterSet(std::move(voters));
-}
-
-bool VoterSet::contains(const ReplicaKey& key) const {
-  return std::ranges::any_of(voters_, [&](const ReplicaKey& voter) { return matches(voter, key); });
-}
-
-const Voter* VoterSet::find(NodeId id) const {
-  const auto voter = std::ranges::find(voters_, id, &Voter::id);
-  return voter == voters_.end() ? nullptr : &*voter;
 }
 
 VoterSet VoterSet::with(const Voter& voter) const {

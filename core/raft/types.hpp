@@ -24,7 +24,9 @@ struct ReplicaKey {
 [[nodiscard]] std::string line(const ReplicaKey& key);
 
 /// Same id, and the same directory where both name one.
-[[nodiscard]] bool matches(const ReplicaKey& a, const ReplicaKey& b);
+[[nodiscard]] inline bool matches(const ReplicaKey& a, const ReplicaKey& b) {
+  return a.id == b.id && (a.directory_id == b.directory_id || a.directory_id.is_zero() || b.directory_id.is_zero());
+}
 
 struct OffsetAndEpoch {
   Offset offset{};
@@ -74,11 +76,19 @@ class VoterSet {
   [[nodiscard]] const std::vector<Voter>& voters() const { return voters_; }
   [[nodiscard]] std::size_t size() const { return voters_.size(); }
   [[nodiscard]] std::size_t majority() const { return voters_.size() / 2 + 1; }
-  [[nodiscard]] bool contains(const ReplicaKey& key) const;
+  [[nodiscard]] bool contains(const ReplicaKey& key) const {
+    const Voter* voter = find(key.id);
+    return voter != nullptr && matches(*voter, key);
+  }
   [[nodiscard]] bool contains(NodeId id) const { return find(id) != nullptr; }
   [[nodiscard]] std::vector<NodeId> ids() const;
   /// The voter with this id, whatever its directory; nullptr if there is none.
-  [[nodiscard]] const Voter* find(NodeId id) const;
+  [[nodiscard]] const Voter* find(NodeId id) const {
+    for (const Voter& voter : voters_) {
+      if (voter.id == id) return &voter;
+    }
+    return nullptr;
+  }
   [[nodiscard]] VoterSet with(const Voter& voter) const;
   [[nodiscard]] VoterSet without(const ReplicaKey& key) const;
   friend bool operator==(const VoterSet&, const VoterSet&) = default;

@@ -42,8 +42,7 @@ void KraftCluster::start_external(Host& host, const kraft::node::ControllerConfi
 
 void KraftCluster::lose_external_connection(Host& host, external::Connection connection) {
   world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kTimer));
-  raft_effects_.clear();
-  host.process.known_leader = host.replica()->leader_id();
+  begin_raft_step(host);
   host.replica()->external_client()->lose_connection(world_->local_now(host.id), connection, raft_effects_);
   settle_raft(host);
 }

@@ -9,10 +9,8 @@
 #include <array>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <set>
-#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -26,6 +24,7 @@
 #include "sim/kraft/hosted_controller.hpp"
 #include "sim/kraft/hosted_replica.hpp"
 #include "sim/kraft/installation.hpp"
+#include "sim/kraft/requests_in_flight.hpp"
 #include "sim/kraft/service.hpp"
 #include "sim/kraft/stored_replica.hpp"
 #include "sim/world/happening.hpp"
@@ -49,15 +48,6 @@ inline constexpr std::array<world::Channel, 4> kNodeChannels{2, 3, 5, 8};
 [[nodiscard]] constexpr world::Channel on(kraft::node::Channel channel) {
   return kNodeChannels[static_cast<std::size_t>(channel)];
 }
-
-/// A request that came to a process, which answers on the connection that brought it.
-struct OpenRequest {
-  NodeId from;
-  kraft::CorrelationId id;         // unique among what one client asks of one thread
-  world::ThreadNumber thread = 0;  // that deals with it
-  world::Channel channel = 0;
-  std::uint32_t generation = 0;    // of the connection
-};
 
 /// The threads of a broker beside Raft's.
 struct BrokerThreads {
@@ -104,9 +94,9 @@ struct Host {
     std::deque<kraft::node::Input> for_main;
     std::deque<kraft::node::RaftNews> for_loader;
     std::deque<kraft::raft::Input> for_accumulator;
-    std::vector<OpenRequest> asked;                    // of it, and not answered yet
-    std::set<NodeId> asked_as_bootstrap;               // whom its replica last asked as a bootstrap server
-    std::map<std::pair<NodeId, world::Channel>, std::string_view> awaited;  // API of the open request; empty: none
+    InboundRequests asked;                             // of it, and not answered yet
+    std::vector<NodeId> asked_as_bootstrap;            // whom its replica last asked as a bootstrap server
+    OutboundRequests awaited;
     std::optional<NodeId> known_leader;                // before the Raft step in progress
     std::set<std::int32_t> lost_log_dirs;              // that have failed, as far as it knows
     Logs logs = Logs::kInUse;
@@ -120,7 +110,8 @@ struct Host {
   /// The one that carried the replica's last request to `peer`: a bootstrap server has a connection of its own, though
   /// it may be a voter as well.
   [[nodiscard]] world::Channel raft_channel(NodeId peer) const {
-    return process.asked_as_bootstrap.contains(peer) ? kRaftBootstrapChannel : kRaftChannel;
+    const auto& servers = process.asked_as_bootstrap;
+    return std::ranges::find(servers, peer) != servers.end() ? kRaftBootstrapChannel : kRaftChannel;
   }
   /// The Raft replica of the live process; nullptr while it is down.
   [[nodiscard]] const HostedReplica* replica() const {

@@ -21,6 +21,9 @@ class HostedReplica {
   void step(kraft::Time now, kraft::raft::Input&& input, kraft::node::RaftEffects& effects) {
     native_ ? native_->step(now, std::move(input), effects) : external_->step(now, std::move(input), effects);
   }
+  void step(kraft::Time now, const kraft::raft::Message& message, kraft::node::RaftEffects& effects) {
+    native_ ? native_->step(now, message, effects) : external_->step(now, kraft::raft::Receive{message}, effects);
+  }
   /// nullptr for a native client.
   [[nodiscard]] external::RaftClient* external_client() const { return external_.shared().get(); }
 

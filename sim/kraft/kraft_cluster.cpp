@@ -173,7 +173,7 @@ void KraftCluster::forget_last_event() {
 
 void KraftCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->handle(*world_, happening)) return settle_data();
+  if (data_->exists() && data_->handle(*world_, happening)) return settle_data();
   const auto at = [&](NodeId id, auto&& act) {
     if (id == cluster::kClientNode) return client_handle(happening);
     touched_ = index_of(id);
@@ -194,61 +194,68 @@ void KraftCluster::handle(const world::Happening& happening) {
             at(w.node, [&](Host& host) { finish_write(host); });
           },
           [&](const world::ConnectionLost& c) {
-            at(c.node, [&](Host& host) {
-              // A server learns nothing from a client that went away: answers to it are simply lost.
-              if (!c.as_client) return;
-              const std::string_view api = std::exchange(host.process.awaited[{c.peer, c.channel}], {});
-              if (!api.empty()) report(c.node, reason_for(c, api));
-              const auto ours = std::ranges::find(kNodeChannels, c.channel);
-              if (ours == kNodeChannels.end() && host.replica()->external_client() != nullptr) {
-                lose_external_connection(host, {.peer = c.peer, .bootstrap = c.channel == kRaftBootstrapChannel});
-              } else if (ours == kNodeChannels.end()) {
-                if (c.channel != host.raft_channel(c.peer)) return;  // nothing is in flight there
-                world_->occupy({c.node, kRaftThread}, host.service.sample(Service::kTimer));
-                step_raft(host, raft::Disconnected{c.peer});
-              } else {
-                step_main(host, node::Disconnected{c.peer, static_cast<node::Channel>(ours - kNodeChannels.begin())});
-              }
-            });
+            at(c.node, [&](Host& host) { on_connection_lost(host, c); });
           },
           [&](const world::HandedOver& h) {
             at(h.node, [&](Host& host) { go_on(host, h.thread); });
           },
           [&](const world::Crashed& c) {
             touched_ = index_of(c.node);
-            if (touched_ >= hosts_.size()) return;
-            Host& host = hosts_[touched_];
-            if (world_->lacks_disk(c.node)) report(c.node, exit_with(kraft::Error::kKafkaStorageError));
-            host.disk.crash(happening.at, host.next_crash,
-                            host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
-            if (host.next_crash.wipe) {
-              host.disk.wipe();
-              host.space_is_replaced = true;
-              host.failed_log_dirs.clear();
-            }
-            host.next_crash = {};
-            end_process(host);
+            if (touched_ < hosts_.size()) on_crashed(hosts_[touched_], happening.at);
           },
           [&](const world::Started& s) {
             if (s.node == cluster::kClientNode && data_.is_own()) data_->started(*world_, s.node);
             touched_ = index_of(s.node);
             if (touched_ < hosts_.size()) start_process(hosts_[touched_]);
           },
-          [&](const world::Due& due) {
-            if (due.kind == data::kDueRecovery) return advance_recovery();
-            Host* host = find(NodeId(static_cast<std::int32_t>(due.value & 0xffffffffU)));
-            // The process that was asked may have died meanwhile, and a new one was asked nothing.
-            if (host == nullptr || host->incarnation - 1 != due.value >> 32U ||
-                world_->process(host->id) == world::ProcessState::kDown) {
-              return;
-            }
-            if (due.kind == kDueExit) return world_->stop(host->id);
-            if (host->replica() == nullptr) return;
-            touched_ = index_of(host->id);
-            due.kind == kDueLogDirFailure ? lose_log_dirs(*host) : shut_down(*host);
-          },
+          [&](const world::Due& due) { on_due(due); },
       },
       happening.what);
+}
+
+void KraftCluster::on_connection_lost(Host& host, const world::ConnectionLost& lost) {
+  // A server learns nothing from a client that went away: answers to it are simply lost.
+  if (!lost.as_client) return;
+  const std::string_view api = host.process.awaited.api(lost.peer, lost.channel);
+  host.process.awaited.erase(lost.peer, lost.channel);
+  if (!api.empty()) report(host.id, reason_for(lost, api));
+  const auto ours = std::ranges::find(kNodeChannels, lost.channel);
+  if (ours == kNodeChannels.end() && host.replica()->external_client() != nullptr) {
+    lose_external_connection(host, {.peer = lost.peer, .bootstrap = lost.channel == kRaftBootstrapChannel});
+  } else if (ours == kNodeChannels.end()) {
+    if (lost.channel != host.raft_channel(lost.peer)) return;  // nothing is in flight there
+    world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kTimer));
+    step_raft(host, raft::Disconnected{lost.peer});
+  } else {
+    step_main(host, node::Disconnected{lost.peer, static_cast<node::Channel>(ours - kNodeChannels.begin())});
+  }
+}
+
+void KraftCluster::on_crashed(Host& host, Time at) {
+  if (world_->lacks_disk(host.id)) report(host.id, exit_with(kraft::Error::kKafkaStorageError));
+  host.disk.crash(at, host.next_crash,
+                  host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
+  if (host.next_crash.wipe) {
+    host.disk.wipe();
+    host.space_is_replaced = true;
+    host.failed_log_dirs.clear();
+  }
+  host.next_crash = {};
+  end_process(host);
+}
+
+void KraftCluster::on_due(const world::Due& due) {
+  if (due.kind == data::kDueRecovery) return advance_recovery();
+  Host* host = find(NodeId(static_cast<std::int32_t>(due.value & 0xffffffffU)));
+  // The process that was asked may have died meanwhile, and a new one was asked nothing.
+  if (host == nullptr || host->incarnation - 1 != due.value >> 32U ||
+      world_->process(host->id) == world::ProcessState::kDown) {
+    return;
+  }
+  if (due.kind == kDueExit) return world_->stop(host->id);
+  if (host->replica() == nullptr) return;
+  touched_ = index_of(host->id);
+  due.kind == kDueLogDirFailure ? lose_log_dirs(*host) : shut_down(*host);
 }
 
 void KraftCluster::start_process(Host& host) {

@@ -171,6 +171,9 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] kraft::raft::VoterSet configured_voters(const cluster::NodeSpec& node) const;
   [[nodiscard]] std::size_t index_of(NodeId node) const;
   [[nodiscard]] Host* find(NodeId node);
+  void on_connection_lost(Host& host, const world::ConnectionLost& lost);
+  void on_crashed(Host& host, Time at);
+  void on_due(const world::Due& due);
   void start_process(Host& host);
   void end_process(Host& host);
   void ask_to_stop(const Host& host, kraft::Duration delay);
@@ -230,11 +233,13 @@ class KraftCluster final : public cluster::ControlPlane {
 
   // ---- the threads of a node (threads.cpp) ----
   void arrived(Host& host, const world::Arrived& message);
+  void rpc_arrived(Host& host, const world::Arrived& arrived, const kraft::node::Rpc& rpc);
   [[nodiscard]] bool is_gone(const Host& host) const;
   void tell_raft(Host& host, world::ThreadNumber from, kraft::raft::Input&& input);
   void tell_main(Host& host, world::ThreadNumber from, kraft::node::Input&& input);
   void tell_loader(Host& host, kraft::node::RaftNews&& news);
   void go_on(Host& host, world::ThreadNumber thread);
+  void begin_raft_step(Host& host);
   void step_raft(Host& host, kraft::raft::Input&& input);
   void step_main(Host& host, kraft::node::Input&& input);
   void step_loader(Host& host, const kraft::node::RaftNews& news);
@@ -247,10 +252,9 @@ class KraftCluster final : public cluster::ControlPlane {
   void finish_write(Host& host);
   void go_on_after_write(Host& host, kraft::raft::Persist&& done);
   void send(Host& host, kraft::raft::Message&& message);
+  void report_unreachable(const Host& host, const Host& asked, std::string_view api);
   void request(Host& host, NodeId to, world::PayloadRef payload, world::Channel channel);
   void answer(Host& host, world::ThreadNumber thread, NodeId to, kraft::CorrelationId id, world::PayloadRef payload);
-  static void note_request(Host& host, world::ThreadNumber thread, const world::Arrived& request,
-                           kraft::CorrelationId id);
   void note_vote(const kraft::raft::Message& message);
 
   // ---- what people measure (observe.cpp) ----
@@ -262,7 +266,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void note_served();
   void set_active(std::optional<NodeId> controller);
   void note_leaderships(bool directory_failed = false);
-  void emit(NodeId node, cluster::Fact fact);
+  void emit(NodeId node, cluster::Fact&& fact);
   void emit_and_trace(NodeId node, cluster::Fact fact);
   void report(NodeId node, std::optional<cluster::Reason> reason);
   void note_loss_on_disks(const Host& starting);

@@ -1,4 +1,4 @@
-// KraftPayload: a core message as the world carries it. Immutable and shared; the receiver copies the message out, so
+// KraftPayload: a core message as the world carries it. Immutable and shared; the receiver only reads the message, so
 // that a retransmission or a fork finds it whole. Of a batch, its fingerprint covers offset, epoch and size, not each
 // record.
 #pragma once
@@ -33,6 +33,8 @@ namespace kraftsim::kraft_host {
 class KraftPayload final : public world::Payload {
  public:
   explicit KraftPayload(kraft::node::Message&& message) : message_(std::move(message)) {}
+  explicit KraftPayload(kraft::raft::Message&& message) : message_(std::move(message)) {}
+  explicit KraftPayload(kraft::node::Rpc&& rpc) : message_(std::move(rpc)) {}
 
   [[nodiscard]] const kraft::node::Message& message() const { return message_; }
   [[nodiscard]] std::string text() const override { return kraft::node::line(message_); }

@@ -14,8 +14,8 @@ namespace raft = kraft::raft;
 using cluster::Phase;
 using cluster::PhaseReached;
 
-void KraftCluster::emit(NodeId id, cluster::Fact fact) {
-  observations_.push_back({.at = world_->now(), .event = world_->current_event(), .node = id, .fact = std::move(fact)});
+void KraftCluster::emit(NodeId id, cluster::Fact&& fact) {
+  observations_.emplace_back(world_->now(), world_->current_event(), id, std::move(fact));
 }
 
 void KraftCluster::emit_and_trace(NodeId id, cluster::Fact fact) {

@@ -6,7 +6,6 @@
 namespace kraftsim::kraft_host {
 
 namespace raft = kraft::raft;
-using kraft::Duration;
 
 namespace {
 
@@ -36,12 +35,6 @@ ServiceTimer::ServiceTimer(const cluster::ServiceTimes& times, kraft::Rng rng) :
   for (std::size_t i = 0; i < kServices; ++i) {
     if (const auto found = times.find(names[i].name); found != times.end()) times_[i] = found->second;
   }
-}
-
-Duration ServiceTimer::sample(Service service) { return times_[static_cast<std::size_t>(service)].sample(rng_); }
-
-Duration ServiceTimer::sample(Service service, std::int64_t count) {
-  return count == 0 ? Duration{} : sample(service) * count;
 }
 
 Service service_of(const kraft::node::Message& message) {

@@ -42,9 +42,13 @@ class ServiceTimer {
   ServiceTimer() = default;
   ServiceTimer(const cluster::ServiceTimes& times, kraft::Rng rng);
 
-  [[nodiscard]] kraft::Duration sample(Service service);
+  [[nodiscard]] kraft::Duration sample(Service service) {
+    return times_[static_cast<std::size_t>(service)].sample(rng_);
+  }
   /// `count` times one sample: what is counted in records is charged by the record.
-  [[nodiscard]] kraft::Duration sample(Service service, std::int64_t count);
+  [[nodiscard]] kraft::Duration sample(Service service, std::int64_t count) {
+    return count == 0 ? kraft::Duration{} : sample(service) * count;
+  }
 
  private:
   std::array<engine::Quantiles, kServices> times_;

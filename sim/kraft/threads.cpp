@@ -42,48 +42,37 @@ bool commits_own_append(const HostedReplica& replica, const raft::Effects& effec
 
 void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
   const node::Message& message = static_cast<const KraftPayload&>(*arrived.payload).message();
-  const Service kind = service_of(message);
-  if (!visit([](const auto& held) { return is_request(held); }, message)) {
-    host.process.awaited[{arrived.from, arrived.channel}] = {};
-    report(host.id, rejection_in(message));
-  }
-  if (const auto* m = get_if<raft::Message>(&message)) {
-    if (raft::is_request(*m)) note_request(host, kRaftThread, arrived, m->correlation_id);
-    world_->occupy({host.id, kRaftThread}, host.service.sample(kind));
-    if (upgrades_.active && refuses(host, *m)) return;
-    step_raft(host, raft::Receive{*m});
+  const auto* raft_message = get_if<raft::Message>(&message);
+  const world::ThreadNumber thread = raft_message != nullptr ? kRaftThread : kMainThread;
+  if (visit([](const auto& held) { return is_request(held); }, message)) {
+    const kraft::CorrelationId id = visit([](const auto& held) { return held.correlation_id; }, message);
+    host.process.asked.add(arrived.from, {id, thread, arrived.channel, arrived.generation});
   } else {
-    const auto& rpc = get<node::Rpc>(message);
-    if (node::is_request(rpc)) note_request(host, kMainThread, arrived, rpc.correlation_id);
-    world_->occupy({host.id, kMainThread}, host.service.sample(kind));
-    // Beside ZooKeeper it passes requests on to the controller that it was told of
-    // (MetadataCacheControllerNodeProvider).
-    if (host.beside_zookeeper && !host.process.obeys_kraft && rpc.from == cluster::kClientNode) {
-      node::Rpc reply{.from = host.id,
-                      .to = rpc.from,
-                      .correlation_id = rpc.correlation_id,
-                      .body = node::refusal(rpc.body, kraft::Error::kNotController),
-                      .controller_id = std::nullopt};
-      const NodeId client = reply.to;
-      const kraft::CorrelationId id = reply.correlation_id;
-      return answer(host, kMainThread, client, id, world::PayloadRef(new KraftPayload(std::move(reply))));
-    }
-    // By the node's clock, which may have been set since; never later than it reads now.
-    const Time now = world_->local_now(host.id);
-    step_main(host, node::Receive{.rpc = rpc, .came = now - (world_->now() - arrived.came)});
+    host.process.awaited.erase(arrived.from, arrived.channel);
+    if (auto rejection = rejection_in(message)) report(host.id, std::move(rejection));
   }
+  world_->occupy({host.id, thread}, host.service.sample(service_of(message)));
+  if (raft_message == nullptr) return rpc_arrived(host, arrived, get<node::Rpc>(message));
+  if (upgrades_.active && refuses(host, *raft_message)) return;
+  begin_raft_step(host);
+  host.process.raft->step(world_->local_now(host.id), *raft_message, raft_effects_);
+  settle_raft(host);
 }
 
-/// What came on earlier connections of the same kind can no longer be answered.
-void KraftCluster::note_request(Host& host, world::ThreadNumber thread, const world::Arrived& request,
-                                kraft::CorrelationId id) {
-  auto& asked = host.process.asked;
-  const auto came_there = [&](const OpenRequest& old) {
-    return old.from == request.from && old.channel == request.channel;
-  };
-  const auto last = std::find_if(asked.rbegin(), asked.rend(), came_there);
-  if (last != asked.rend() && last->generation != request.generation) std::erase_if(asked, came_there);
-  asked.push_back({request.from, id, thread, request.channel, request.generation});
+void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const node::Rpc& rpc) {
+  // Beside ZooKeeper it passes requests on to the controller that it was told of
+  // (MetadataCacheControllerNodeProvider).
+  if (host.beside_zookeeper && !host.process.obeys_kraft && rpc.from == cluster::kClientNode) {
+    node::Rpc reply{.from = host.id,
+                    .to = rpc.from,
+                    .correlation_id = rpc.correlation_id,
+                    .body = node::refusal(rpc.body, kraft::Error::kNotController),
+                    .controller_id = std::nullopt};
+    return answer(host, kMainThread, rpc.from, rpc.correlation_id, kraft::share<KraftPayload>(std::move(reply)));
+  }
+  // By the node's clock, which may have been set since; never later than it reads now.
+  const Time now = world_->local_now(host.id);
+  step_main(host, node::Receive{.rpc = rpc, .came = now - (world_->now() - arrived.came)});
 }
 
 // ---- from one thread to another ----
@@ -132,16 +121,20 @@ void KraftCluster::go_on(Host& host, world::ThreadNumber thread) {
 
 // ---- Raft's thread ----
 
-void KraftCluster::step_raft(Host& host, raft::Input&& input) {
+void KraftCluster::begin_raft_step(Host& host) {
   raft_effects_.clear();
-  host.process.known_leader = host.replica()->leader_id();
+  host.process.known_leader = host.process.raft->leader_id();
+}
+
+void KraftCluster::step_raft(Host& host, raft::Input&& input) {
+  begin_raft_step(host);
   host.process.raft->step(world_->local_now(host.id), std::move(input), raft_effects_);
   settle_raft(host);
 }
 
 void KraftCluster::close_timed_out(Host& host, NodeId peer, world::Channel channel) {
   const kraft::Duration waited = host.replica()->config().request_timeout;
-  report(host.id, cluster::Reason{.request = std::string(host.process.awaited[{peer, channel}]),
+  report(host.id, cluster::Reason{.request = std::string(host.process.awaited.api(peer, channel)),
                                   .key = "controller.quorum.request.timeout.ms",
                                   .timeout = waited,
                                   .peer = peer});
@@ -177,6 +170,7 @@ void KraftCluster::settle_raft(Host& host) {
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
   if (effects.persist) perform(host, std::move(*effects.persist));
   if (upgrades_.active && !is_gone(host)) check_leader(host);
+  if (!news && !ended) return;
   if (is_gone(host)) return;  // its disk or its leader ended it
   if (ended) {
     // Whoever waits for the controller's answer gets one before the process goes.
@@ -232,29 +226,41 @@ void KraftCluster::go_on_after_write(Host& host, raft::Persist&& done) {
 
 void KraftCluster::send(Host& host, raft::Message&& said) {
   if (upgrades_.active) fit_to_receiver(said);
-  const auto* shared = new KraftPayload(std::move(said));
-  const world::PayloadRef payload(shared);
-  const auto& message = get<raft::Message>(shared->message());
+  kraft::Ref<KraftPayload> payload = kraft::share<KraftPayload>(std::move(said));
+  const auto& message = get<raft::Message>(payload->message());
   const bool is_external = host.spec->engine != cluster::Engine::kNative;
   const auto dispatch =
       is_external ? external::take_dispatch(*engine_.shared(), message) : external::Dispatch::kImmediate;
   if (dispatch != external::Dispatch::kReleased) {
     note_vote(message);
     sent_.push_back(&message);
-    sent_payloads_.push_back(payload);
+    sent_payloads_.emplace_back(payload);
   }
   if (dispatch == external::Dispatch::kQueued) {
     if (world_->trace().enabled()) world_->note(host.id, "waits for its connection: " + line(message));
     return;
   }
-  if (!raft::is_request(message)) return answer(host, kRaftThread, message.to, message.correlation_id, payload);
-  auto& as_bootstrap = host.process.asked_as_bootstrap;
-  if (message.as_bootstrap) {
-    as_bootstrap.insert(message.to);
-  } else {
-    as_bootstrap.erase(message.to);
+  const NodeId to = message.to;
+  if (!raft::is_request(message)) return answer(host, kRaftThread, to, message.correlation_id, std::move(payload));
+  const world::Channel channel = message.as_bootstrap ? kRaftBootstrapChannel : kRaftChannel;
+  if (host.raft_channel(to) != channel) {
+    if (message.as_bootstrap) {
+      host.process.asked_as_bootstrap.push_back(to);
+    } else {
+      std::erase(host.process.asked_as_bootstrap, to);
+    }
   }
-  request(host, message.to, payload, host.raft_channel(message.to));
+  request(host, to, std::move(payload), channel);
+}
+
+void KraftCluster::report_unreachable(const Host& host, const Host& asked, std::string_view api) {
+  using Kind = cluster::Reason::Kind;
+  const bool foreign = host.spec->cluster_id != asked.spec->cluster_id;
+  report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,
+                                  .request = std::string(api),
+                                  .key = foreign ? "cluster.id" : "controller.quorum.voters",
+                                  .error = foreign ? line(kraft::Error::kInconsistentClusterId) : "",
+                                  .peer = asked.id});
 }
 
 /// Whoever is not to be found there, or refuses it, leaves it unanswered. (A damaged quorum-state file may name a
@@ -263,29 +269,19 @@ void KraftCluster::request(Host& host, NodeId to, world::PayloadRef payload, wor
   const Host* const asked = find(to);
   if (asked == nullptr) return;
   const std::string_view api = node::api_name(static_cast<const KraftPayload&>(*payload).message());
-  host.process.awaited[{to, channel}] = api;
-  if ((!cluster::finds(*spec_, *host.spec, *asked->spec) && host.replica()->leader_id() != to) ||
+  host.process.awaited.set(to, channel, api);
+  if ((host.replica()->leader_id() != to && !cluster::finds(*spec_, *host.spec, *asked->spec)) ||
       (upgrades_.active && lacks_address(host, to))) {
-    using Kind = cluster::Reason::Kind;
-    const bool foreign = host.spec->cluster_id != asked->spec->cluster_id;
-    return report(host.id, cluster::Reason{.kind = foreign ? Kind::kRejection : Kind::kUnreachable,
-                                           .request = std::string(api),
-                                           .key = foreign ? "cluster.id" : "controller.quorum.voters",
-                                           .error = foreign ? line(kraft::Error::kInconsistentClusterId) : "",
-                                           .peer = to});
+    return report_unreachable(host, *asked, api);
   }
   world_->request(host.id, to, std::move(payload), channel);
 }
 
 void KraftCluster::answer(Host& host, world::ThreadNumber thread, NodeId to, kraft::CorrelationId id,
                           world::PayloadRef payload) {
-  auto& open = host.process.asked;
-  const auto asked = std::ranges::find_if(open, [&](const OpenRequest& request) {
-    return request.from == to && request.id == id && request.thread == thread;
-  });
-  if (asked == open.end()) return;  // who asked has connected anew since
-  world_->respond(host.id, to, std::move(payload), asked->channel, asked->generation);
-  open.erase(asked);
+  if (const std::optional<OpenRequest> asked = host.process.asked.take(to, id, thread)) {
+    world_->respond(host.id, to, std::move(payload), asked->channel, asked->generation);
+  }
 }
 
 void KraftCluster::note_vote(const raft::Message& m) {

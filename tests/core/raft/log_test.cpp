@@ -69,7 +69,7 @@ void check_alike(const Log& log, const NaiveLog& naive) {
     }
   }
   for (const Offset from : naive.boundaries) {
-    std::vector<records::BatchRef> read;
+    records::BatchList read;
     log.read(from, log.end_offset(), INT64_MAX, read);
     Offset next = from;
     for (const auto& each : read) {
@@ -110,7 +110,7 @@ TEST_CASE("a read is bounded in bytes, but for its first batch, and by its end")
   const Log log = log_of({1, 1, 1, 1});
   const std::int64_t size = log.batches()[0]->size_bytes;
   const auto count = [&](Offset end, std::int64_t bytes) {
-    std::vector<records::BatchRef> out;
+    records::BatchList out;
     log.read(Offset(1), end, bytes, out);
     return out.size();
   };

@@ -59,7 +59,7 @@ void Disk::perform(const std::vector<raft::Write>& writes) {
   for (const raft::Write& write : writes) append(get<raft::AppendBatches>(write).batches);
 }
 
-void Disk::append(const std::vector<records::BatchRef>& batches) const {
+void Disk::append(const records::BatchList& batches) const {
   for (const records::BatchRef& batch : batches) {
     const protocol::Bytes bytes = records::to_bytes(*batch);
     write_through(log_file(), O_APPEND, bytes.data(), bytes.size());

@@ -18,7 +18,7 @@ class Disk {
   void perform(const std::vector<raft::Write>& writes);
 
  private:
-  void append(const std::vector<records::BatchRef>& batches) const;
+  void append(const records::BatchList& batches) const;
   void write_all() const;
   void write(const std::filesystem::path& file, const std::string& content) const;
   [[nodiscard]] std::filesystem::path log_file() const;
