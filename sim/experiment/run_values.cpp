@@ -23,6 +23,20 @@ std::int64_t count_live_fencings(const measure::Measures& measures) {
   });
 }
 
+MetricMeans means_of(const measure::Metric& metric, const measure::Measures& measures) {
+  const std::optional<double> recorded = mean_of(metric.compared(measures));
+  const bool compares_all = metric.per != "failover";
+  if (compares_all && !metric.can_be_open()) {
+    if (!recorded) return {};
+    const measure::RunValue exact{.mean = *recorded, .open = false};
+    return {.observed = exact, .compared = exact, .recorded = recorded};
+  }
+  const auto observed = measure::run_value(metric.observed(measures));
+  return {.observed = observed,
+          .compared = compares_all ? observed : measure::run_value(compared_samples(measures, metric)),
+          .recorded = recorded};
+}
+
 }  // namespace
 
 const MetricMeans& RunValues::of(const measure::Metric& metric) const {
@@ -40,11 +54,7 @@ RunValues run_values(const scenario::RunResult& run) {
   values.ends_in_failover = !measures.failovers.empty() && !measures.failovers.back().at(cluster::Phase::kActive);
   values.live_brokers_fenced = count_live_fencings(measures);
   values.metrics.reserve(measure::metrics().size());
-  for (const measure::Metric& metric : measure::metrics()) {
-    values.metrics.push_back({.observed = measure::run_value(metric.observed(measures)),
-                              .compared = measure::run_value(compared_samples(measures, metric)),
-                              .recorded = mean_of(metric.compared(measures))});
-  }
+  for (const measure::Metric& metric : measure::metrics()) values.metrics.push_back(means_of(metric, measures));
   return values;
 }
 

@@ -129,12 +129,14 @@ Samples samples_on(const Side& side, const measure::Metric& metric) {
   std::vector<measure::Sample> observed;
   for (const scenario::RunResult* run : side.runs) {
     samples.recorded = samples.recorded && metric.recorded(run->measures);
-    std::ranges::copy(metric.samples(run->measures), std::back_inserter(all));
+    const std::vector<std::int64_t> values = metric.samples(run->measures);
+    all.insert(all.end(), values.begin(), values.end());
+    if (!metric.can_be_open()) continue;
     const std::vector<measure::Sample> of_run = metric.observed(run->measures);
     observed.insert(observed.end(), of_run.begin(), of_run.end());
   }
   samples.all = measure::Sorted(std::move(all));
-  samples.observed = measure::Censored(observed);
+  samples.observed = metric.can_be_open() ? measure::Censored(observed) : measure::Censored(samples.all);
   return samples;
 }
 

@@ -51,9 +51,18 @@ Value fenced(const Measures& measures, std::size_t which) {
 
 Value longest(const Samples& samples) { return samples.empty() ? Value() : Value(std::ranges::max(samples)); }
 
+Samples commit_latencies(const Measures& measures, When when) {
+  const CommitStages& commit = measures.commit;
+  Samples samples;
+  for (std::size_t i = 0; i < commit.when.size(); ++i) {
+    if (commit.when[i] == when) samples.push_back(commit.total_ns[i]);
+  }
+  return samples;
+}
+
 template <When kWhen>
 Value commit_median(const Measures& measures, std::size_t) {
-  return commit_latency(measures, kWhen).quantile(500'000);
+  return select_quantile(commit_latencies(measures, kWhen), 500'000);
 }
 
 Value ensemble_failover(const Measures& measures, std::size_t) {
@@ -251,7 +260,7 @@ constexpr std::array kMetrics{
     Metric{"zookeeper_writes", Unit::kCount, "run", "ZooKeeper writes by clients other than brokers", "",
            [](const Measures& m, std::size_t) { return Value(std::ssize(m.sessions.writes_ns)); }, kZookeeper},
     Metric{"zookeeper_write_latency", Unit::kNanoseconds, "run", "median latency of zookeeper_writes", "",
-           [](const Measures& m, std::size_t) { return Sorted(m.sessions.writes_ns).quantile(500'000); }, kZookeeper},
+           [](const Measures& m, std::size_t) { return select_quantile(m.sessions.writes_ns, 500'000); }, kZookeeper},
     Metric{"zookeeper_write_gap", Unit::kNanoseconds, "run", "longest gap between responses to zookeeper_writes", "",
            [](const Measures& m, std::size_t) {
              return m.sessions.writes_ns.empty() ? Value() : Value(m.sessions.write_gap.count());
@@ -327,6 +336,7 @@ std::optional<Sample> Metric::sample(const Measures& measures, std::size_t which
 std::vector<Sample> Metric::observed(const Measures& measures) const {
   std::vector<Sample> samples;
   const std::size_t rows = table_per(per).rows(measures);
+  samples.reserve(rows);
   for (std::size_t which = 0; which < rows; ++which) {
     if (const auto one = sample(measures, which)) samples.push_back(*one);
   }
@@ -337,6 +347,7 @@ std::vector<std::int64_t> Metric::samples(const Measures& measures) const {
   Samples samples;
   if (!recorded(measures)) return samples;
   const std::size_t rows = table_per(per).rows(measures);
+  samples.reserve(rows);
   for (std::size_t which = 0; which < rows; ++which) {
     if (const Value one = value(measures, which)) samples.push_back(*one);
   }
@@ -365,14 +376,7 @@ const Metric* find_metric(std::string_view name) {
   return found->alias_of.empty() ? &*found : find_metric(found->alias_of);
 }
 
-Sorted commit_latency(const Measures& measures, When when) {
-  const CommitStages& commit = measures.commit;
-  Samples samples;
-  for (std::size_t i = 0; i < commit.when.size(); ++i) {
-    if (commit.when[i] == when) samples.push_back(commit.total_ns[i]);
-  }
-  return Sorted(std::move(samples));
-}
+Sorted commit_latency(const Measures& measures, When when) { return Sorted(commit_latencies(measures, when)); }
 
 const Metric& phase_metric(Phase phase) {
   const Metric* metric = find_metric(cluster::line(phase));

@@ -55,6 +55,8 @@ struct Metric {
     metric.what = note;
     return metric;
   }
+  /// If false, `observed` gives the values of `samples`, and none of them is open.
+  [[nodiscard]] constexpr bool can_be_open() const { return so_far != nullptr; }
   /// False for a saved result of a release that did not store this metric.
   [[nodiscard]] bool recorded(const Measures& measures) const;
   /// The value of one row. Unlike `value`, it exists for a wait that had not ended, and says if it is a lower bound.

@@ -1,6 +1,7 @@
 // A quantile is lowest if every open interval ends now, and highest if none ever does.
 #include "sim/stats/censored.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 #include <vector>
@@ -8,13 +9,15 @@
 namespace kraftsim::measure {
 
 Censored::Censored(std::span<const Sample> samples) {
-  std::vector<std::int64_t> all;
+  std::vector<std::int64_t> all(samples.size());
+  std::ranges::transform(samples, all.begin(), &Sample::value);
+  all_ = Sorted(std::move(all));
+  if (std::ranges::none_of(samples, &Sample::open)) return;
   std::vector<std::int64_t> closed;
+  closed.reserve(samples.size());
   for (const Sample& sample : samples) {
-    all.push_back(sample.value);
     if (!sample.open) closed.push_back(sample.value);
   }
-  all_ = Sorted(std::move(all));
   closed_ = Sorted(std::move(closed));
 }
 
@@ -22,7 +25,7 @@ std::optional<Range> Censored::quantile_range(std::uint32_t millionths) const {
   if (count() == 0) return std::nullopt;
   const std::size_t index = nearest_rank(count(), millionths) - 1;
   Range range{.low = all_.samples()[index], .high = {}};
-  if (index < closed_.count()) range.high = closed_.samples()[index];
+  if (index < closed().count()) range.high = closed().samples()[index];
   return range;
 }
 

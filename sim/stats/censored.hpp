@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "sim/stats/statistics.hpp"
 
@@ -28,9 +29,11 @@ class Censored {
  public:
   Censored() = default;
   explicit Censored(std::span<const Sample> samples);
+  /// Samples of which none is open.
+  explicit Censored(Sorted samples) : all_(std::move(samples)) {}
 
   [[nodiscard]] std::size_t count() const { return all_.count(); }
-  [[nodiscard]] std::size_t open() const { return all_.count() - closed_.count(); }
+  [[nodiscard]] std::size_t open() const { return all_.count() - closed().count(); }
   /// Every sample, the open ones at their lower bounds.
   [[nodiscard]] const Sorted& lower_bounds() const { return all_; }
   /// Nearest rank, as in Sorted. None if there is no sample.
@@ -40,8 +43,10 @@ class Censored {
   [[nodiscard]] std::optional<Sample> sum() const;
 
  private:
+  [[nodiscard]] const Sorted& closed() const { return closed_ ? *closed_ : all_; }
+
   Sorted all_;
-  Sorted closed_;
+  std::optional<Sorted> closed_;  // only if a sample is open
 };
 
 }  // namespace kraftsim::measure

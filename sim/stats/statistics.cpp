@@ -3,6 +3,8 @@
 #include "sim/stats/statistics.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cmath>
 #include <utility>
 
@@ -24,14 +26,51 @@ double mean_of(std::span<const double> numbers) {
   return sum / static_cast<double>(numbers.size());
 }
 
+/// Least significant digit first, by distance from the minimum: three passes for latencies of up to 8 s in nanoseconds.
+void radix_sort(std::vector<std::int64_t>& samples) {
+  constexpr int kDigitBits = 11;
+  constexpr std::size_t kDigits = std::size_t{1} << kDigitBits;
+  const auto [least, greatest] = std::ranges::minmax(samples);
+  const auto distance = [origin = static_cast<std::uint64_t>(least)](std::int64_t sample) {
+    return static_cast<std::uint64_t>(sample) - origin;
+  };
+  const int bits = 64 - std::countl_zero(distance(greatest));
+  std::vector<std::int64_t> sorted;
+  for (int shift = 0; shift < bits; shift += kDigitBits) {
+    const auto digit = [&](std::int64_t value) { return static_cast<std::size_t>(distance(value) >> shift) % kDigits; };
+    std::array<std::size_t, kDigits> next{};
+    for (const std::int64_t sample : samples) ++next[digit(sample)];
+    std::size_t position = 0;
+    for (std::size_t& count : next) position += std::exchange(count, position);
+    sorted.resize(samples.size());
+    for (const std::int64_t sample : samples) sorted[next[digit(sample)]++] = sample;
+    samples.swap(sorted);
+  }
+}
+
 }  // namespace
 
-Sorted::Sorted(std::vector<std::int64_t> samples) : samples_(std::move(samples)) { std::ranges::sort(samples_); }
+Sorted::Sorted(std::vector<std::int64_t> samples) : samples_(std::move(samples)) {
+  constexpr std::size_t kRadixSortFrom = 512;
+  if (samples_.size() < kRadixSortFrom) {
+    std::ranges::sort(samples_);
+  } else {
+    radix_sort(samples_);
+  }
+}
 
 std::size_t nearest_rank(std::size_t count, std::uint32_t millionths) {
   ENSURE_LE(millionths, 1'000'000U);
   const Wide product = Wide{millionths} * static_cast<Wide>(count);
   return std::max<std::size_t>(1, static_cast<std::size_t>((product + 999'999) / 1'000'000));
+}
+
+std::optional<std::int64_t> select_quantile(std::vector<std::int64_t> samples, std::uint32_t millionths) {
+  const std::size_t rank = nearest_rank(samples.size(), millionths);
+  if (samples.empty()) return std::nullopt;
+  const auto selected = samples.begin() + static_cast<std::ptrdiff_t>(rank - 1);
+  std::ranges::nth_element(samples, selected);
+  return *selected;
 }
 
 std::optional<std::int64_t> Sorted::quantile(std::uint32_t millionths) const {

@@ -15,6 +15,9 @@ namespace kraftsim::measure {
 /// The position of a quantile among `count` sorted samples, counted from 1.
 [[nodiscard]] std::size_t nearest_rank(std::size_t count, std::uint32_t millionths);
 
+/// The same as Sorted::quantile, but in linear time. For callers that need a single quantile.
+[[nodiscard]] std::optional<std::int64_t> select_quantile(std::vector<std::int64_t> samples, std::uint32_t millionths);
+
 /// Samples in ascending order, ready for any number of questions.
 class Sorted {
  public:

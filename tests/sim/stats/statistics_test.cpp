@@ -17,6 +17,25 @@ using kraftsim::measure::most_events;
 using kraftsim::measure::Sorted;
 using Numbers = std::vector<std::int64_t>;
 
+TEST_CASE("large samples of any range are sorted and selected as by a comparison sort") {
+  for (const int shift : {0, 20, 31, 53, 63}) {
+    Numbers numbers;
+    std::uint64_t state = 1;
+    for (int i = 0; i < 2000; ++i) {
+      state = state * 6364136223846793005U + 1442695040888963407U;
+      numbers.push_back(static_cast<std::int64_t>(state) >> shift);
+    }
+    const Sorted sorted(numbers);
+    for (const std::uint32_t millionths : {0U, 500'000U, 990'000U, 1'000'000U}) {
+      CHECK(kraftsim::measure::select_quantile(numbers, millionths) == sorted.quantile(millionths));
+    }
+    std::ranges::sort(numbers);
+    CHECK(std::ranges::equal(sorted.samples(), numbers));
+  }
+  CHECK(Sorted(Numbers(1000, 7)).max() == 7);
+  CHECK(kraftsim::measure::select_quantile({}, 500'000) == std::nullopt);
+}
+
 TEST_CASE("quantiles: the nearest rank of ten samples") {
   const Sorted samples(Numbers{100, 20, 30, 40, 50, 60, 70, 80, 90, 10});
   CHECK(samples.quantile(0) == 10);
