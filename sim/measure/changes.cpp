@@ -22,7 +22,7 @@ Outcome outcome(std::string_view error) {
   return error == "UNKNOWN_TOPIC_OR_PARTITION" ? Outcome::kNothingToDo : Outcome::kFailed;
 }
 
-void Changes::asked(Time at) { waiting_.insert(at); }
+void Changes::asked(Time at) { waiting_.insert(waiting_.end(), at); }
 
 void Changes::done(const cluster::OperationDone& done, Time at) {
   const bool was_overtaken = last_done_ && done.submitted < *last_done_;
@@ -43,8 +43,9 @@ bool Changes::belongs_to_earlier(Time submitted, Time at) {
   constexpr int kMany = 2;  // one alone has hung while others were served
   for (auto stretch = stretches_.rbegin(); stretch != stretches_.rend(); ++stretch) {
     Standstill& standstill = stretch->standstill;
-    if (at - standstill.to >= kServedTogether) return false;
-    if (submitted < stretch->bound || submitted >= standstill.to) continue;
+    // Stretches are in the order of their ends, so the same holds for all earlier ones.
+    if (at - standstill.to >= kServedTogether || submitted >= standstill.to) return false;
+    if (submitted < stretch->bound) continue;
     stretch->asked = std::min(stretch->asked, submitted);
     const bool is_last = stretch == stretches_.rbegin();
     if (++stretch->late < kMany && !is_last && standstill.length() < kLeast) return false;

@@ -21,10 +21,12 @@ struct AccountedTime {
 
 std::vector<ReasonLog::Occurrence> ReasonLog::between(Time from, Time to, const Filter& filter) const {
   std::vector<Occurrence> found;
-  for (const auto& [key, times] : times_) {
-    if (times.back() < from || times.front() > to || !filter(key.first, key.second)) continue;
-    for (auto at = std::ranges::lower_bound(times, from); at != times.end() && *at <= to; ++at) {
-      found.push_back({.at = *at, .node = key.first, .reason = &key.second});
+  for (const auto& [node, reasons] : times_) {
+    for (const auto& [reason, times] : reasons) {
+      if (times.back() < from || times.front() > to || !filter(node, reason)) continue;
+      for (auto at = std::ranges::lower_bound(times, from); at != times.end() && *at <= to; ++at) {
+        found.push_back({.at = *at, .node = node, .reason = &reason});
+      }
     }
   }
   std::ranges::stable_sort(found, {}, &Occurrence::at);

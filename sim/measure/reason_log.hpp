@@ -4,7 +4,6 @@
 
 #include <functional>
 #include <map>
-#include <utility>
 #include <vector>
 
 #include "sim/cluster/reason.hpp"
@@ -30,7 +29,7 @@ class ReasonLog {
   };
   using Filter = std::function<bool(NodeId node, const Reason& reason)>;
 
-  void add(NodeId node, const Reason& reason, Time at) { times_[{node, reason}].push_back(at); }
+  void add(NodeId node, const Reason& reason, Time at) { times_[node][reason].push_back(at); }
 
   /// In order of time; both ends are inclusive.
   [[nodiscard]] std::vector<Occurrence> between(Time from, Time to, const Filter& filter) const;
@@ -41,7 +40,7 @@ class ReasonLog {
   [[nodiscard]] std::vector<Reason> behind(Time from, Time to, const Filter& filter) const;
 
  private:
-  std::map<std::pair<NodeId, Reason>, std::vector<Time>> times_;  // retries repeat the same few reasons
+  std::map<NodeId, std::map<Reason, std::vector<Time>>> times_;  // retries repeat the same few reasons
 };
 
 /// A broker that is fenced at this time because its session expired had failed by the returned time, half a session

@@ -62,7 +62,7 @@ class Recorder {
   /// A client asks for a change of the metadata.
   void operation_asked(Time at) {
     changes_.asked(at);
-    unanswered_.insert(at);
+    unanswered_.insert(unanswered_.end(), at);
   }
   /// An administrator asks for other voters.
   void voters_change_asked(std::uint64_t operation, const cluster::QuorumChange& change, Time at);

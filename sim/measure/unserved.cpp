@@ -129,7 +129,7 @@ void Unserved::settle_moves() {
 /// After the moves, what the counts still differ by has no identity: partitions that left keep waiting if another
 /// share that does not serve has grown.
 void Unserved::settle() {
-  settle_moves();
+  if (!moves_.empty()) settle_moves();
   Cohorts left;
   for (auto& [leader, share] : shares_) move_cohorts(share.waiting, left, count_of(share.waiting) - share.partitions);
   for (auto& [leader, share] : shares_) {
@@ -155,6 +155,14 @@ void Unserved::close(bool over) {
 
 void Unserved::advance(Time at) {
   if (at <= now_) return;
+  const auto is_idle = [](const auto& entry) {
+    return entry.second.waiting.empty() && (entry.second.served || entry.second.partitions == 0);
+  };
+  // While every partition is served there is nothing to settle or to count.
+  if (!open_since_ && moves_.empty() && std::ranges::all_of(shares_, is_idle)) {
+    now_ = at;
+    return;
+  }
   settle();
   std::int64_t waiting = 0;
   std::int64_t all = 0;
@@ -167,9 +175,9 @@ void Unserved::advance(Time at) {
     if (!open_since_) open_since_ = now_;
     open_.most = std::max(open_.most, waiting);
     if (open_.totals.empty() || open_.totals.back().second != all) open_.totals.emplace_back(now_, all);
-    __extension__ using Wide = __int128;
+    __extension__ using WideSum = __int128;
     constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
-    const Wide sum = Wide{sum_.count()} + Wide{waiting} * (at - now_).count();
+    const WideSum sum = WideSum{sum_.count()} + WideSum{waiting} * (at - now_).count();
     sum_ = Duration(sum > kMost ? kMost : static_cast<std::int64_t>(sum));
   }
   now_ = at;
