@@ -164,6 +164,7 @@ struct CreateTopicsLoad {
   std::int32_t rivals = 0;  // who ask for the same at the same time, through brokers of their own
   /// So many clients share the work, each waits for its answer before it asks again. 0: one for each call.
   std::int32_t clients = 0;
+  std::optional<Duration> until{};  // no request is sent after this time; none: the load lasts for the whole run
 };
 /// Administrators who change whatever else there is, each call drawn from all that Kafka's controllers decide on.
 struct AdministrationLoad {

@@ -15,7 +15,8 @@ ClientLoad::ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed)
       topics_(spec.workload.create_topics.size()),
       asked_(spec.workload.create_topics.size()) {}
 
-void ClientLoad::begin(world::World& world, Time start) const {
+void ClientLoad::begin(world::World& world, Time start) {
+  start_ = start;
   const cluster::Workload& workload = spec_->workload;
   for (std::size_t i = 0; i < workload.create_topics.size(); ++i) {
     schedule(world, start + workload.create_topics[i].every, Due::kCreateTopic, i);
@@ -31,6 +32,7 @@ void ClientLoad::begin(world::World& world, Time start) const {
 std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::ControlPlane& plane) {
   world::World& world = plane.world();
   const cluster::CreateTopicsLoad& what = spec_->workload.create_topics[load];
+  if (what.until && world.now() - start_ > *what.until) return {};
   schedule(world, world.now() + what.every, Due::kCreateTopic, load);
   if (what.clients > 0) {
     const auto busy = std::ranges::count(open_, load, [](const auto& open) { return open.second; });

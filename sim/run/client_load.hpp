@@ -21,7 +21,7 @@ class ClientLoad {
   ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
   /// `start` is the scenario's time 0.
-  void begin(world::World& world, Time start) const;
+  void begin(world::World& world, Time start);
   /// The operations that are due: a topic created, and with it the oldest deleted where there are enough. They are the
   /// caller's to submit.
   [[nodiscard]] std::vector<cluster::Operation> create_topic(std::size_t load, cluster::ControlPlane& plane);
@@ -35,6 +35,7 @@ class ClientLoad {
  private:
   const cluster::ClusterSpec* spec_;
   kraft::Rng rng_;
+  Time start_{};
   std::uint64_t operations_ = 0;
   std::vector<std::deque<std::string>> topics_;      // per create_topics load, the oldest first
   std::vector<std::vector<cluster::NodeId>> asked_;  // the brokers that each load's clients talk to

@@ -331,7 +331,8 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
     if (!item.has("create_topics")) continue;
     const ObjectView topics = item.object("create_topics");
     load.create_topics.push_back({topics.duration("every"), topics.count("partitions"), topics.count("replication"),
-                                  topics.count("keep"), topics.count("rivals"), topics.count("clients")});
+                                  topics.count("keep"), topics.count("rivals"), topics.count("clients"),
+                                  topics.maybe_duration("until")});
   }
   return load;
 }

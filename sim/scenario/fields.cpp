@@ -589,6 +589,8 @@ std::vector<ObjectType> workload_objects() {
            {.name = "rivals", .kind = Kind::kInteger, .fallback = "0", .max = kMostRivals,
             .what = "Number of additional clients that send the same create or delete request concurrently, each "
                     "through a random broker."},
+           {.name = "until", .kind = Kind::kDuration,
+            .what = "No request is sent after this time. By default the load lasts for the whole run."},
        }},
   };
 }
