@@ -86,6 +86,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       strokes_(scenario.faults, *spec_, seed),
       pauses_(*spec_, seed),
       load_(*spec_, seed),
+      verdict_only_(options.verdict_only),
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
       ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
   supervisor_.attach(*spec_, plane_->world());
@@ -326,9 +327,11 @@ RunResult Run::result() const {
   result.simulated = world.now().time_since_epoch();
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
-  result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
-                                     strokes_.watchers().results(*plane_, recorder_));
-  result.measures.disks = plane_->disk_usage();
+  if (!verdict_only_ || !scenario_->expect.empty()) {
+    result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
+                                       strokes_.watchers().results(*plane_, recorder_));
+    result.measures.disks = plane_->disk_usage();
+  }
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;
   result.liveness = healing_.result();

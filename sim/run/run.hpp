@@ -27,6 +27,8 @@ struct RunOptions {
   /// Asked every 65,536 events with the simulated time; false ends the run (Ctrl-C), which is then inconclusive.
   std::function<bool(std::uint64_t events, Time now)> keep_going;
   external::LogLevel engine_log = external::LogLevel::kOff;  // keep Kafka's own log lines up to this level
+  /// RunResult::measures will not be read, so only what the scenario's expectations need has to be computed.
+  bool verdict_only = false;
 };
 
 struct ExpectationResult {

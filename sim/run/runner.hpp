@@ -131,6 +131,7 @@ class Run {
   PageCaches page_caches_;
   Recovery recovery_;
 
+  bool verdict_only_;
   bool has_mistakes_;  // in its nodes' files, so that it may never be ready
   std::optional<Time> began_;
   Time ends_at_;

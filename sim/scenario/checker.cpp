@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -59,8 +60,7 @@ std::set<KeyRole> roles_of_node(const Value& object) {
   std::set<KeyRole> roles;
   const Value* node = object.find("node");
   if (node == nullptr) return every_role();
-  const std::vector<Value> one{*node};
-  for (const Value& each : node->kind == Value::Kind::kArray ? node->items : one) {
+  for (const Value& each : node->kind == Value::Kind::kArray ? std::span(node->items) : std::span(node, 1)) {
     const std::set<KeyRole> more = roles_of(cluster::parse_target(each.text));
     if (more.empty()) return every_role();
     roles.insert(more.begin(), more.end());
@@ -169,13 +169,10 @@ class Checker {
     if (!is(Value::Kind::kObject, "an object {…}", value, pointer)) return;
     for (const Member& member : value.members) {
       const std::string at = pointer_to(pointer, member.name);
-      std::vector<std::string> names;
       const cluster::ConfigKey* key = nullptr;    // of one of the roles
       const cluster::ConfigKey* other = nullptr;  // of another role
       for (const KnownKey& known : known_keys()) {
-        const bool fits = roles.contains(known.key.role);
-        if (fits) names.emplace_back(known.key.name);
-        if (known.key.name == member.name) (fits ? key : other) = &known.key;
+        if (known.key.name == member.name) (roles.contains(known.key.role) ? key : other) = &known.key;
       }
       if (key != nullptr) {
         read_.config(member.value, at, *key);
@@ -184,6 +181,10 @@ class Checker {
                                                          member.name,
                                                          plural(other->role), home(other->role)));
       } else {
+        std::vector<std::string> names;
+        for (const KnownKey& known : known_keys()) {
+          if (roles.contains(known.key.role)) names.emplace_back(known.key.name);
+        }
         problems_.add_unknown(member.name_place, at,
                               fmt::format("unknown configuration key '{}'; `kraftsim list config` shows the keys of {}",
                                           shown(member.name), plural(*roles.begin())),

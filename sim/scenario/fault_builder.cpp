@@ -156,12 +156,11 @@ class FaultBuilder {
     }
     if (view.has("when")) when(view.object("when"), fault);
     const bool is_roll = view.has(cluster::RollingRestartFault::kCard.name);
-    const bool has_type = std::ranges::any_of(
-        cluster::fault_kinds(), [&](const FaultAction& kind) { return view.has(cluster::card(kind).name); });
     const bool has_time = view.has("at") || view.has("between");
     if (view.has("at") && view.has("between")) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got several");
-    } else if (!has_time && !is_roll && !fault.condition && has_type && !problems_.any_within(view.pointer())) {
+    } else if (!has_time && !is_roll && !fault.condition && kind_of(view) != nullptr &&
+               !problems_.any_within(view.pointer())) {
       view.wrong(problems_, {}, "expected exactly one of at, between, got none");
     }
     for (const std::string_view key : {"every", "times", "until"}) {
@@ -194,17 +193,22 @@ class FaultBuilder {
     }
   }
 
+  /// The fault type that the object specifies, with default values; nullptr if it specifies none.
+  [[nodiscard]] const FaultAction* kind_of(const ObjectView& view) const {
+    const auto found =
+        std::ranges::find_if(kinds_, [&](const FaultAction& kind) { return view.has(cluster::card(kind).name); });
+    return found == kinds_.end() ? nullptr : &*found;
+  }
+
   std::optional<FaultAction> act(const ObjectView& view) {
-    for (FaultAction& kind : cluster::fault_kinds()) {
-      const std::string_view name = cluster::card(kind).name;
-      if (!view.has(name)) continue;
-      const ObjectView object = view.object(name);
-      Reads reads(object, surroundings_, problems_);
-      cluster::go_over(kind, reads);
-      for (const cluster::Mistake& mistake : cluster::mistakes(kind)) report(object, mistake);
-      return std::move(kind);
-    }
-    return {};
+    const FaultAction* kind = kind_of(view);
+    if (kind == nullptr) return {};
+    FaultAction action = *kind;
+    const ObjectView object = view.object(cluster::card(action).name);
+    Reads reads(object, surroundings_, problems_);
+    cluster::go_over(action, reads);
+    for (const cluster::Mistake& mistake : cluster::mistakes(action)) report(object, mistake);
+    return action;
   }
 
   void report(const ObjectView& view, const cluster::Mistake& mistake) {
@@ -217,6 +221,7 @@ class FaultBuilder {
 
   const FaultSurroundings& surroundings_;
   Problems& problems_;
+  std::vector<FaultAction> kinds_ = cluster::fault_kinds();
 };
 
 }  // namespace
@@ -224,10 +229,12 @@ class FaultBuilder {
 std::vector<Fault> build_faults(const std::vector<ObjectView>& views, const FaultSurroundings& surroundings,
                                 Problems& problems) {
   std::multimap<Time, Fault> by_time;
+  FaultBuilder builder(surroundings, problems);
   for (const ObjectView& view : views) {
-    if (auto fault = FaultBuilder(surroundings, problems).build(view)) by_time.emplace(fault->at, std::move(*fault));
+    if (auto fault = builder.build(view)) by_time.emplace(fault->at, std::move(*fault));
   }
   std::vector<Fault> faults;
+  faults.reserve(by_time.size());
   for (auto& [at, fault] : by_time) faults.push_back(std::move(fault));
   return faults;
 }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/scenario/builder.hpp"
 #include "sim/scenario/built_in.hpp"
@@ -33,12 +34,38 @@ std::optional<Value> parse(std::uint32_t source, Problems& problems) {
   return std::move(tree.root);
 }
 
-/// The profile that the scenario names, checked; none after a report.
-std::optional<Value> profile(const Value& root, const std::optional<std::filesystem::path>& folder,
-                             Problems& problems) {
+/// Null if the source is not JSON.
+std::shared_ptr<const Value> read_profile(std::uint32_t source, Problems& problems) {
+  auto tree = parse(source, problems);
+  if (!tree) return nullptr;
+  check(*tree, object_type("profile"), problems);
+  return std::make_shared<const Value>(std::move(*tree));
+}
+
+std::string_view default_profile_name() { return object_type("scenario").find("profile")->fallback; }
+
+/// The built-in default profile, which is parsed and validated once per process.
+struct DefaultProfile {
+  /// The source that the tree's positions refer to: a profile is the second one unless there are overrides.
+  static constexpr std::uint32_t kSource = 1;
+
+  DefaultProfile() : text(find(built_in_profiles(), default_profile_name())->text) {
+    Problems problems;
+    problems.add_source({});
+    tree = read_profile(problems.add_source({.path = {}, .text = std::string(text)}), problems);
+    ENSURE(!problems.any(), "the default profile is valid");
+  }
+
+  std::string_view text;
+  std::shared_ptr<const Value> tree;
+};
+
+/// The profile that the scenario names, checked; null after a report.
+std::shared_ptr<const Value> profile(const Value& root, const std::optional<std::filesystem::path>& folder,
+                                     Problems& problems) {
   const Value* stated = root.find("profile");
   if (stated != nullptr && stated->kind != Value::Kind::kString) return {};
-  const std::string name(stated != nullptr ? stated->text : object_type("scenario").find("profile")->fallback);
+  const std::string name(stated != nullptr ? stated->text : default_profile_name());
   auto source = find_profile(name, folder);
   if (!source) {
     const std::vector<std::string> names = profile_names(folder);
@@ -48,9 +75,25 @@ std::optional<Value> profile(const Value& root, const std::optional<std::filesys
                          name, names);
     return {};
   }
-  auto tree = parse(problems.add_source(std::move(*source)), problems);
-  if (tree) check(*tree, object_type("profile"), problems);
-  return tree;
+  const std::uint32_t number = problems.add_source(std::move(*source));
+  if (number == DefaultProfile::kSource && name == default_profile_name()) {
+    // tidy: allow(static) because it is constant and of a type that cannot be constexpr
+    static const DefaultProfile kDefault;
+    if (problems.sources()[number].text == kDefault.text) return kDefault.tree;
+  }
+  return read_profile(number, problems);
+}
+
+/// `root` is a checked object, and `surroundings` its profile or null. The result is valid unless there are problems.
+Scenario assemble(const Value& root, const Value* surroundings, const std::string& path, const ReadOptions& options,
+                  Problems& problems) {
+  const std::filesystem::path file(path);
+  Scenario scenario = build(root, surroundings, options.only, problems);
+  if (options.side_files) add_checkpoint(root, file.parent_path(), options.checkpoint.get(), scenario, problems);
+  read_recovery(root, surroundings, scenario, problems);
+  if (scenario.name.empty()) scenario.name = file.stem().string();
+  scenario.path = path;
+  return scenario;
 }
 
 void flatten(const Value& value, const std::string& pointer, std::map<std::string, std::string>& stated) {
@@ -94,9 +137,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   const auto surroundings = options.side_files
                                 ? profile(*root, built_in ? std::nullopt : std::optional(file.parent_path()), problems)
                                 : profile(Value{}, std::nullopt, problems);
-  Scenario scenario = build(*root, surroundings ? &*surroundings : nullptr, options.only, problems);
-  if (options.side_files) add_checkpoint(*root, file.parent_path(), options.checkpoint.get(), scenario, problems);
-  read_recovery(*root, surroundings ? &*surroundings : nullptr, scenario, problems);
+  Scenario scenario = assemble(*root, surroundings.get(), path, options, problems);
   if (problems.any()) throw ScenarioError(problems.diagnostics());
   warn(*root, scenario, problems);
   if (options.simulation_warnings) {
@@ -111,8 +152,6 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   scenario.warnings = problems.diagnostics();
   for (Diagnostic& warning : scenario.warnings) warning.is_warning = true;
 
-  if (scenario.name.empty()) scenario.name = file.stem().string();
-  scenario.path = path;
   flatten(*root, {}, scenario.stated);
   scenario.arguments = arguments_of(options.overrides, scenario);
   kraft::Digest digest;
@@ -121,6 +160,17 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
     digest.add(source.text);
   }
   scenario.hash = digest.value();
+  return scenario;
+}
+
+std::optional<Scenario> read_tree(const Value& root, const std::string& path) {
+  Problems problems;
+  problems.add_source({.path = path, .text = {}});
+  check(root, object_type("scenario"), problems);
+  if (problems.any()) return std::nullopt;
+  const auto surroundings = profile(root, std::filesystem::path(path).parent_path(), problems);
+  Scenario scenario = assemble(root, surroundings.get(), path, {}, problems);
+  if (problems.any()) return std::nullopt;
   return scenario;
 }
 

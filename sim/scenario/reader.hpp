@@ -23,6 +23,8 @@
 
 namespace kraftsim::scenario {
 
+struct Value;
+
 class ScenarioError : public std::exception {
  public:
   explicit ScenarioError(std::vector<Diagnostic> diagnostics);
@@ -60,5 +62,8 @@ struct ReadOptions {
 [[nodiscard]] Scenario read_file(const std::filesystem::path& path, const ReadOptions& options = {});
 /// The same for text at hand; `path` names it in messages, and profiles are looked for beside it.
 [[nodiscard]] Scenario read_text(std::string_view text, const std::string& path, const ReadOptions& options = {});
+/// Validates and builds a tree as `read_text` does, for a scenario that is only run: the result has no warnings, hash
+/// or `stated` values. None if the scenario is invalid; `read_text` reports the errors.
+[[nodiscard]] std::optional<Scenario> read_tree(const Value& root, const std::string& path);
 
 }  // namespace kraftsim::scenario

@@ -41,6 +41,29 @@ std::string laid_out(const Document& value, std::size_t indent, std::size_t used
 
 std::string text_of(const Document& document) { return laid_out(document, 0, 0) + "\n"; }
 
+Value tree_of(const Document& document) {
+  Value tree;
+  if (document.is_object()) {
+    tree.kind = Value::Kind::kObject;
+    tree.members.reserve(document.size());
+    for (const auto& [name, value] : document.get_ref<const Document::object_t&>()) {
+      tree.members.push_back({.name = name, .name_place = {}, .value = tree_of(value)});
+    }
+  } else if (document.is_array()) {
+    tree.kind = Value::Kind::kArray;
+    tree.items.reserve(document.size());
+    for (const Document& item : document) tree.items.push_back(tree_of(item));
+  } else if (document.is_string()) {
+    tree.kind = Value::Kind::kString;
+    tree.text = document.get_ref<const std::string&>();
+  } else {
+    tree.text = document.dump();
+    if (document.is_boolean()) tree.kind = Value::Kind::kBoolean;
+    if (document.is_number()) tree.kind = document.is_number_float() ? Value::Kind::kDecimal : Value::Kind::kInteger;
+  }
+  return tree;
+}
+
 std::string duration_value(kraft::Duration duration) {
   constexpr std::array<std::pair<std::int64_t, const char*>, 3> kUnits{
       {{1'000'000'000, "s"}, {1'000'000, "ms"}, {1'000, "us"}}};

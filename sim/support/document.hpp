@@ -1,6 +1,6 @@
 // Document: a scenario as the JSON that it is, to be written and changed by programs.
 //
-// Swarm makes documents, shrinking edits them, and both hand their text to the ordinary reader: what is replayed is
+// Swarm makes documents, shrinking edits them, and both hand them to the ordinary reader: what is replayed is
 // always a file that a person could have written. It must not know what a key means.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/time.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 
@@ -19,6 +20,8 @@ using Document = nlohmann::ordered_json;
 
 /// As people lay scenario files out: what fits on a line stands on one. Ends in a newline.
 [[nodiscard]] std::string text_of(const Document& document);
+/// The tree that `parse_json` builds from the document's text, but without positions.
+[[nodiscard]] Value tree_of(const Document& document);
 /// "150ms": exact, in the largest unit that keeps it whole.
 [[nodiscard]] std::string duration_value(kraft::Duration duration);
 

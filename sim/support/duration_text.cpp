@@ -76,9 +76,13 @@ Scaled scaled(std::string_view number, std::int64_t scale) {
 
 /// The length of the number that the text begins with; zero if it begins with none.
 std::size_t number_length(std::string_view text) {
-  const std::size_t whole = std::min(text.find_first_not_of("0123456789"), text.size());
+  const auto digits_end = [text](std::size_t at) {
+    while (at < text.size() && text[at] >= '0' && text[at] <= '9') ++at;
+    return at;
+  };
+  const std::size_t whole = digits_end(0);
   if (whole == 0 || whole == text.size() || text[whole] != '.') return whole;
-  const std::size_t end = std::min(text.find_first_not_of("0123456789", whole + 1), text.size());
+  const std::size_t end = digits_end(whole + 1);
   return end == whole + 1 ? whole : end;
 }
 
@@ -129,12 +133,8 @@ Parsed<std::int64_t> parse_quantity(std::string_view text, std::span<const Unit>
     return {{}, fmt::format("expected a {1} with a unit, such as \"{2}\", got '{0}'", text, quantity.what,
                             quantity.example), {}};
   }
-  std::vector<std::string> names;
   for (const Unit& unit : units) {
-    if (name != unit.name) {
-      names.emplace_back(unit.name);
-      continue;
-    }
+    if (name != unit.name) continue;
     if (name.size() + length != text.size()) {
       return {{}, fmt::format("expected no space before the unit, got '{}'", text), fmt::format("{}{}", number, name)};
     }
@@ -147,6 +147,8 @@ Parsed<std::int64_t> parse_quantity(std::string_view text, std::span<const Unit>
                                        {}};
     }
   }
+  std::vector<std::string> names;
+  for (const Unit& unit : units) names.emplace_back(unit.name);
   const std::string meant = nearest(name, names);
   return {{}, fmt::format("'{}' has an unknown unit '{}'; the valid units are {}", text, name, fmt::join(names, " ")),
           meant.empty() ? "" : fmt::format("{}{}", number, meant)};

@@ -261,6 +261,8 @@ const Value* Value::find(std::string_view name) const {
 Value* Value::find(std::string_view name) { return const_cast<Value*>(std::as_const(*this).find(name)); }
 
 std::string shown(std::string_view text, std::size_t most) {
+  const auto is_printable_ascii = [](char c) { return c >= ' ' && c <= '~'; };
+  if (text.size() <= most && std::ranges::all_of(text, is_printable_ascii)) return std::string(text);
   std::string result;
   for (std::size_t at = 0; at < text.size();) {
     if (result.size() >= most) return result + "...";
@@ -313,6 +315,12 @@ LineColumn line_column(std::string_view text, std::size_t byte) {
 }
 
 std::string pointer_to(std::string_view pointer, std::string_view token) {
+  if (std::ranges::none_of(token, [](char c) { return c == '~' || c == '/'; })) {
+    std::string plain(pointer.size() + 1 + token.size(), '/');
+    pointer.copy(plain.data(), pointer.size());
+    token.copy(&plain[pointer.size() + 1], token.size());
+    return plain;
+  }
   std::string result(pointer);
   result += '/';
   for (const char c : token) {
@@ -328,7 +336,7 @@ std::string pointer_to(std::string_view pointer, std::string_view token) {
 }
 
 std::string pointer_to(std::string_view pointer, std::size_t index) {
-  return fmt::format("{}/{}", pointer, index);
+  return pointer_to(pointer, std::string_view(fmt::format_int(index).c_str()));
 }
 
 std::optional<std::vector<std::string>> pointer_tokens(std::string_view pointer) {

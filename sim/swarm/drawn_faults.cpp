@@ -1,7 +1,7 @@
 // A document's faults are looked up anew each time: a member that is added to the document moves the others.
 #include "sim/swarm/drawn_faults.hpp"
 
-#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/support/duration_text.hpp"
@@ -16,8 +16,13 @@ Duration time_of(const Document& fault) {
 
 void sort_faults(Document& document) {
   Document& faults = document["faults"];
-  std::stable_sort(faults.begin(), faults.end(),
-                   [](const Document& a, const Document& b) { return time_of(a) < time_of(b); });
+  std::multimap<Duration, Document> by_time;  // equal times keep their order
+  for (Document& fault : faults) {
+    const Duration at = time_of(fault);
+    by_time.emplace(at, std::move(fault));
+  }
+  faults.clear();
+  for (auto& [at, fault] : by_time) faults.push_back(std::move(fault));
 }
 
 void DrawnFaults::add(Duration at, const char* act, Document what) {

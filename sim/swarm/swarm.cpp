@@ -24,8 +24,8 @@ namespace {
 std::set<std::string> kinds_of(const Document& document) {
   std::set<std::string> kinds;
   for (const Document& fault : document["faults"]) {
-    for (const auto& member : fault.items()) {
-      if (member.value().is_object() && member.key() != "when") kinds.insert(member.key());
+    for (const auto& [name, value] : fault.get_ref<const Document::object_t&>()) {
+      if (value.is_object() && name != "when") kinds.insert(name);
     }
   }
   return kinds;
@@ -132,7 +132,9 @@ std::string known_bug_of(const RunResult& run) {
 }
 
 RunResult run_document(const Document& document, const std::string& path, const RunOptions& options) {
-  const Scenario scenario = read_text(text_of(document), path);
+  std::optional<Scenario> read = read_tree(tree_of(document), path);
+  if (!read) read = read_text(text_of(document), path);  // throws the errors, with their positions in the text
+  const Scenario& scenario = *read;
   RunOptions its_own = options;
   its_own.shuffle_ties = scenario.replay.shuffle_ties;
   return run(scenario, scenario.coordination.front(), scenario.replay.seed, its_own);
@@ -167,6 +169,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     const Document document = swarm_scenario(seed, options);
     bool stopped = false;
     RunOptions run_options;
+    run_options.verdict_only = !total.of_file;
     run_options.keep_going = [&](std::uint64_t, Time) {
       stopped = stopped || !workers.keep_going();
       return !stopped;
