@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,6 +38,43 @@ TEST_CASE("a document is laid out as people do it: what fits on a line stands on
   CHECK(text_of(document) == "{\n  \"version\": 1,\n  \"cluster\": {\"brokers\": {\"count\": 0}},\n  \"faults\": [\n" +
                                  fault + ",\n" + fault + ",\n" + fault + "\n  ]\n}\n");
   CHECK(Document::parse(text_of(document)) == document);
+}
+
+TEST_CASE("a document that is read without its text and run for its verdict gives the same run") {
+  for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper}) {
+    for (const std::uint64_t seed : {3U, 4U, 9U}) {
+      const Document document = draw_scenario(seed, mode);
+      const Scenario scenario = read_text(text_of(document), "generated.json");
+      RunOptions options;
+      options.shuffle_ties = scenario.replay.shuffle_ties;
+      const RunResult expected = run(scenario, mode, seed, options);
+      options.verdict_only = true;
+      const RunResult actual = run_document(document, "generated.json", options);
+      CHECK(actual.digest == expected.digest);
+      CHECK(actual.verdict == expected.verdict);
+    }
+  }
+}
+
+TEST_CASE("an invalid document is reported with positions in its text") {
+  Document document = draw_scenario(1);
+  document["duration"] = 5;
+  CHECK_FALSE(read_tree(tree_of(document), "invalid.json").has_value());
+  CHECK_THROWS_WITH_AS(static_cast<void>(run_document(document, "invalid.json", {})),
+                       doctest::Contains("invalid.json:5:"), ScenarioError);
+}
+
+TEST_CASE("in a ZooKeeper scenario, the topic load outlasts the faults and then stops") {
+  const Document document = draw_scenario(1, Coordination::kZookeeper);
+  const auto until = parse_duration(document["workload"][0]["create_topics"]["until"].get<std::string>()).value;
+  REQUIRE(until.has_value());
+  const RunResult result = run_document(document, "generated.json", {});
+  CHECK(result.verdict == Verdict::kHeld);
+  REQUIRE_FALSE(result.measures.operations.asked.empty());
+  Time last{};
+  for (const auto& operation : result.measures.operations.asked) last = std::max(last, operation.at);
+  CHECK(last <= Time(*until));
+  for (const auto& fault : result.measures.faults) CHECK(fault.to.value_or(kraft::kNever) < last);
 }
 
 TEST_CASE("every seed draws a scenario that the reader takes; all kinds of fault and sizes of cluster occur") {

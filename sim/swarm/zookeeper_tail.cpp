@@ -1,0 +1,45 @@
+// The end of the faults is computed from the document. A rolling restart or a conditional fault has no known end, so
+// the extension of the run is taken as its duration, and such a run is not shortened.
+#include "sim/swarm/zookeeper_tail.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+#include "sim/support/duration_text.hpp"
+#include "sim/swarm/drawn_faults.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using kraft::Duration;
+
+/// Zero if the object lacks the key.
+Duration stated_duration(const Document& object, const char* key) {
+  return parse_duration(object.value(key, "0s")).value.value_or(Duration(0));
+}
+
+Duration expected_length(const Document& fault, Duration extension) {
+  if (fault.contains("when") || fault.contains("rolling_restart")) return extension;
+  const Document& fields = fault.back();
+  return stated_duration(fields, "for") + stated_duration(fields, "restart_after");
+}
+
+}  // namespace
+
+void trim_tail(Document& document, const TailTimes& times) {
+  constexpr Duration kFailover =
+      std::chrono::seconds(2);  // from the expiry of the last session to a working controller
+  const Duration extension = stated_duration(document, "duration") - times.planned_duration;
+  Duration faults_end{};
+  for (const Document& fault : document["faults"]) {
+    faults_end = std::max(faults_end, time_of(fault) + expected_length(fault, extension));
+  }
+  const Duration sessions_expired = faults_end + times.timeout;
+  for (Document& load : document["workload"]) {
+    if (load.contains("create_topics")) load["create_topics"]["until"] = duration_value(sessions_expired + kFailover);
+  }
+  if (extension == Duration{}) document["duration"] = duration_value(sessions_expired + times.to_recover);
+}
+
+}  // namespace kraftsim::scenario
