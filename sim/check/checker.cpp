@@ -1,7 +1,6 @@
 // Builds the views, skips what did not change, and asks. Logs are pointed at, never copied.
 #include "sim/check/checker.hpp"
 
-#include <type_traits>
 #include <utility>
 
 #include "sim/kraft/kraft_payload.hpp"
@@ -13,9 +12,29 @@ const kraft::records::Snapshot* latest(const std::vector<kraft::records::Snapsho
   return snapshots.empty() ? nullptr : snapshots.back().get();
 }
 
-/// In place, since a view is large and one is made at every event.
+/// `Replica` is kraft::raft::Replica or kraft_host::HostedReplica. `view.active` must be set.
+template <class Replica>
+void look_at_replica(const Replica& replica, NodeView& view) {
+  view.role = replica.role();
+  view.epoch = replica.epoch();
+  view.leader_id = replica.leader_id();
+  view.high_watermark = replica.high_watermark();
+  view.log_mark = LogMark::of(replica.log());
+  view.snapshot = latest(replica.snapshots());
+  view.log = &replica.log();
+  view.voter_set = &replica.voters();
+  view.voter_history = &replica.voter_history();
+  view.configured_voters = &replica.configured_voters();
+  view.config = &replica.config();
+  const bool appends = view.active && view.role == kraft::raft::Role::kLeader;
+  view.epoch_start = appends ? replica.epoch_start_offset() : Offset(0);
+  view.next_append = appends ? replica.next_append_offset() : Offset(0);
+}
+
+/// Overwrites every field in place, since a view is large and one is made at every event.
 void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host, NodeView& view) {
-  view = {};
+  const kraft_host::HostedReplica* replica = host.replica();
+  if (replica == nullptr) view = {};
   view.id = host.id;
   view.voter = cluster::is_coordinator(host.id);
   view.engine = host.spec->engine;
@@ -32,56 +51,42 @@ void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
   view.synced_end = host.disk.synced_end();
   view.disk_snapshot = latest(disk.snapshots);
   view.disk_log = &disk.log;
-  const kraft_host::HostedReplica* replica = host.replica();
   if (replica == nullptr) return;
   view.up = true;
-  view.role = replica->role();
-  view.epoch = replica->epoch();
-  view.leader_id = replica->leader_id();
-  view.high_watermark = replica->high_watermark();
-  view.log_mark = LogMark::of(replica->log());
-  view.snapshot = latest(replica->snapshots());
   // Blocked, or about to die of a write that failed.
   view.writing = host.process.writing.has_value() || cluster.world().process(host.id) == world::ProcessState::kDown;
   view.wake_at = host.wake_at();
-  view.log = &replica->log();
-  view.voter_set = &replica->voters();
-  view.voter_history = &replica->voter_history();
-  view.configured_voters = &replica->configured_voters();
-  view.config = &replica->config();
-  if (view.is_external()) view.kraft_version = replica->external_client()->state().kraft_version;
   view.image = host.image();
   view.image_end = view.image->end_offset;
   view.image_history = view.image->history;
-  view.settled = host.is_settled();
   const auto* controller = host.controller();
-  if (controller == nullptr || !controller->is_active()) return;
-  view.active = true;
-  view.awaits_added_only = !controller->config().elections.reassignment_waits_for_all;
-  view.ahead_end = controller->decided_end();
-  if (view.role == kraft::raft::Role::kLeader) {
-    view.epoch_start = replica->epoch_start_offset();
-    view.next_append = replica->next_append_offset();
+  const bool active = controller != nullptr && controller->is_active();
+  view.active = active;
+  view.awaits_added_only = active && !controller->config().elections.reassignment_waits_for_all;
+  view.ahead_end = active ? controller->decided_end() : Offset(0);
+  view.settled = (active || view.is_external()) && host.is_settled();
+  if (const kraft::raft::Replica* native = replica->native_replica()) {
+    look_at_replica(*native, view);
+    view.kraft_version = 0;
+  } else {
+    look_at_replica(*replica, view);
+    view.kraft_version = replica->external_client()->state().kraft_version;
   }
 }
 
-/// The process may be gone before the node is looked at again.
-void forget_process(NodeView& view) {
-  view.log = nullptr;
-  view.voter_set = nullptr;
-  view.voter_history = nullptr;
-  view.configured_voters = nullptr;
-  view.config = nullptr;
-  view.image = nullptr;
-}
-
-/// Asks one invariant; true, and in `found`, if it is broken.
-template <class Invariant, class... Facts>
-bool breaks(Invariant& invariant, std::optional<Violation>& found, const Facts&... facts) {
-  Broken broken = invariant.check(facts...);
-  if (!broken) return false;
-  found = Violation{Invariant::kCard.name, std::move(*broken)};
-  return true;
+/// Calls the invariant's `check` with the arguments that it takes besides the step.
+template <class Invariant>
+[[gnu::always_inline]] inline Broken evaluate_invariant(Invariant& invariant, const Step& step,
+                                                        const CommittedHistory& committed, const VoteOnce& votes) {
+  if constexpr (requires { invariant.check(step, committed); }) {
+    return invariant.check(step, committed);
+  } else if constexpr (requires { invariant.check(step, committed.fresh()); }) {
+    return invariant.check(step, committed.fresh());
+  } else if constexpr (requires { invariant.check(step, votes); }) {
+    return invariant.check(step, votes);
+  } else {
+    return invariant.check(step);
+  }
 }
 
 std::vector<Card> with_metadata_promises(std::vector<Card> cards) {
@@ -157,49 +162,54 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
                                               const world::Happening& happening) {
   const kraft_host::Host* host = cluster.touched();
   if (host == nullptr) return {};
-  look_at_all(cluster);
-  const auto index = static_cast<std::size_t>(host - cluster.hosts().data());
-  const NodeView before = nodes_[index];
-  look(cluster, *host, nodes_[index]);
-  Step step;
-  step.now = happening.at;
-  step.local = cluster.world().local_now(host->id);
-  if (const auto* timer = get_if<world::TimerFired>(&happening.what)) {
-    (timer->thread == kraft_host::kRaftThread ? step.timer : step.other_timer) = true;
+  const auto& hosts = cluster.hosts();
+  const auto index = static_cast<std::size_t>(host - hosts.data());
+  if (nodes_.empty() || nodes_[index].disk_log != &host->disk.contents().log) look_at_all(cluster);
+  NodeView& node = nodes_[index];
+  const NodeState before = node;
+  look(cluster, *host, node);
+  const auto* timer = get_if<world::TimerFired>(&happening.what);
+  const auto* arrived = get_if<world::Arrived>(&happening.what);
+  const kraft::node::Message* received = nullptr;
+  if (arrived != nullptr && kraft_host::KraftCluster::speaks_on(arrived->channel)) {
+    received = &static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message();
   }
-  step.disconnected = holds_alternative<world::ConnectionLost>(happening.what) || cluster.dropped_connections();
-  step.index = index;
-  step.before = &before;
-  step.after = &nodes_[index];
-  step.nodes = nodes_;
-  step.votes = cluster.votes_cast();
-  step.sent = cluster.sent();
-  if (const auto* arrived = get_if<world::Arrived>(&happening.what);
-      arrived != nullptr && kraft_host::KraftCluster::speaks_on(arrived->channel)) {
-    const kraft::node::Message& message = static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message();
-    step.received = get_if<Message>(&message);
-    if (step.received == nullptr && step.after->is_external()) {
-      const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&get<kraft::node::Rpc>(message).body);
-      if (deletion != nullptr) known_bugs_.observe_deletion(*deletion, step, committed());
-    }
-  }
-  const bool is_external = step.after->is_external();
-  if (is_external) {
+  Step step{.now = happening.at,
+            .local = cluster.world().local_now(host->id),
+            .timer = timer != nullptr && timer->thread == kraft_host::kRaftThread,
+            .other_timer = timer != nullptr && timer->thread != kraft_host::kRaftThread,
+            .before = &before,
+            .after = &node,
+            .nodes = nodes_,
+            .votes = cluster.votes_cast(),
+            .index = index,
+            .disconnected = holds_alternative<world::ConnectionLost>(happening.what) || cluster.dropped_connections(),
+            .received = received == nullptr ? nullptr : get_if<Message>(received),
+            .sent = cluster.sent()};
+  if (node.is_external()) {
     step.busy_loop = cluster.busy_loop();
     step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
   }
   note_facets(step);
-  if (is_external) known_bugs_.observe(step);
-  auto violation = step.fatal_fault == nullptr ? check(step) : check_halt(step);
-  if (step.is_about(about::kProcess | about::kLog | about::kDisk | about::kSnapshots)) held_[index] = Held::by(*host);
-  forget_process(nodes_[index]);
-  return violation;
+  if (node.is_external()) observe_external(step, received);
+  if (step.facets == 0) return {};
+  const bool violated = step.fatal_fault == nullptr ? check(step) : check_halt(step);
+  if (step.is_about(about::kLog | about::kDisk | about::kSnapshots)) held_[index].update(node);
+  if (violated) return violation_;
+  return {};
+}
+
+void Checker::observe_external(const Step& step, const kraft::node::Message* received) {
+  if (const auto* rpc = received == nullptr ? nullptr : get_if<kraft::node::Rpc>(received)) {
+    const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&rpc->body);
+    if (deletion != nullptr) known_bugs_.observe_deletion(*deletion, step, committed());
+  }
+  known_bugs_.observe(step);
 }
 
 /// Makes the views of nodes that have not been looked at yet, and finds their disks again in a forked cluster.
 void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
-  if (!nodes_.empty() && nodes_.front().disk_log == &hosts.front().disk.contents().log) return;
   if (nodes_.empty()) known_bugs_ = KnownBugDetector(cluster.engine_release());
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
@@ -211,74 +221,88 @@ void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
     view.up = false;  // nothing has been looked at yet
     view.incarnation = 0;
     view.log_mark = {};
-    forget_process(view);
-    held_.push_back(Held::by(hosts[i]));
+    held_.emplace_back().update(view);
   }
 }
 
-Checker::Held Checker::Held::by(const kraft_host::Host& host) {
-  const auto last = [](const auto& list) { return list.empty() ? nullptr : list.back(); };
-  const kraft::raft::Durable& disk = host.disk.contents();
-  const kraft_host::HostedReplica* replica = host.replica();
-  return {.disk_batch = last(disk.log.batches()),
-          .disk_snapshot = last(disk.snapshots),
-          .batch = replica == nullptr ? nullptr : last(replica->log().batches()),
-          .snapshot = replica == nullptr ? nullptr : last(replica->snapshots())};
+void Checker::Held::update(const NodeState& node) {
+  const auto hold = [](auto& reference, const auto* object) {
+    if (reference.get() != object) reference = object;
+  };
+  hold(disk_batch, node.disk_mark.last);
+  hold(disk_snapshot, node.disk_snapshot);
+  hold(batch, node.log_mark.last);
+  hold(snapshot, node.snapshot);
 }
 
-bool Checker::continues_after(std::optional<Violation>& found, const Step& step) {
-  if (known_bugs_.tolerates(*found, step, committed())) found.reset();
-  return !found;
+[[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Card& card, const std::string& detail, const Step& step) {
+  violation_ = {card.name, detail};
+  return !known_bugs_.tolerates(violation_, step, committed());
 }
 
-std::optional<Violation> Checker::check_halt(Step step) {
-  std::optional<Violation> found;
-  if (breaks(no_fatal_fault_, found, step) && !continues_after(found, step)) return found;
+template <class Invariant, class... Others>
+[[gnu::always_inline]] inline bool Checker::violates(const Step& step, Invariant& invariant, Others&... others) {
+  if (!step.is_about((Invariant::kLooksAt | ... | Others::kLooksAt))) return false;
+  if constexpr (sizeof...(Others) > 0) {
+    return violates(step, invariant) || (violates(step, others) || ...);
+  } else {
+    const Broken broken = evaluate_invariant(invariant, step, committed(), vote_once_);
+    return broken && is_violation(Invariant::kCard, *broken, step);
+  }
+}
+
+bool Checker::check_halt(Step step) {
+  if (violates(step, no_fatal_fault_)) return true;
   step.received = nullptr;  // the process halted instead of handling it
   return check(step);
 }
 
-std::optional<Violation> Checker::check(const Step& step) {
-  std::optional<Violation> found;
-  const auto ask = [&](auto& invariant, const auto&... facts) {
-    return step.is_about(std::remove_reference_t<decltype(invariant)>::kLooksAt) &&
-           breaks(invariant, found, facts...) && !continues_after(found, step);
-  };
-  if (step.is_about(about::kTalk)) markers_.hear(step);
-  static_cast<void>(ask(vote_once_, step) || ask(observer_only_follows_, step) || ask(vote_repeated_, step) ||
-                    ask(vote_needs_up_to_date_log_, step) || ask(live_follower_denies_pre_vote_, step) ||
-                    ask(pre_vote_changes_nothing_, step) || ask(candidacy_needs_pre_votes_, step) ||
-                    ask(higher_epoch_heeded_, step) || ask(fetch_acknowledges_only_durable_, step) ||
-                    ask(one_fetch_in_flight_, step) || ask(stale_response_ignored_, step) ||
-                    ask(snapshot_arrives_whole_, step) || ask(fetch_wakes_on_commit_, step) ||
-                    ask(check_quorum_, step) || ask(majority_keeps_leader_, step) || ask(leader_tells_voters_, step) ||
-                    ask(joins_without_waiting_, step) || ask(no_busy_loop_, step));
-  if (found || !step.is_about(about::kState)) return found;
-  markers_.see(step);
+// The order of the invariants decides which one is reported. Each call groups neighbours that look at similar steps.
+bool Checker::check_messages(const Step& step) {
+  if (step.is_about(Markers::kHears)) markers_.hear(step);
+  return violates(step, vote_once_, observer_only_follows_, vote_repeated_, vote_needs_up_to_date_log_,
+                  live_follower_denies_pre_vote_, pre_vote_changes_nothing_, candidacy_needs_pre_votes_,
+                  higher_epoch_heeded_) ||
+         violates(step, fetch_acknowledges_only_durable_, one_fetch_in_flight_, stale_response_ignored_,
+                  snapshot_arrives_whole_, fetch_wakes_on_commit_) ||
+         violates(step, check_quorum_, majority_keeps_leader_, leader_tells_voters_) ||
+         violates(step, joins_without_waiting_, no_busy_loop_);
+}
+
+bool Checker::check_state(const Step& step) {
+  if (step.is_about(Markers::kSees)) markers_.see(step);
   metadata_promises_.observe(*step.after);
-  if (ask(damage_is_noticed_, step) ||
-      ask(epoch_monotonic_, step) || ask(vote_not_forgotten_, step) || ask(restart_never_leads_, step) ||
-      ask(leadership_held_once_, step) || ask(legal_transitions_, step) || ask(waits_are_drawn_, step) ||
-      ask(quorum_state_matches_disk_, step) || ask(leader_has_majority_, step, vote_once_) ||
-      ask(election_safety_, step) || ask(leader_append_only_, step) || ask(epoch_index_matches_log_, step) ||
-      ask(snapshot_tells_voters_, step) || ask(voters_match_log_, step) || ask(snapshot_at_log_start_, step) ||
-      ask(records_come_from_their_leader_, step) || ask(epoch_starts_with_leader_change_, step) ||
-      ask(log_matching_, step) || ask(high_watermark_within_log_, step) || ask(high_watermark_monotonic_, step) ||
-      ask(high_watermark_needs_own_epoch_, step) || ask(committed_never_truncated_, step, committed()) ||
-      ask(commits_come_from_leaders_, step) || ask(state_machine_safety_, step) ||
-      ask(no_voter_change_before_own_commit_, step) || ask(one_voter_change_in_flight_, step) ||
-      ask(removed_leader_resigns_, step) || ask(snapshot_in_log_, step) ||
-      ask(snapshot_of_committed_, step, committed()) || ask(voters_change_one_by_one_, step, committed().fresh()) ||
-      ask(leader_completeness_, step, committed()) || ask(committed_is_durable_, step, committed()) ||
-      ask(images_agree_, step, committed()) || ask(active_controller_leads_, step)) {
-    return found;
-  }
-  // The image that a new part of the history made, where it is applied first.
-  if (step.after->image == nullptr || step.after->image_end <= applied_) return {};
+  return violates(step, damage_is_noticed_, epoch_monotonic_, vote_not_forgotten_, restart_never_leads_,
+                  leadership_held_once_, legal_transitions_, waits_are_drawn_) ||
+         violates(step, quorum_state_matches_disk_) ||
+         violates(step, leader_has_majority_, election_safety_, leader_append_only_) ||
+         violates(step, epoch_index_matches_log_, snapshot_tells_voters_, voters_match_log_, snapshot_at_log_start_,
+                  records_come_from_their_leader_, epoch_starts_with_leader_change_) ||
+         violates(step, log_matching_, high_watermark_within_log_, high_watermark_monotonic_,
+                  high_watermark_needs_own_epoch_, committed_never_truncated_, commits_come_from_leaders_,
+                  state_machine_safety_) ||
+         violates(step, no_voter_change_before_own_commit_, one_voter_change_in_flight_) ||
+         violates(step, removed_leader_resigns_) || violates(step, snapshot_in_log_, snapshot_of_committed_) ||
+         violates(step, voters_change_one_by_one_, leader_completeness_, committed_is_durable_) ||
+         violates(step, images_agree_) || violates(step, active_controller_leads_) ||
+         (step.after->image != nullptr && step.after->image_end > applied_ && check_applied(step));
+}
+
+/// The image that a new part of the history made, where it is applied first.
+bool Checker::check_applied(const Step& step) {
   const auto fresh = committed().between(applied_, step.after->image_end);
   applied_ = step.after->image_end;
-  if (ask(fenced_broker_leads_nothing_, step, fresh) || ask(broker_epochs_rise_, fresh)) return found;
-  return metadata_promises_.check(step, fresh);
+  if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh);
+      broken && is_violation(FencedBrokerLeadsNothing::kCard, *broken, step)) {
+    return true;
+  }
+  if (const Broken broken = broker_epochs_rise_.check(fresh);
+      broken && is_violation(BrokerEpochsRise::kCard, *broken, step)) {
+    return true;
+  }
+  std::optional<Violation> violation = metadata_promises_.check(step, fresh);
+  if (violation) violation_ = *violation;
+  return violation.has_value();
 }
 
 }  // namespace kraftsim::check

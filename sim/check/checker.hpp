@@ -91,16 +91,30 @@ class Checker {
     kraft::records::SnapshotRef disk_snapshot;
     kraft::records::BatchRef batch;
     kraft::records::SnapshotRef snapshot;
-    [[nodiscard]] static Held by(const kraft_host::Host& host);
+    void update(const NodeState& node);
   };
   void look_at_all(const kraft_host::KraftCluster& cluster);
-  /// All invariants that look at what the step was about, in order; the first that is broken.
-  [[nodiscard]] std::optional<Violation> check(const Step& step);
-  /// The same for a step with a fatal fault.
-  [[nodiscard]] std::optional<Violation> check_halt(Step step);
-  /// Clears the violation and returns true if it is that of a known bug after which the run continues.
-  bool continues_after(std::optional<Violation>& found, const Step& step);
+  /// Shows a step of a node on an external engine to the known-bug detector.
+  void observe_external(const Step& step, const kraft::node::Message* received);
 
+  // The following return true if an invariant is violated, and leave the violation in `violation_`.
+
+  /// All invariants that look at what the step was about, in order.
+  [[nodiscard]] bool check(const Step& step) {
+    return check_messages(step) || (step.is_about(about::kState) && check_state(step));
+  }
+  [[nodiscard]] bool check_messages(const Step& step);
+  [[nodiscard]] bool check_state(const Step& step);
+  [[nodiscard]] bool check_applied(const Step& step);
+  /// The same for a step with a fatal fault.
+  [[nodiscard]] bool check_halt(Step step);
+  /// Evaluates those of the invariants that look at the step. One test skips a group of which none does.
+  template <class Invariant, class... Others>
+  [[nodiscard]] bool violates(const Step& step, Invariant& invariant, Others&... others);
+  /// False if a known bug caused the violation and the run continues.
+  [[nodiscard]] bool is_violation(const Card& card, const std::string& detail, const Step& step);
+
+  Violation violation_;
   Markers markers_;
   KnownBugDetector known_bugs_;
   std::vector<NodeView> nodes_;  // in the order of the cluster's hosts

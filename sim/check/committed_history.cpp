@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "core/base/search.hpp"
+
 namespace kraftsim::check {
 
 namespace {
@@ -41,8 +43,7 @@ Broken CommittedHistory::extend(const Step& step) {
       batches_.push_back(batch);
       grew_ = true;
     } else if (batches_[place].get() != batch.get() && !batches_[place]->same_content(*batch)) {
-      return "n" + line(node.id) + " committed " + line(*batch) + " where " + line(*batches_[place]) +
-             " was committed";
+      return failure("n", node.id, " committed ", *batch, " where ", *batches_[place], " was committed");
     }
     ++place;
     cursor.compared = batch->end_offset();
@@ -58,17 +59,13 @@ Broken CommittedHistory::compare_start(const NodeView& node) const {
       batches_[next - 1]->epoch == start.epoch) {
     return {};
   }
-  return "n" + line(node.id) + "'s log starts after a snapshot that ends at " + line(start) +
-         "; the committed log ends at " + line(end()) +
-         (next > 0 ? " and at that offset has " + line(*batches_[next - 1], 1) : std::string());
+  return failure("n", node.id, "'s log starts after a snapshot that ends at ", start, "; the committed log ends at ",
+                 end(), (next > 0 ? " and at that offset has " + line(*batches_[next - 1], 1) : std::string()));
 }
 
 /// Of the first batch that begins at or after `offset`.
 std::size_t CommittedHistory::index_of(Offset offset) const {
-  if (offset >= end()) return batches_.size();  // nearly always
-  const auto base = [](const auto& batch) { return batch->base_offset; };
-  const auto first = std::ranges::lower_bound(batches_, offset, {}, base);
-  return static_cast<std::size_t>(first - batches_.begin());
+  return kraft::partition_point_from_end(batches_, [&](const auto& batch) { return batch->base_offset < offset; });
 }
 
 bool CommittedHistory::holds(const kraft::records::RecordBatch& batch) const {

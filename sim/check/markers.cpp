@@ -101,7 +101,7 @@ void Markers::hear(const Step& step) {
 }
 
 void Markers::see(const Step& step) {
-  const NodeView& before = *step.before;
+  const NodeState& before = *step.before;
   const NodeView& now = *step.after;
   if (now.disk_mark.end < before.disk_mark.end && before.up && !now.up) meet(Marker::kUnsyncedLost);
   if (!now.up) return;
@@ -112,7 +112,7 @@ void Markers::see(const Step& step) {
     return;
   }
   see_snapshots(step);
-  if (!before.log_mark.is_prefix_of(*now.log)) meet(Marker::kTruncation);
+  if (step.is_about(about::kTruncation)) meet(Marker::kTruncation);
   if (before.role == Role::kCandidate && step.timer &&
       (now.role == Role::kProspective || (now.role == Role::kCandidate && now.epoch > before.epoch))) {
     meet(Marker::kSplitVote);
@@ -156,7 +156,7 @@ void Markers::see_voters(const Step& step) {
 }
 
 void Markers::see_snapshots(const Step& step) {
-  const NodeView& before = *step.before;
+  const NodeState& before = *step.before;
   const NodeView& now = *step.after;
   const bool fetched =
       step.received != nullptr && holds_alternative<kraft::raft::FetchSnapshotResponse>(step.received->body);

@@ -11,6 +11,10 @@ namespace kraftsim::check {
 
 class Markers {
  public:
+  /// The steps for which `hear` and `see` can count a marker.
+  static constexpr Facets kHears = about::kResponseSent | about::kSnapshotTransfer | about::kOtherTalk;
+  static constexpr Facets kSees = about::kStanding | about::kLogStructure;
+
   /// What the node said and heard.
   void hear(const Step& step);
   /// What it has become.

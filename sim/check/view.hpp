@@ -26,6 +26,7 @@
 #include "core/raft/voter_history.hpp"
 #include "core/records/snapshot.hpp"
 #include "sim/check/card.hpp"
+#include "sim/check/failure.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::check {
@@ -47,7 +48,6 @@ struct LogMark {
   [[nodiscard]] static LogMark of(const kraft::raft::Log& log) {
     return {log.start_offset(), log.end_offset(), log.batches().empty() ? nullptr : log.batches().back().get()};
   }
-  [[nodiscard]] bool same(const kraft::raft::Log& log) const { return *this == of(log); }
   /// True if everything that was there at the mark still is, in `log` or in the snapshot before its start.
   [[nodiscard]] bool is_prefix_of(const kraft::raft::Log& log) const {
     if (end <= log.start_offset()) return true;
@@ -60,7 +60,8 @@ struct LogMark {
   friend bool operator==(const LogMark&, const LogMark&) = default;
 };
 
-struct NodeView {
+/// The part of a view that remains valid after the event. It is copied at every event, so it is laid out without gaps.
+struct NodeState {
   NodeId id;
   bool voter = false;  // a controller, whether or not it is in the voter set
   bool up = false;
@@ -68,34 +69,40 @@ struct NodeView {
   std::uint64_t incarnation = 0;
   // of the process; meaningless while it is down
   kraft::raft::Role role{};
+  bool writing = false;  // blocked on its disk: what it has decided is neither durable nor said
+  bool active = false;   // acts as controller
+  bool settled = false;  // no thread has work queued for another; false for a native node that is not `active`
   Epoch epoch;
   std::optional<NodeId> leader_id;
   std::optional<Offset> high_watermark;
   LogMark log_mark;
   const kraft::records::Snapshot* snapshot = nullptr;  // the latest; nullptr if there is none
-  bool writing = false;            // blocked on its disk: what it has decided is neither durable nor said
   Time wake_at = kraft::kNever;    // when a timer of its own is due
   Offset image_end{0};             // of the metadata that it has applied
   std::uint64_t image_history = 0; // fingerprint of the batches that made it
-  bool settled = false;            // none of its threads has anything for another yet
-  bool active = false;             // acts as controller; then also:
-  Offset epoch_start{0};           //   where its epoch starts in the log
-  Offset ahead_end{0};             //   the state that it decides on
-  Offset next_append{0};           //   the offset of the next record that it will append
-  bool awaits_added_only = false;  //   it completes reassignments as Kafka 4.3 does
+  // of an active controller
+  Offset epoch_start{0};           // where its epoch starts in the log
+  Offset ahead_end{0};             // the state that it decides on
+  Offset next_append{0};           // the offset of the next record that it will append
+  bool awaits_added_only = false;  // it completes reassignments as Kafka 4.3 does
   // of the disk
-  std::uint64_t disk_number = 0;  // of those that this node has had: a wiped one is a new one
-  kraft::DirectoryId directory{}; // of that disk: whom a voter set with directories means
-  std::uint32_t deleted_quorum_states = 0;  // by an operator
   bool disk_forgot = false;       // it lost what it had called durable
   bool disk_misled = false;       // a process took something on it for whole that was not what had been written
   bool took_garbled = false;      // although it fails its checksum
+  std::uint32_t deleted_quorum_states = 0;  // by an operator
+  std::uint64_t disk_number = 0;  // of those that this node has had: a wiped one is a new one
+  kraft::DirectoryId directory{}; // of that disk: whom a voter set with directories means
   kraft::raft::QuorumStateData disk_state;
   LogMark disk_mark;
   Offset synced_end{0};
   const kraft::records::Snapshot* disk_snapshot = nullptr;
+
+  [[nodiscard]] bool is_external() const { return engine != cluster::Engine::kNative; }
+};
+
+struct NodeView : NodeState {
   const kraft::raft::Log* disk_log = nullptr;
-  // What follows is there in the view, after the event, of the node that it concerned, if its process runs.
+  // What follows is valid only in `Step::after`. The pointers are null while the process is down.
   const kraft::raft::Log* log = nullptr;
   const kraft::raft::VoterSet* voter_set = nullptr;  // in force at the node
   const kraft::raft::VoterHistory* voter_history = nullptr;
@@ -104,8 +111,6 @@ struct NodeView {
   const kraft::metadata::Image* image = nullptr;
   /// Set for an external engine only. Like `voter_set`, it is the engine's own, while `voter_history` follows the log.
   kraft::raft::KRaftVersion kraft_version = 0;
-
-  [[nodiscard]] bool is_external() const { return engine != cluster::Engine::kNative; }
 };
 
 /// What an event was about, as flags. An invariant names in `kLooksAt` those without which it has nothing to judge or
@@ -129,7 +134,23 @@ inline constexpr Facets kImage = 1U << 12U;
 inline constexpr Facets kActive = 1U << 13U;   // what it does as the active controller
 inline constexpr Facets kWriting = 1U << 14U;  // it began or ended to wait for its disk
 inline constexpr Facets kIncident = 1U << 15U;  // an external engine reported a busy loop or a fatal fault
-inline constexpr Facets kState = ~(kTimer | kDisconnected | kTalk | kIncident);
+inline constexpr Facets kState = kProcess | kStanding | kCommits | kLog | kQuorumState | kDisk | kSnapshots | kImage |
+                                 kActive | kWriting;
+
+// Special cases of kTalk.
+inline constexpr Facets kRequestSent = 1U << 16U;
+inline constexpr Facets kResponseSent = 1U << 17U;
+inline constexpr Facets kResponseReceived = 1U << 18U;
+inline constexpr Facets kSnapshotTransfer = 1U << 19U;  // a FetchSnapshot request or response
+inline constexpr Facets kLeaderTalk = 1U << 20U;        // the node is the leader after the event
+
+// Special cases of kLog and kDisk.
+inline constexpr Facets kLogStart = 1U << 21U;    // the start offset changed, in memory or on disk
+inline constexpr Facets kTruncation = 1U << 22U;  // a running process lost the end of its log
+/// A running process appended a control batch, or the first batch of an epoch or of the log.
+inline constexpr Facets kControlBatch = 1U << 23U;
+/// Any change to a process's log and snapshots other than more metadata records in the log's last epoch.
+inline constexpr Facets kLogStructure = kProcess | kSnapshots | kLogStart | kTruncation | kControlBatch;
 }  // namespace about
 
 struct Step {
@@ -137,7 +158,7 @@ struct Step {
   Time local{};                      // the same by the node's own clock
   bool timer = false;                // the event was the timer of the node's Raft thread
   bool other_timer = false;          // or of another of its threads
-  const NodeView* before = nullptr;  // of the node that the event concerned
+  const NodeState* before = nullptr; // of the node that the event concerned
   const NodeView* after = nullptr;
   std::span<const NodeView> nodes;   // all, after the event
   std::span<const VoteCast> votes;   // cast in this event
@@ -148,6 +169,9 @@ struct Step {
   const Message* received = nullptr;         // the Raft message that the event brought to the node
   std::span<const Message* const> sent{};    // the Raft messages that left it in this event
   Facets facets = 0;                         // all that applies, by `note_facets`
+  /// Index of the first batch of the node's log that was not in it before the event; 0 after a start or a truncation.
+  /// `note_facets` sets it for steps about kProcess or kLog.
+  std::size_t first_new_batch = 0;
 
   [[nodiscard]] bool is_about(Facets any) const { return (facets & any) != 0; }
 };
@@ -155,7 +179,7 @@ struct Step {
 /// True if the event found the node's process running and left that same one running.
 [[nodiscard]] inline bool same_process(const Step& step) { return step.after->up && !step.is_about(about::kProcess); }
 /// What differs between two views of a node.
-[[nodiscard]] inline Facets differences(const NodeView& before, const NodeView& after) {
+[[nodiscard]] inline Facets differences(const NodeState& before, const NodeState& after) {
   Facets facets = 0;
   if (before.up != after.up || before.incarnation != after.incarnation) facets |= about::kProcess;
   if (before.role != after.role || before.epoch != after.epoch || before.leader_id != after.leader_id) {
@@ -167,6 +191,9 @@ struct Step {
   if (before.disk_mark != after.disk_mark || before.synced_end != after.synced_end ||
       before.disk_number != after.disk_number) {
     facets |= about::kDisk;
+  }
+  if (before.log_mark.start != after.log_mark.start || before.disk_mark.start != after.disk_mark.start) {
+    facets |= about::kLogStart;
   }
   if (before.snapshot != after.snapshot || before.disk_snapshot != after.disk_snapshot) facets |= about::kSnapshots;
   if (before.image_end != after.image_end || before.image_history != after.image_history) facets |= about::kImage;
@@ -185,7 +212,7 @@ inline constexpr Facets kTopic = about::kOtherTalk;
 template <>
 inline constexpr Facets kTopic<kraft::raft::FetchRequest> = about::kFetches;
 template <>
-inline constexpr Facets kTopic<kraft::raft::FetchSnapshotRequest> = about::kFetches;
+inline constexpr Facets kTopic<kraft::raft::FetchSnapshotRequest> = about::kFetches | about::kSnapshotTransfer;
 template <>
 inline constexpr Facets kTopic<kraft::raft::VoteRequest> = about::kElections;
 template <>
@@ -197,15 +224,35 @@ inline constexpr Facets kTopic<kraft::raft::EndQuorumEpochRequest> = about::kEle
   return kraft::by_request(message.body, []<class Request>() { return kTopic<Request>; });
 }
 
+/// Classifies a change to the log of a running process, and sets `step.first_new_batch`.
+[[nodiscard]] inline Facets note_log_change(Step& step) {
+  const kraft::raft::Log& log = *step.after->log;
+  if (!step.before->log_mark.is_prefix_of(log)) return about::kTruncation;
+  step.first_new_batch = log.index_of(step.before->log_mark.end);
+  const auto& batches = log.batches();
+  for (std::size_t i = step.first_new_batch; i < batches.size(); ++i) {
+    if (i == 0 || batches[i]->is_control() || batches[i]->epoch != batches[i - 1]->epoch) return about::kControlBatch;
+  }
+  return 0;
+}
+
 /// Completes a step whose other fields are set.
 inline void note_facets(Step& step) {
-  step.facets = differences(*step.before, *step.after);
-  if (step.timer || step.other_timer) step.facets |= about::kTimer;
-  if (step.disconnected) step.facets |= about::kDisconnected;
-  if (step.busy_loop || step.fatal_fault != nullptr) step.facets |= about::kIncident;
-  if (!step.votes.empty()) step.facets |= about::kElections;
-  if (step.received != nullptr) step.facets |= facets_of(*step.received);
-  for (const Message* message : step.sent) step.facets |= facets_of(*message);
+  const NodeView& node = *step.after;
+  Facets facets = differences(*step.before, node);
+  if ((facets & (about::kLog | about::kProcess)) == about::kLog && node.up) facets |= note_log_change(step);
+  if (step.timer || step.other_timer) facets |= about::kTimer;
+  if (step.disconnected) facets |= about::kDisconnected;
+  if (step.busy_loop || step.fatal_fault != nullptr) facets |= about::kIncident;
+  if (!step.votes.empty()) facets |= about::kElections;
+  if (step.received != nullptr) {
+    facets |= facets_of(*step.received) | (is_request(*step.received) ? 0 : about::kResponseReceived);
+  }
+  for (const Message* message : step.sent) {
+    facets |= facets_of(*message) | (is_request(*message) ? about::kRequestSent : about::kResponseSent);
+  }
+  if ((facets & about::kTalk) != 0 && node.up && node.role == kraft::raft::Role::kLeader) facets |= about::kLeaderTalk;
+  step.facets = facets;
 }
 
 /// How much earlier than its duration a timer of this node may expire. Kafka's clock counts whole milliseconds.
@@ -222,12 +269,6 @@ inline void note_facets(Step& step) {
   return asked.last_epoch < own.epoch || (asked.last_epoch == own.epoch && asked.last_offset < own.offset);
 }
 
-/// Index of the first batch of the node's log that was not in it before the event.
-[[nodiscard]] inline std::size_t first_new_batch(const Step& step) {
-  const bool grew = same_process(step) && step.before->log_mark.is_prefix_of(*step.after->log);
-  return grew ? step.after->log->index_of(step.before->log_mark.end) : 0;
-}
-
 /// One value per node, by the step's index; made at first use.
 template <class T>
 class PerNode {
@@ -235,11 +276,13 @@ class PerNode {
   PerNode() = default;
   explicit PerNode(T initial) : initial_(std::move(initial)) {}
   [[nodiscard]] T& operator[](std::size_t index) {
-    if (values_.size() <= index) values_.resize(index + 1, initial_);
+    if (values_.size() <= index) grow(index + 1);
     return values_[index];
   }
 
  private:
+  [[gnu::noinline]] void grow(std::size_t size) { values_.resize(size, initial_); }
+
   T initial_{};
   boost::container::vector<T> values_;  // of bools too
 };

@@ -24,6 +24,8 @@ class HostedReplica {
   void step(kraft::Time now, const kraft::raft::Message& message, kraft::node::RaftEffects& effects) {
     native_ ? native_->step(now, message, effects) : external_->step(now, kraft::raft::Receive{message}, effects);
   }
+  /// nullptr for an external client.
+  [[nodiscard]] const kraft::raft::Replica* native_replica() const { return native_ ? &own() : nullptr; }
   /// nullptr for a native client.
   [[nodiscard]] external::RaftClient* external_client() const { return external_.shared().get(); }
 

@@ -30,6 +30,9 @@ struct Judge::Promises {
   int quorum = 1;  // of a cluster that moves: a new one has a history of its own
   check::ClientHistory clients;
   check::DataPromises data;
+
+  /// Out of line, because the temporary checker needs a large stack frame.
+  [[gnu::noinline]] void restart_kraft() { kraft = {}; }
 };
 
 Judge::Judge(const cluster::ClusterSpec& spec) : spec_(&spec), promises_(std::in_place) {}
@@ -39,19 +42,22 @@ const check::CommittedHistory& Judge::committed() const { return promises_->kraf
 check::KnownBugDetector& Judge::known_bugs() { return promises_->kraft.known_bugs(); }
 
 void Judge::after_event(const cluster::ControlPlane& plane, const world::Happening& happening) {
-  std::optional<check::Violation> broken;
-  if (spec_->coordination == cluster::Coordination::kMigration) {
+  const auto holds = [&](const std::optional<check::Violation>& broken) {
+    if (broken) violated(*broken, plane);
+    return !broken;
+  };
+  if (judges()) {
+    holds(promises_->kraft.after_event(static_cast<const kraft_host::KraftCluster&>(plane), happening));
+  } else if (spec_->coordination == cluster::Coordination::kMigration) {
     const auto& cluster = static_cast<const migration::MigrationCluster&>(plane);
-    if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->kraft = {};
-    broken = promises_->kraft.after_event(cluster.kraft_part(), happening);
-    if (!broken) broken = promises_->ensemble.after_event(cluster.zookeeper_part(), happening);
-    if (!broken) broken = promises_->migration.after_event(cluster);
-  } else if (judges()) {
-    broken = promises_->kraft.after_event(static_cast<const kraft_host::KraftCluster&>(plane), happening);
+    if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->restart_kraft();
+    if (holds(promises_->kraft.after_event(cluster.kraft_part(), happening)) &&
+        holds(promises_->ensemble.after_event(cluster.zookeeper_part(), happening))) {
+      holds(promises_->migration.after_event(cluster));
+    }
   } else {
-    broken = promises_->ensemble.after_event(static_cast<const zookeeper::ZookeeperCluster&>(plane), happening);
+    holds(promises_->ensemble.after_event(static_cast<const zookeeper::ZookeeperCluster&>(plane), happening));
   }
-  if (broken) violated(broken->invariant, broken->detail, plane);
 }
 
 void Judge::asked(const cluster::Operation& operation, Time now) {
@@ -61,21 +67,21 @@ void Judge::asked(const cluster::Operation& operation, Time now) {
 void Judge::answered(const cluster::OperationDone& done, Time at, const cluster::ControlPlane& plane) {
   if (!judges()) return;
   const auto broken = promises_->clients.answer(done.operation, done.error, at, committed());
-  if (broken) violated(broken->invariant, broken->detail, plane);
+  if (broken) violated(*broken, plane);
 }
 
 void Judge::observed(const cluster::Fact& fact, const cluster::ControlPlane& plane) {
-  if (const auto broken = promises_->data.judge(fact)) violated(broken->invariant, broken->detail, plane);
+  if (const auto broken = promises_->data.judge(fact)) violated(*broken, plane);
 }
 
 void Judge::at_the_end(const cluster::ControlPlane& plane) {
   if (verdict_ != Verdict::kHeld) return;
-  if (const auto broken = promises_->migration.at_the_end()) violated(broken->invariant, broken->detail, plane);
+  if (const auto broken = promises_->migration.at_the_end()) violated(*broken, plane);
   if (!judges() || verdict_ != Verdict::kHeld) return;
   const auto broken = promises_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
     return known_bugs().tolerates_rejected_deletion(topic, violation);
   });
-  if (broken) violated(broken->invariant, broken->detail, plane);
+  if (broken) violated(*broken, plane);
 }
 
 void Judge::end(Verdict verdict, std::string detail) {
@@ -90,6 +96,10 @@ std::optional<std::string> Judge::exemption(const std::string& invariant, const 
   if (invariant == check::NoFatalFault::kCard.name) return check::assertion_exemption(plane, *spec_);
   const auto broken = check::broken_assumption(plane, *spec_);
   return broken ? std::optional(broken->message) : std::nullopt;
+}
+
+[[gnu::cold]] void Judge::violated(const check::Violation& violation, const cluster::ControlPlane& plane) {
+  violated(violation.invariant, violation.detail, plane);
 }
 
 void Judge::violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane) {

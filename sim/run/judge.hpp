@@ -12,6 +12,7 @@
 namespace kraftsim::check {
 class CommittedHistory;
 class KnownBugDetector;
+struct Violation;
 }
 
 namespace kraftsim::scenario {
@@ -45,6 +46,7 @@ class Judge {
 
  private:
   [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
+  void violated(const check::Violation& violation, const cluster::ControlPlane& plane);
 
   /// Why a violation of this invariant is not evidence of a bug.
   [[nodiscard]] std::optional<std::string> exemption(const std::string& invariant,

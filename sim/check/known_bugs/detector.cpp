@@ -88,7 +88,7 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match_unsynced_commit(
     const Process* own = process(i);
     if (own == nullptr || !own->is_only_voter) continue;
     const bool ended = i == step.index && !step.after->up;
-    const NodeView& node = ended ? *step.before : step.nodes[i];
+    const NodeState& node = ended ? *step.before : step.nodes[i];
     if (node.up && own->history.has_led(committed.batches().back()->epoch) && node.writing &&
         node.high_watermark == committed.end() && node.synced_end < committed.end()) {
       return Match{.bug = KnownBugId::kCommitBeforeFsync, .violates_safety = ended, .is_new = committed.grew()};

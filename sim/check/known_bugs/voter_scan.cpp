@@ -20,13 +20,13 @@ void VoterScan::observe(const Step& step) {
   const bool replaced_by_snapshot = node.snapshot != step.before->snapshot && log.batches().empty();
   if (replaced_by_snapshot) {
     cause_ = KnownBugId::kStaleVoterSetAfterSnapshot;
-  } else if (!step.before->log_mark.is_prefix_of(log)) {
+  } else if (step.is_about(about::kTruncation)) {
     predicted_.truncate_to(log.end_offset());
     // A truncation that exposes a voter set missed earlier is not its cause.
     if (!cause_ || acts_on(node, node.voter_history->latest())) cause_ = KnownBugId::kStaleVoterSet;
   }
   if (log.end_offset() <= next_offset_) return;
-  for (std::size_t i = first_new_batch(step); i < log.batches().size(); ++i) {
+  for (std::size_t i = step.first_new_batch; i < log.batches().size(); ++i) {
     if (log.batches()[i]->end_offset() > next_offset_) predicted_.append(*log.batches()[i]);
   }
   next_offset_ = log.end_offset();

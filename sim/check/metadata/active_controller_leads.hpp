@@ -3,8 +3,6 @@
 // QuorumController).
 #pragma once
 
-#include <string>
-
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -22,17 +20,15 @@ class ActiveControllerLeads {
     const NodeView& now = *step.after;
     // What its thread has not heard yet it cannot act upon; what it appends meanwhile, Raft refuses.
     if (!now.up || !now.active || now.writing || !now.settled) return {};
-    std::string but;
-    if (now.role != kraft::raft::Role::kLeader) {
-      but = " but its Raft role is " + line(now.role);
-    } else if (now.image_end <= now.epoch_start) {
-      but = ", which starts at " + line(now.epoch_start) + ", but its image ends at " + line(now.image_end);
-    } else if (now.ahead_end != now.next_append && !awaits_control_records(step)) {
-      but = " with state as of offset " + line(now.ahead_end) + ", but its next record is at " + line(now.next_append);
-    } else {
-      return {};
+    const auto is_active = [&](const auto&... but) {
+      return failure("n", now.id, " is the active controller in epoch ", now.epoch, but...);
+    };
+    if (now.role != kraft::raft::Role::kLeader) return is_active(" but its Raft role is ", now.role);
+    if (now.image_end <= now.epoch_start) {
+      return is_active(", which starts at ", now.epoch_start, ", but its image ends at ", now.image_end);
     }
-    return "n" + line(now.id) + " is the active controller in epoch " + line(now.epoch) + but;
+    if (now.ahead_end == now.next_append || awaits_control_records(step)) return {};
+    return is_active(" with state as of offset ", now.ahead_end, ", but its next record is at ", now.next_append);
   }
 
  private:

@@ -29,8 +29,8 @@ class BrokerEpochsRise {
         const bool again = last->second.incarnation_id == registered->incarnation_id;
         if (!first && (again ? registered->broker_epoch < last->second.broker_epoch
                              : registered->broker_epoch <= last->second.broker_epoch)) {
-          return "broker " + line(registered->broker_id) + " registered with epoch " + line(registered->broker_epoch) +
-                 " after " + line(last->second.broker_epoch);
+          return failure("broker ", registered->broker_id, " registered with epoch ", registered->broker_epoch,
+                         " after ", last->second.broker_epoch);
         }
         last->second = *registered;
       }

@@ -30,7 +30,7 @@ class FencedBrokerLeadsNothing {
         if (broker->is_migrating && !holds_alternative<BrokerRegistrationChangeRecord>(record)) continue;
         const std::int64_t leads = step.after->image->leaders_on(id);
         if (leads == 0) continue;
-        return "broker " + line(id) + " is fenced but leads " + std::to_string(leads) + " partitions";
+        return failure("broker ", id, " is fenced but leads ", leads, " partitions");
       }
     }
     return {};

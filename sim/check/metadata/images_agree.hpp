@@ -31,33 +31,7 @@ class ImagesAgree {
     if (!now.up) return {};
     seen.committed = std::max(seen.committed, now.high_watermark.value_or(Offset(0)));
     if (now.image_end == Offset(0) || (same_process(step) && now.image_end == step.before->image_end)) return {};
-    if (now.image_end > seen.committed) {
-      return "n" + line(now.id) + " applied up to " + line(now.image_end) + ", but the committed log ends at " +
-             line(seen.committed);
-    }
-    if (now.image_end < seen.end) {
-      return "n" + line(now.id) + "'s image regressed from " + line(seen.end) + " to " + line(now.image_end);
-    }
-    std::uint64_t replayed = seen.history;
-    for (const auto& batch : history.between(seen.end, now.image_end)) {
-      replayed = kraft::metadata::extend(replayed, *batch);
-    }
-    const bool loaded = now.image_history != replayed;
-    if (loaded && (now.snapshot == nullptr || now.snapshot->is_bootstrap())) {
-      return "n" + line(now.id) + "'s image at " + line(now.image_end) + " was not built from the records in the log";
-    }
-    if (loaded || !seen.proven) {
-      const kraft::metadata::Image* known = find(now.image_end);
-      if (known != nullptr && !(*known == *now.image)) {
-        return "n" + line(now.id) + "'s image at " + line(now.image_end) +
-               " differs from other nodes' images at that offset";
-      }
-      seen.proven = known != nullptr;
-    }
-    seen.end = now.image_end;
-    seen.history = now.image_history;
-    if (seen.proven) keep(now);
-    return {};
+    return check_image(now, history, seen);
   }
 
  private:
@@ -70,6 +44,33 @@ class ImagesAgree {
   };
   using Known = std::pair<Offset, kraft::Ref<kraft::metadata::Image>>;
 
+  [[nodiscard]] Broken check_image(const NodeView& now, const CommittedHistory& history, Seen& seen) {
+    if (now.image_end > seen.committed) {
+      return failure("n", now.id, " applied up to ", now.image_end, ", but the committed log ends at ", seen.committed);
+    }
+    if (now.image_end < seen.end) {
+      return failure("n", now.id, "'s image regressed from ", seen.end, " to ", now.image_end);
+    }
+    std::uint64_t replayed = seen.history;
+    for (const auto& batch : history.between(seen.end, now.image_end)) {
+      replayed = kraft::metadata::extend(replayed, *batch);
+    }
+    const bool loaded = now.image_history != replayed;
+    if (loaded && (now.snapshot == nullptr || now.snapshot->is_bootstrap())) {
+      return failure("n", now.id, "'s image at ", now.image_end, " was not built from the records in the log");
+    }
+    if (loaded || !seen.proven) {
+      const kraft::metadata::Image* known = find(now.image_end);
+      if (known != nullptr && !(*known == *now.image)) {
+        return failure("n", now.id, "'s image at ", now.image_end, " differs from other nodes' images at that offset");
+      }
+      seen.proven = known != nullptr;
+    }
+    seen.end = now.image_end;
+    seen.history = now.image_history;
+    if (seen.proven) keep(now);
+    return {};
+  }
   [[nodiscard]] const kraft::metadata::Image* find(Offset end) const {
     const auto known = std::ranges::lower_bound(known_, end, {}, &Known::first);
     return known == known_.end() || known->first != end ? nullptr : known->second.get();

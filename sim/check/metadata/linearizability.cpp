@@ -14,10 +14,12 @@ namespace {
 using Kind = cluster::Operation::Kind;
 using Outcome = Call::Outcome;
 
+constexpr std::size_t kMaxCallsPerTopic = 64;  // the bits of a set of calls
+
 class Search {
  public:
   Search(std::vector<Call> calls, int goal) : calls_(std::move(calls)), goal_(goal) {
-    ENSURE_LE(calls_.size(), 64U, "a topic is created and deleted a few times only");
+    ENSURE_LE(calls_.size(), kMaxCallsPerTopic, "a topic is created and deleted a few times only");
   }
 
   /// From where the calls in `done` have taken effect and the topic has changed so often.
@@ -63,6 +65,20 @@ std::string story(const std::vector<Call>& calls) {
     if (call.answered != kraft::kNever) text += " at " + kraft::line(call.answered);
   }
   return text;
+}
+
+/// True if the outcomes are explained by the answered calls taking effect once each, in the order in which they were
+/// made. That is one of the orders that Search tries, and suffices for nearly every topic. `calls` is in that order.
+bool fits_call_order(const std::vector<Call>& calls, int goal) {
+  if (calls.size() > kMaxCallsPerTopic) return false;  // Search reports that
+  int changes = 0;
+  for (const Call& call : calls) {
+    if (call.outcome == Outcome::kUnknown) continue;
+    const bool changed = (changes % 2 == 1) != (call.kind == Kind::kCreateTopic);
+    if (changed != (call.outcome == Outcome::kDone) || call.answered < call.called) return false;
+    if (changed) ++changes;
+  }
+  return changes == goal;
 }
 
 bool is_linearizable_within(const std::vector<Call>& calls, int changes, int unseen) {
@@ -138,10 +154,15 @@ std::optional<Violation> ClientHistory::settle(const CommittedHistory& committed
 
 std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed, const Tolerates& tolerates) {
   if (auto violation = settle(committed)) return violation;
-  for (const auto& [name, index] : by_name_) {
+  std::map<std::string, TopicIndex> to_search;  // the first violation by name is reported
+  for (TopicIndex index = 0; index < topics_.size(); ++index) {
     const Topic& topic = topics_[index];
-    if (topic.calls.empty()) continue;
-    const int changes = topic.committed.created + topic.committed.removed;
+    if (topic.calls.empty() || fits_call_order(topic.calls, topic.committed.total())) continue;
+    to_search.emplace(topic.name, index);
+  }
+  for (const auto& [name, index] : to_search) {
+    const Topic& topic = topics_[index];
+    const int changes = topic.committed.total();
     // A leader may have ended in the moment of a commit that it told of: then the log does not show yet how often the
     // topic changed.
     const bool shown = topic.answered < committed.end();

@@ -17,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "sim/check/committed_history.hpp"
@@ -64,6 +65,7 @@ class ClientHistory {
     int created = 0;
     int removed = 0;
     [[nodiscard]] int& of(bool creation) { return creation ? created : removed; }
+    [[nodiscard]] int total() const { return created + removed; }
   };
   struct Topic {
     std::string name;
@@ -84,16 +86,23 @@ class ClientHistory {
     int times;   // so often has that been acknowledged of the topic
     Offset end;  // of the committed log when it was acknowledged
   };
+  struct TopicIdHash {
+    std::size_t operator()(const kraft::TopicId& id) const noexcept {
+      return static_cast<std::size_t>(id.high + id.low);
+    }
+  };
   [[nodiscard]] std::optional<Violation> settle(const CommittedHistory& committed);
   void read(const CommittedHistory& committed);
   [[nodiscard]] TopicIndex find_or_add(const std::string& name);
 
   std::vector<Topic> topics_;
-  std::map<std::string, TopicIndex> by_name_;
+  // tidy: allow(unordered) because it is never iterated.
+  std::unordered_map<std::string, TopicIndex> by_name_;
   std::map<std::uint64_t, Place> open_;  // by operation
   std::vector<Owed> owed_;
-  std::size_t batches_read_ = 0;                   // of the committed log
-  std::map<kraft::TopicId, TopicIndex> existing_;  // as of there
+  std::size_t batches_read_ = 0;  // of the committed log
+  // tidy: allow(unordered) because it is never iterated.
+  std::unordered_map<kraft::TopicId, TopicIndex, TopicIdHash> existing_;  // as of there
 };
 
 }  // namespace kraftsim::check

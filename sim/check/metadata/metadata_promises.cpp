@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
+#include <utility>
 
 #include "core/base/variant.hpp"
 #include "core/metadata/config_control.hpp"
@@ -23,12 +24,62 @@ using kraft::metadata::TopicPartition;
 bool subset(const auto& some, const auto& of) {
   return std::ranges::all_of(some, [&](NodeId id) { return contains(of, id); });
 }
-/// Those of `now` that were not among `then`.
-Replicas gained(const Replicas& now, const Replicas& then) {
-  Replicas fresh;
-  std::ranges::copy_if(now, std::back_inserter(fresh), [&](NodeId id) { return !contains(then, id); });
-  return fresh;
+/// True if `holds` is true of all of `now` that were not among `then`.
+bool all_gained(const Replicas& now, const Replicas& then, const auto& holds) {
+  return std::ranges::all_of(now, [&](NodeId id) { return contains(then, id) || holds(id); });
 }
+
+/// Counts the records that change each partition. Few checks need that, so it reads the records at its first use.
+class PartitionChangeCounts {
+ public:
+  explicit PartitionChangeCounts(const Written& written) : written_(&written) {}
+
+  /// How many records changed it for certain, and how many may have.
+  std::pair<std::int64_t, std::int64_t> of(const TopicPartition& id) {
+    if (!std::exchange(has_read_, true)) read();
+    const auto certain = std::ranges::ssize(std::ranges::equal_range(changed_, id));
+    return {certain, certain + elr_clears_};
+  }
+
+ private:
+  void read() {
+    for (const auto& records : *written_) {
+      for (const MetadataRecord& record : records) {
+        if (const auto* change = get_if<PartitionChangeRecord>(&record)) {
+          changed_.push_back({change->topic_id, change->partition_id});
+        }
+        if (holds_alternative<ClearElrRecord>(record)) ++elr_clears_;
+      }
+    }
+    std::ranges::sort(changed_);
+  }
+
+  const Written* written_;
+  bool has_read_ = false;
+  std::vector<TopicPartition> changed_;  // one entry per record, sorted
+  std::int64_t elr_clears_ = 0;
+};
+
+/// Finds partitions in an image, with one topic lookup for consecutive partitions of the same topic.
+class PartitionFinder {
+ public:
+  explicit PartitionFinder(const Image& image) : image_(&image) {}
+
+  const Partition* find(const TopicPartition& id) {
+    if (topic_id_ != id.topic_id) {
+      topic_id_ = id.topic_id;
+      topic_ = image_->topics.find(id.topic_id);
+    }
+    return topic_ == nullptr ? nullptr : topic_->partitions.find(id.partition_id);
+  }
+  /// The topic of the last call of `find`; nullptr if the image has none.
+  [[nodiscard]] const kraft::metadata::Topic* topic() const { return topic_; }
+
+ private:
+  const Image* image_;
+  std::optional<kraft::TopicId> topic_id_;
+  const kraft::metadata::Topic* topic_ = nullptr;
+};
 
 // ---- of a partition ----
 
@@ -36,8 +87,10 @@ struct Changed {
   const TopicPartition& id;
   const Partition& before;  // without replicas if it was made just now
   const Partition& after;
-  const Image& image;  // after
+  const kraft::metadata::Topic& topic;  // after
+  const Image& image;                   // after
   const Written& written;
+  PartitionChangeCounts& changes;
   Awaited awaited;
 
   [[nodiscard]] bool is_new() const { return before.replicas.empty(); }
@@ -53,28 +106,12 @@ bool is_sound(const Changed& p) {
          std::ranges::none_of(p.after.eligible_leader_replicas, [&](NodeId id) { return contains(p.after.isr, id); });
 }
 
-/// How many records changed it for certain, and how many may have.
-std::pair<std::int64_t, std::int64_t> changes_of(const Changed& p) {
-  std::int64_t certain = 0;
-  std::int64_t possible = 0;
-  for (const auto& records : p.written) {
-    for (const MetadataRecord& record : records) {
-      const auto* change = get_if<PartitionChangeRecord>(&record);
-      const bool its =
-          change != nullptr && change->topic_id == p.id.topic_id && change->partition_id == p.id.partition_id;
-      if (its) ++certain;
-      if (holds_alternative<ClearElrRecord>(record)) ++possible;
-    }
-  }
-  return {certain, certain + possible};
-}
-
 bool epochs_rise(const Changed& p) {
   if (p.is_new()) return true;
   const std::int64_t led = p.after.leader_epoch - p.before.leader_epoch;
   if (led < 0 || (led == 0 && p.after.leader != p.before.leader)) return false;
   if (p.in_one_step()) return led <= 1;
-  const auto [certain, possible] = changes_of(p);
+  const auto [certain, possible] = p.changes.of(p.id);
   const std::int64_t changed = p.after.partition_epoch - p.before.partition_epoch;
   return certain <= changed && changed <= possible && led <= certain;
 }
@@ -83,7 +120,7 @@ bool epochs_rise(const Changed& p) {
 /// (KRaftMigrationDriver.areZkBrokersReadyForMigration).
 bool nobody_fenced_joins(const Changed& p) {
   if (!p.in_one_step()) return true;
-  return std::ranges::all_of(gained(p.after.isr, p.before.isr), [&](NodeId id) {
+  return all_gained(p.after.isr, p.before.isr, [&](NodeId id) {
     return p.image.is_active(id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
   });
 }
@@ -112,8 +149,8 @@ bool unclean_election_clears_elr(const Changed& p) {
 
 bool replicas_go_last(const Changed& p) {
   if (p.is_new() || !p.in_one_step() || subset(p.before.replicas, p.after.replicas)) return true;
-  const bool taken_back =
-      p.before.reassignment && subset(gained(p.before.replicas, p.after.replicas), p.before.reassignment->adding);
+  const auto was_being_added = [&](NodeId id) { return contains(p.before.reassignment->adding, id); };
+  const bool taken_back = p.before.reassignment && all_gained(p.before.replicas, p.after.replicas, was_being_added);
   if (taken_back || subset(p.after.replicas, p.after.isr)) return true;
   if (p.awaited == Awaited::kAllReplicas || !p.before.reassignment) return false;
   const auto& added = p.before.reassignment->adding;
@@ -140,8 +177,8 @@ bool is_unregistered_since(const Changed& p, NodeId broker) {
 }
 
 bool replicas_are_brokers(const Changed& p) {
-  return std::ranges::all_of(gained(p.after.replicas, p.before.replicas),
-                             [&](NodeId id) { return p.image.brokers.contains(id) || is_unregistered_since(p, id); });
+  return all_gained(p.after.replicas, p.before.replicas,
+                    [&](NodeId id) { return p.image.brokers.contains(id) || is_unregistered_since(p, id); });
 }
 
 /// Somebody may be both: where a new reassignment adds nobody, Kafka keeps the list of the one that it replaces.
@@ -151,8 +188,7 @@ bool reassignment_is_sound(const Changed& p) {
 }
 
 bool numbers_have_no_gaps(const Changed& p) {
-  const auto* topic = p.image.topics.find(p.id.topic_id);
-  return !p.is_new() || p.id.partition_id.value() < static_cast<std::int64_t>(topic->partitions.size());
+  return !p.is_new() || p.id.partition_id.value() < static_cast<std::int64_t>(p.topic.partitions.size());
 }
 
 bool can_read(const Changed& p) {
@@ -275,10 +311,10 @@ bool ends_in_time(const DelegationTokenRecord& record, const Image& before, cons
 
 bool is_said_once(const AccessControlEntryRecord& record, const Image& /*before*/, const Image& after) {
   if (!after.settings.acls.contains(record.id)) return true;  // it was removed again, and may have been added anew
+  AccessControlEntryRecord duplicate = record;
   return std::ranges::none_of(after.settings.acls, [&](const auto& entry) {
-    AccessControlEntryRecord other = entry.value;
-    other.id = record.id;
-    return entry.key != record.id && other == record;
+    duplicate.id = entry.value.id;
+    return entry.key != record.id && entry.value == duplicate;
   });
 }
 
@@ -346,6 +382,16 @@ constexpr RecordPromise kOfRecords[] = {
      of<BrokerRegistrationChangeRecord, leads_nothing>},
 };
 
+/// The first invariant of the table that does not hold, or nullptr. Unrolled, so that the checks can be inlined.
+template <const auto& kTable, class... Facts>
+const Card* first_violated(const Facts&... facts) {
+  return [&]<std::size_t... kRow>(std::index_sequence<kRow...>) {
+    const Card* violated = nullptr;
+    static_cast<void>(((kTable[kRow].holds(facts...) || (violated = &kTable[kRow].card, false)) && ...));
+    return violated;
+  }(std::make_index_sequence<std::size(kTable)>());
+}
+
 std::optional<TopicPartition> partition_of(const MetadataRecord& record) {
   if (const auto* made = get_if<PartitionRecord>(&record))
     return TopicPartition{made->topic_id, made->partition_id};
@@ -367,40 +413,38 @@ std::vector<Card> metadata_promises() {
 std::optional<Violation> judge_metadata(const Image& before, const Written& written, const Image& after,
                                         Awaited awaited) {
   const Partition none;
-  const auto judge = [&](const MetadataRecord& record) -> std::optional<Violation> {
-    const auto id = partition_of(record);
-    if (!id) {
-      const auto broken = std::ranges::find_if_not(
-          kOfRecords, [&](const RecordPromise& promise) { return promise.holds(record, before, after); });
-      if (broken == std::end(kOfRecords)) return std::nullopt;
-      return Violation{broken->card.name, line(record)};
-    }
-    const Partition* const now = after.partition(*id);
-    if (now == nullptr) return std::nullopt;  // deleted again
-    const Partition* const then = before.partition(*id);
-    const Changed changed{*id, then == nullptr ? none : *then, *now, after, written, awaited};
-    const auto broken = std::ranges::find_if_not(
-        kOfPartitions, [&](const PartitionPromise& promise) { return promise.holds(changed); });
-    if (broken == std::end(kOfPartitions)) return std::nullopt;
-    return Violation{broken->card.name, line(*id) + " changed from " + line(changed.before) + " to " + line(*now)};
-  };
+  PartitionFinder in_before(before);
+  PartitionFinder in_after(after);
+  PartitionChangeCounts changes(written);
   for (const auto& records : written) {
     for (const MetadataRecord& record : records) {
-      if (auto broken = judge(record)) return broken;
+      const auto id = partition_of(record);
+      if (!id) {
+        const Card* const violated = first_violated<kOfRecords>(record, before, after);
+        if (violated == nullptr) continue;
+        return Violation{violated->name, line(record)};
+      }
+      const Partition* const now = in_after.find(*id);
+      if (now == nullptr) continue;  // deleted again
+      const Partition* const then = in_before.find(*id);
+      const Changed changed{
+          *id, then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, awaited};
+      if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
+        return Violation{violated->name, line(*id) + " changed from " + line(changed.before) + " to " + line(*now)};
+      }
     }
   }
   return std::nullopt;
 }
 
 std::optional<Violation> MetadataPromises::check(const Step& step, std::span<const BatchRef> fresh) {
-  const kraft::Ref<Image> after(step.after->image);
-  const kraft::Ref<Image> before = judged_ != nullptr ? judged_ : kraft::share<Image>();
-  judged_ = after;
+  if (judged_ == nullptr) judged_ = kraft::share<Image>();
+  const kraft::Ref<Image> before = std::exchange(judged_, kraft::Ref<Image>(step.after->image));
   Written written;
   for (const BatchRef& batch : fresh) {
     if (const auto* records = get_if<MetadataRecords>(&batch->records)) written.emplace_back(*records);
   }
-  return judge_metadata(*before, written, *after, awaited_);
+  return judge_metadata(*before, written, *judged_, awaited_);
 }
 
 }  // namespace kraftsim::check

@@ -4,6 +4,7 @@
 // there is now. So a promise needs no history, and a test can show it single decisions without a cluster.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -19,7 +20,7 @@ namespace kraftsim::check {
 [[nodiscard]] std::vector<Card> metadata_promises();
 
 /// Records that were written one after the other, as they lie in batches.
-using Written = std::vector<std::span<const kraft::records::MetadataRecord>>;
+using Written = boost::container::small_vector<std::span<const kraft::records::MetadataRecord>, 4>;
 /// The replicas that must be in sync before a reassignment completes: all of them until Kafka 4.2.
 enum class Awaited : std::uint8_t { kAllReplicas, kAddedReplicas };
 /// The first promise that is broken by what `written` made of `before`. Where several records changed the same thing,

@@ -39,8 +39,8 @@ class CandidacyNeedsPreVotes {
       if (voter.id == now.id || (answer != granted_.end() && answer->second == step.before->epoch)) ++granted;
     }
     if (granted >= majority_size(*now.voter_set)) return {};
-    return "n" + line(now.id) + " is a candidate in epoch " + line(now.epoch) + " with " + std::to_string(granted) +
-           " pre-votes of " + std::to_string(now.voter_set->size());
+    return failure("n", now.id, " is a candidate in epoch ", now.epoch, " with ", granted, " pre-votes of ",
+                   now.voter_set->size());
   }
 
  private:

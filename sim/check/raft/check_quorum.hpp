@@ -19,8 +19,7 @@ class CheckQuorum {
   static constexpr Card kCard{"CheckQuorum",
                               "A leader resigns within a few check-quorum timeouts of losing contact with a majority.",
                               "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt =
-      about::kTalk | about::kTimer | about::kProcess | about::kStanding;
+  static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
@@ -44,8 +43,8 @@ class CheckQuorum {
     if (!step.timer || step.local - reign.window <= 2 * timeout) return {};
     if (!reign.late) reign.late = step.local;
     if (step.local - *reign.late <= timeout) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) +
-           " although it has had no contact with a majority since " + line(reign.window);
+    return failure("n", now.id, " leads epoch ", now.epoch, " although it has had no contact with a majority since ",
+                   reign.window);
   }
 
  private:

@@ -17,7 +17,7 @@ class CommitsComeFromLeaders {
     const NodeView& now = *step.after;
     if (!now.up || !now.high_watermark || *now.high_watermark <= made_) return {};
     // One that removed itself resigns in the step that commits it (KIP-853).
-    const NodeView& was = *step.before;
+    const NodeState& was = *step.before;
     // A single Kafka voter commits what it appends, and may learn of a newer epoch in the same call of poll.
     const bool led = same_process(step) && was.role == kraft::raft::Role::kLeader &&
                      (was.epoch == now.epoch || (now.is_external() && now.voter_set->size() == 1));
@@ -25,8 +25,8 @@ class CommitsComeFromLeaders {
       made_ = *now.high_watermark;
       return {};
     }
-    return "n" + line(now.id) + ", " + line(now.role) + " of epoch " + line(now.epoch) + ", has a high watermark of " +
-           line(*now.high_watermark) + "; no leader committed past " + line(made_);
+    return failure("n", now.id, ", ", now.role, " of epoch ", now.epoch, ", has a high watermark of ",
+                   *now.high_watermark, "; no leader committed past ", made_);
   }
 
  private:

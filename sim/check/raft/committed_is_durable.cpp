@@ -4,9 +4,13 @@
 namespace kraftsim::check {
 
 Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& committed) {
-  const bool lost = step.after->voter && (step.after->synced_end < step.before->synced_end ||
-                                          !step.before->disk_mark.is_prefix_of(*step.after->disk_log));
-  if (!committed.grew() && !lost && !violated_) return {};
+  const bool lost = step.after->voter && step.is_about(about::kDisk) &&
+                    (step.after->synced_end < step.before->synced_end ||
+                     !step.before->disk_mark.is_prefix_of(*step.after->disk_log));
+  return committed.grew() || lost || violated_ ? count(step, committed) : Broken();
+}
+
+Broken CommittedIsDurable::count(const Step& step, const CommittedHistory& committed) {
   if (const auto* history = step.after->voter_history; committed.grew() && history != nullptr) {
     voters_ = history->latest().voters;
   }
@@ -22,8 +26,8 @@ Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& commi
   }
   violated_ = holders < voters / 2 + 1;
   if (!violated_) return {};
-  return "records up to " + line(committed.end()) + " are committed but synced on only " + std::to_string(holders) +
-         " of " + std::to_string(voters) + " voters' disks";
+  return failure("records up to ", committed.end(), " are committed but synced on only ", holders, " of ", voters,
+                 " voters' disks");
 }
 
 }  // namespace kraftsim::check

@@ -17,6 +17,8 @@ class CommittedIsDurable {
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed);
 
  private:
+  [[nodiscard]] Broken count(const Step& step, const CommittedHistory& committed);
+
   kraft::raft::VoterSet voters_;  // of whoever committed last; empty: all controllers
   bool violated_ = false;         // at the last count, after which a known bug has let the run continue
 };

@@ -5,6 +5,7 @@
 // kept beside, since after the event the log no longer tells what it lost.
 #pragma once
 
+#include <utility>
 #include <vector>
 
 #include "sim/check/committed_history.hpp"
@@ -19,44 +20,43 @@ class CommittedNeverTruncated {
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed) {
-    const NodeView& before = *step.before;
-    const NodeView& now = *step.after;
     std::vector<kraft::records::BatchRef>& unsure = unsure_[step.index];
-    if (!now.up) {
-      unsure.clear();
-      return {};
-    }
-    const bool truncated = same_process(step) && !before.log_mark.is_prefix_of(*now.log);
-    const std::vector<kraft::records::BatchRef> had = truncated ? unsure : std::vector<kraft::records::BatchRef>();
-    note(step, truncated, unsure);
-    if (!truncated) return {};
+    if (step.is_about(about::kTruncation)) return check_truncation(step, committed, unsure);
+    if (step.is_about(about::kProcess)) unsure.clear();
+    if (step.after->up) note(step, unsure);
+    return {};
+  }
+
+ private:
+  [[nodiscard]] static Broken check_truncation(const Step& step, const CommittedHistory& committed,
+                                               std::vector<kraft::records::BatchRef>& unsure) {
+    const NodeState& before = *step.before;
+    const NodeView& now = *step.after;
+    const std::vector<kraft::records::BatchRef> had = std::exchange(unsure, {});
+    note(step, unsure);
     const Offset end = now.log->end_offset();
     if (before.high_watermark && end < *before.high_watermark) {
-      return "n" + line(now.id) + " truncated its log to " + line(end) + " below its high watermark " +
-             line(*before.high_watermark);
+      return failure("n", now.id, " truncated its log to ", end, " below its high watermark ", *before.high_watermark);
     }
     // Who follows an older leader may cut what a newer one has committed since: it was not counted for that.
     const bool may_know = !committed.batches().empty() && committed.batches().back()->epoch <= now.epoch;
     for (const auto& batch : had) {
       if (may_know && !holds(*now.log, *batch) && committed.holds(*batch)) {
-        return "n" + line(now.id) + " truncated the committed " + line(*batch, 1);
+        return failure("n", now.id, " truncated the committed ", line(*batch, 1));
       }
     }
     return {};
   }
-
- private:
   static bool holds(const kraft::raft::Log& log, const kraft::records::RecordBatch& batch) {
     if (batch.end_offset() <= log.start_offset()) return true;  // its snapshot does
     const kraft::records::RecordBatch* found = log.find(batch.base_offset);
     return found != nullptr && (found == &batch || found->same_content(batch));
   }
-  static void note(const Step& step, bool anew, std::vector<kraft::records::BatchRef>& unsure) {
+  static void note(const Step& step, std::vector<kraft::records::BatchRef>& unsure) {
     const kraft::raft::Log& log = *step.after->log;
     const Offset known = step.after->high_watermark.value_or(Offset(0));
-    if (anew || !same_process(step)) unsure.clear();
     std::erase_if(unsure, [&](const auto& batch) { return batch->end_offset() <= known; });
-    const std::size_t first = unsure.empty() ? log.index_of(known) : first_new_batch(step);
+    const std::size_t first = unsure.empty() ? log.index_of(known) : step.first_new_batch;
     for (std::size_t i = first; i < log.batches().size(); ++i) unsure.push_back(log.batches()[i]);
   }
 

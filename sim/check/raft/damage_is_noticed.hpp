@@ -14,7 +14,7 @@ class DamageIsNoticed {
 
   [[nodiscard]] Broken check(const Step& step) const {
     if (!step.after->up || !step.after->took_garbled) return {};
-    return "n" + line(step.after->id) + " is running with a log or snapshot that has an invalid checksum";
+    return failure("n", step.after->id, " is running with a log or snapshot that has an invalid checksum");
   }
 };
 

@@ -11,8 +11,8 @@ Broken ElectionSafety::check(const Step& step) {
   const NodeId leader = leads ? node.id : *node.leader_id;
   const auto [known, first] = leaders_.emplace(node.epoch, leader);
   if (first || known->second == leader) return {};
-  return "epoch " + line(node.epoch) + " has two leaders: n" + line(known->second) + " and n" + line(leader) +
-         (leads ? " (itself)" : " (according to n" + line(node.id) + ")");
+  return failure("epoch ", node.epoch, " has two leaders: n", known->second, " and n", leader,
+                 (leads ? " (itself)" : " (according to n" + line(node.id) + ")"));
 }
 
 }  // namespace kraftsim::check

@@ -17,8 +17,7 @@ class EpochIndexMatchesLog {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up) return {};
-    const bool grew = same_process(step) && step.before->log_mark.is_prefix_of(*now.log);
-    if (grew && step.before->log_mark.same(*now.log)) return {};
+    const bool grew = !step.is_about(about::kProcess | about::kTruncation);
     const auto& batches = now.log->batches();
     if (batches.empty()) return {};
     for (std::size_t i = grew ? batches.size() - 1 : 0; i < batches.size(); ++i) {
@@ -26,12 +25,12 @@ class EpochIndexMatchesLog {
       if (!last_of_epoch) continue;
       const auto end = now.log->end_offset_for_epoch(batches[i]->epoch);
       if (end.epoch == batches[i]->epoch && end.offset == batches[i]->end_offset()) continue;
-      return "n" + line(now.id) + "'s index ends epoch " + line(end.epoch) + " at " + line(end.offset) +
-             ", but its log contains " + line(*batches[i], 0);
+      return failure("n", now.id, "'s index ends epoch ", end.epoch, " at ", end.offset, ", but its log contains ",
+                     line(*batches[i], 0));
     }
     if (now.log->last_epoch() == batches.back()->epoch) return {};
-    return "n" + line(now.id) + "'s index ends with epoch " + line(now.log->last_epoch()) + ", but its log ends with " +
-           line(*batches.back(), 0);
+    return failure("n", now.id, "'s index ends with epoch ", now.log->last_epoch(), ", but its log ends with ",
+                   line(*batches.back(), 0));
   }
 };
 

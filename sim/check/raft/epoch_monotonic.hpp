@@ -10,19 +10,19 @@ class EpochMonotonic {
  public:
   static constexpr Card kCard{"EpochMonotonic", "A node's epoch never decreases, in memory or on disk.",
                               "Raft §5.1; Kafka's MonotonicEpoch", kDelta};
-  static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState | about::kDisk;
+  static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState;
 
   [[nodiscard]] Broken check(const Step& step) const {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& after = *step.after;
     if (after.directory != before.directory) return {};  // what was on the old one is gone, and said so
     if (after.deleted_quorum_states != before.deleted_quorum_states) return {};
     if (after.voter && !after.disk_forgot && after.disk_state.leader_epoch < before.disk_state.leader_epoch) {
-      return "n" + line(after.id) + "'s epoch on disk decreased from " + line(before.disk_state.leader_epoch) + " to " +
-             line(after.disk_state.leader_epoch);
+      return failure("n", after.id, "'s epoch on disk decreased from ", before.disk_state.leader_epoch, " to ",
+                     after.disk_state.leader_epoch);
     }
     if (!same_process(step) || after.epoch >= before.epoch) return {};
-    return "n" + line(after.id) + "'s epoch decreased from " + line(before.epoch) + " to " + line(after.epoch);
+    return failure("n", after.id, "'s epoch decreased from ", before.epoch, " to ", after.epoch);
   }
 };
 

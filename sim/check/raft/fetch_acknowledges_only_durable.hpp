@@ -12,15 +12,15 @@ class FetchAcknowledgesOnlyDurable {
   static constexpr Card kCard{"FetchAcknowledgesOnlyDurable",
                               "A voter's fetch offset never exceeds the offset that it has synced to disk.",
                               "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kFetches;
+  static constexpr Facets kLooksAt = about::kRequestSent;
 
   [[nodiscard]] Broken check(const Step& step) const {
     if (!step.after->voter) return {};
     for (const Message* message : step.sent) {
       const auto* fetch = get_if<kraft::raft::FetchRequest>(&message->body);
       if (fetch == nullptr || fetch->fetch_offset <= step.after->synced_end) continue;
-      return "n" + line(message->from) + " fetches from " + line(fetch->fetch_offset) +
-             ", but its disk is synced only to " + line(step.after->synced_end);
+      return failure("n", message->from, " fetches from ", fetch->fetch_offset, ", but its disk is synced only to ",
+                     step.after->synced_end);
     }
     return {};
   }

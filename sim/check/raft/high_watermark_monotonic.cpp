@@ -9,8 +9,7 @@ Broken HighWatermarkMonotonic::check(const Step& step) {
   Known& known = known_[step.index];
   if (known.incarnation != node.incarnation) known = Known{node.incarnation, *node.high_watermark};
   if (*node.high_watermark < known.offset) {
-    return "n" + line(node.id) + "'s high watermark decreased from " + line(known.offset) + " to " +
-           line(*node.high_watermark);
+    return failure("n", node.id, "'s high watermark decreased from ", known.offset, " to ", *node.high_watermark);
   }
   known.offset = *node.high_watermark;
   return {};

@@ -21,8 +21,8 @@ class HighWatermarkNeedsOwnEpoch {
     }
     const Epoch last = now.log->epoch_before(*now.high_watermark);
     if (last == now.epoch) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " and committed up to " +
-           line(*now.high_watermark) + ", but the last committed record is from epoch " + line(last);
+    return failure("n", now.id, " leads epoch ", now.epoch, " and committed up to ", *now.high_watermark,
+                   ", but the last committed record is from epoch ", last);
   }
 };
 

@@ -15,8 +15,8 @@ class HighWatermarkWithinLog {
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || !now.high_watermark || *now.high_watermark <= now.log->end_offset()) return {};
-    return "n" + line(now.id) + " has a high watermark of " + line(*now.high_watermark) +
-           ", beyond its log end offset " + line(now.log->end_offset());
+    return failure("n", now.id, " has a high watermark of ", *now.high_watermark, ", beyond its log end offset ",
+                   now.log->end_offset());
   }
 };
 

@@ -27,7 +27,7 @@ class HigherEpochHeeded {
                                  },
                                  step.received->body);
     if (now.epoch >= told) return {};
-    return "n" + line(now.id) + " remains in epoch " + line(now.epoch) + " after receiving " + line(*step.received);
+    return failure("n", now.id, " remains in epoch ", now.epoch, " after receiving ", *step.received);
   }
 };
 

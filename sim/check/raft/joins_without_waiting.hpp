@@ -20,7 +20,7 @@ class JoinsWithoutWaiting {
     for (const Message* message : step.sent) {
       const auto* join = get_if<kraft::raft::AddRaftVoterRequest>(&message->body);
       if (join == nullptr || join->voter.id != step.after->id || !join->ack_when_committed) continue;
-      return "n" + line(step.after->id) + " requests to join the voter set and blocks until the change is committed";
+      return failure("n", step.after->id, " requests to join the voter set and blocks until the change is committed");
     }
     return {};
   }

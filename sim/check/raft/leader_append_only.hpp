@@ -10,16 +10,15 @@ class LeaderAppendOnly {
  public:
   static constexpr Card kCard{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3",
                               kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kLog;
+  static constexpr Facets kLooksAt = about::kTruncation;
 
   [[nodiscard]] Broken check(const Step& step) const {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
-    const auto leads = [](const NodeView& node) { return node.up && node.role == kraft::raft::Role::kLeader; };
-    if (!leads(before) || !leads(now) || !same_process(step) || before.epoch != now.epoch) return {};
-    if (before.log_mark.is_prefix_of(*now.log)) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) +
-           " but has lost records from its log, which ends at " + line(now.log->end_offset());
+    const auto leads = [](const NodeState& node) { return node.up && node.role == kraft::raft::Role::kLeader; };
+    if (!leads(before) || !leads(now) || before.epoch != now.epoch) return {};
+    return failure("n", now.id, " leads epoch ", now.epoch, " but has lost records from its log, which ends at ",
+                   now.log->end_offset());
   }
 };
 

@@ -6,15 +6,15 @@ namespace kraftsim::check {
 
 Broken LeaderCompleteness::check(const Step& step, const CommittedHistory& committed) {
   const NodeView& now = *step.after;
-  const NodeView& before = *step.before;
+  const NodeState& before = *step.before;
   if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
   const bool began = !before.up || before.incarnation != now.incarnation ||
                      before.role != kraft::raft::Role::kLeader || before.epoch != now.epoch;
   if (!began || committed.batches().empty() || committed.batches().back()->epoch > now.epoch) return {};
   if (committed.is_held_by(*now.log, now.log->end_offset())) return {};
-  return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " without the committed " +
-         line(*committed.batches().back(), 1) + "; its log ends at " + line(now.log->end_offset()) + "@" +
-         line(now.log->last_epoch());
+  return failure("n", now.id, " leads epoch ", now.epoch, " without the committed ",
+                 line(*committed.batches().back(), 1), "; its log ends at ", now.log->end_offset(), "@",
+                 now.log->last_epoch());
 }
 
 }  // namespace kraftsim::check

@@ -23,8 +23,7 @@ class LeaderHasMajority {
       if (voter.id == now.id || votes.has_voted(voter, now.epoch, now.id)) ++granted;
     }
     if (granted >= majority_size(*now.voter_set)) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " with " + std::to_string(granted) + " votes of " +
-           std::to_string(now.voter_set->size());
+    return failure("n", now.id, " leads epoch ", now.epoch, " with ", granted, " votes of ", now.voter_set->size());
   }
 };
 

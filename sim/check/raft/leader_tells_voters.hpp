@@ -3,9 +3,9 @@
 // gap that is too long is given once more the same from when the node, awake, could have seen it.
 #pragma once
 
-#include <algorithm>
+#include <cstdint>
 #include <optional>
-#include <vector>
+#include <unordered_map>
 
 #include "core/base/variant.hpp"
 #include "sim/check/view.hpp"
@@ -17,8 +17,7 @@ class LeaderTellsVoters {
   static constexpr Card kCard{"LeaderTellsVoters",
                               "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
                               "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt =
-      about::kFetches | about::kElections | about::kTimer | about::kProcess | about::kStanding;
+  static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
@@ -33,37 +32,37 @@ class LeaderTellsVoters {
     }
     if (!step.timer || now.voter_set == nullptr) return {};
     const kraft::Duration most = 3 * now.config->election.begin_epoch_interval + 2 * now.config->request_timeout;
-    for (const NodeId voter : now.voter_set->ids()) {
+    for (const kraft::raft::Voter& member : now.voter_set->voters()) {
+      const NodeId voter = member.id;
       if (voter == now.id) continue;
       Heard& heard = of(reign, voter, step.local);
       if (step.local - heard.at <= most) continue;
       if (!heard.late) heard.late = step.local;
       if (step.local - *heard.late <= most) continue;
-      return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " but has not notified n" + line(voter) +
-             ", which is not fetching, since " + line(heard.at);
+      return failure("n", now.id, " leads epoch ", now.epoch, " but has not notified n", voter,
+                     ", which is not fetching, since ", heard.at);
     }
     return {};
   }
 
  private:
   struct Heard {
-    NodeId voter;
     Time at{};                 // when it last fetched or was told, or was first seen to be a voter
     std::optional<Time> late;  // when that was first seen to be too long ago
   };
   struct Reign {
     Epoch epoch{-1};
-    std::vector<Heard> voters;
+    // tidy: allow(unordered) because it is never iterated.
+    std::unordered_map<std::int32_t, Heard> voters;  // by node ID; includes observers, which may become voters
   };
   static bool is_fetch(const Message& message) {
     return holds_alternative<kraft::raft::FetchRequest>(message.body) ||
            holds_alternative<kraft::raft::FetchSnapshotRequest>(message.body);
   }
   static Heard& of(Reign& reign, NodeId voter, Time now) {
-    const auto found = std::ranges::find(reign.voters, voter, &Heard::voter);
-    return found != reign.voters.end() ? *found : reign.voters.emplace_back(voter, now);
+    return reign.voters.try_emplace(voter.value(), Heard{now, {}}).first->second;
   }
-  static void note(Reign& reign, NodeId voter, Time now) { of(reign, voter, now) = {voter, now, {}}; }
+  static void note(Reign& reign, NodeId voter, Time now) { of(reign, voter, now) = {now, {}}; }
   PerNode<Reign> reigns_;
 };
 

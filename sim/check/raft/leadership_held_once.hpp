@@ -16,7 +16,7 @@ class LeadershipHeldOnce {
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     // A leadership that a crash took before it was on disk has told nobody anything: it never was.
     const bool led = before.up && before.role == kraft::raft::Role::kLeader &&
@@ -28,8 +28,7 @@ class LeadershipHeldOnce {
     Epoch& ended = ended_[step.index];
     if (led) ended = std::max(ended, before.epoch);
     if (!leads || now.epoch > ended) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " again after it stopped leading epoch " +
-           line(ended);
+    return failure("n", now.id, " leads epoch ", now.epoch, " again after it stopped leading epoch ", ended);
   }
 
  private:

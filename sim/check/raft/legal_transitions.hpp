@@ -14,7 +14,7 @@ class LegalTransitions {
   static constexpr Facets kLooksAt = about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& after = *step.after;
     if (!same_process(step) || (before.role == after.role && before.epoch == after.epoch)) return {};
     // Who votes alone is elected in the step in which it stands; but it has no majority to lose (KAFKA-16144).
@@ -26,8 +26,8 @@ class LegalTransitions {
     const bool moves = stands || (after.epoch > before.epoch ? rises(before.role, after.role)
                                                              : stays(before.role, after.role));
     if ((alone || moves) && !gives_up) return {};
-    return "n" + line(after.id) + " transitioned from " + line(before.role) + " in epoch " + line(before.epoch) +
-           " to " + line(after.role) + " in epoch " + line(after.epoch);
+    return failure("n", after.id, " transitioned from ", before.role, " in epoch ", before.epoch, " to ", after.role,
+                   " in epoch ", after.epoch);
   }
 
  private:

@@ -18,7 +18,7 @@ class LiveFollowerDeniesPreVote {
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding | about::kCommits;
 
   [[nodiscard]] Broken check(const Step& step) {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     std::optional<Time>& heard = heard_[step.index];
     const bool stays = same_process(step) && before.role == kraft::raft::Role::kFollower && now.role == before.role &&
@@ -32,8 +32,7 @@ class LiveFollowerDeniesPreVote {
       if (answer == nullptr || !answer->pre_vote || !answer->vote_granted || !heard) continue;
       // An observer stays a follower when its time is up, and then no longer vouches for its leader.
       if (step.local - *heard >= now.config->election.follower_timeout.low - clock_resolution(now)) continue;
-      broken = "n" + line(now.id) + " follows n" + line(*now.leader_id) + ", which is responding, but granted " +
-               line(*message);
+      broken = failure("n", now.id, " follows n", *now.leader_id, ", which is responding, but granted ", *message);
     }
     if (stays && step.received != nullptr && step.received->from == now.leader_id &&
         before.high_watermark != now.high_watermark) {

@@ -4,9 +4,9 @@
 // every other must agree. Agreement on each predecessor gives agreement on the whole prefix, by induction.
 #pragma once
 
-#include <map>
 #include <vector>
 
+#include "sim/check/per_epoch.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -25,7 +25,7 @@ class LogMatching {
   };
   [[nodiscard]] Broken check_batch(NodeId node, const kraft::records::BatchRef& batch, Epoch epoch_before);
 
-  std::map<Epoch, std::vector<Entry>> known_;  // by base offset within each epoch
+  PerEpoch<std::vector<Entry>> known_;  // by base offset within each epoch
 };
 
 }  // namespace kraftsim::check

@@ -17,7 +17,7 @@ class MajorityKeepsLeader {
   static constexpr Card kCard{"MajorityKeepsLeader",
                               "A leader does not fail its quorum check while a majority is fetching from it.",
                               "KIP-595; Raft thesis §6.2", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kTalk | about::kProcess | about::kStanding;
+  static constexpr Facets kLooksAt = about::kLeaderTalk | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
     using kraft::raft::Role;
@@ -42,8 +42,8 @@ class MajorityKeepsLeader {
       return fetched.at > since && now.voter_set->contains(fetched.by);
     });
     if (static_cast<std::size_t>(recent) + own < majority_size(*now.voter_set)) return {};
-    return "n" + line(now.id) + " resigned in epoch " + line(now.epoch) + " although " + std::to_string(recent) +
-           " of its " + std::to_string(now.voter_set->size() - own) + " followers have fetched since " + line(since);
+    return failure("n", now.id, " resigned in epoch ", now.epoch, " although ", recent, " of its ",
+                   now.voter_set->size() - own, " followers have fetched since ", since);
   }
 
  private:
@@ -66,8 +66,9 @@ class MajorityKeepsLeader {
     if (step.received == nullptr) return;
     const auto* request = get_if<kraft::raft::FetchRequest>(&step.received->body);
     if (request == nullptr || !fits(*request, leader)) return;
-    std::erase_if(reign.fetches, [&](const Fetched& fetched) { return fetched.by == request->replica.id; });
-    reign.fetches.push_back({.by = request->replica.id, .at = step.local});
+    const auto known = std::ranges::find(reign.fetches, request->replica.id, &Fetched::by);
+    Fetched& fetched = known != reign.fetches.end() ? *known : reign.fetches.emplace_back();
+    fetched = {.by = request->replica.id, .at = step.local};
   }
   /// Where the answer could be a snapshot it does not: below the log's start and at it, and in older epochs than one's.
   static bool fits(const kraft::raft::FetchRequest& request, const NodeView& leader) {

@@ -4,12 +4,12 @@
 namespace kraftsim::check {
 
 Broken NoBusyLoop::check(const Step& step) {
-  if (step.busy_loop) return "n" + line(step.after->id) + " polls without waiting as " + line(step.after->role);
+  if (step.busy_loop) return failure("n", step.after->id, " polls without waiting as ", step.after->role);
   if (!step.timer && !step.other_timer) return {};
   Run& run = runs_[step.index];
   if (step.now - run.since > kWindow) run = Run{step.now, 0};
   if (++run.fired < kLimit + static_cast<int>(step.nodes.size())) return {};
-  return "n" + line(step.after->id) + "'s timer fired " + std::to_string(run.fired) + " times since " + line(run.since);
+  return failure("n", step.after->id, "'s timer fired ", run.fired, " times since ", run.since);
 }
 
 }  // namespace kraftsim::check

@@ -14,7 +14,7 @@ class NoFatalFault {
 
   [[nodiscard]] Broken check(const Step& step) const {
     if (step.fatal_fault == nullptr) return {};
-    return "n" + line(step.after->id) + " halted: " + *step.fatal_fault;
+    return failure("n", step.after->id, " halted: ", *step.fatal_fault);
   }
 };
 

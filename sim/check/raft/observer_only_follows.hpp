@@ -16,10 +16,10 @@ class ObserverOnlyFollows {
     const NodeView& now = *step.after;
     if (!cluster::is_broker(now.id)) return {};
     for (const VoteCast& vote : step.votes) {
-      return "n" + line(vote.voter) + " voted for n" + line(vote.candidate) + " in epoch " + line(vote.epoch);
+      return failure("n", vote.voter, " voted for n", vote.candidate, " in epoch ", vote.epoch);
     }
     if (!now.up || now.role == kraft::raft::Role::kUnattached || now.role == kraft::raft::Role::kFollower) return {};
-    return "n" + line(now.id) + " is " + line(now.role) + " of epoch " + line(now.epoch);
+    return failure("n", now.id, " is ", now.role, " of epoch ", now.epoch);
   }
 };
 

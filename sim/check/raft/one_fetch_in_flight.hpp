@@ -24,8 +24,7 @@ class OneFetchInFlight {
     for (const Message* message : step.sent) {
       if (!holds_alternative<kraft::raft::FetchRequest>(message->body)) continue;
       if (asked.open && !step.disconnected && !has_expired(asked, step)) {
-        return "n" + line(message->from) + " sends " + line(*message) + " while #" + line(asked.id) +
-               " is still in flight";
+        return failure("n", message->from, " sends ", *message, " while #", asked.id, " is still in flight");
       }
       asked = {.open = true, .id = message->correlation_id, .at = step.local};
     }

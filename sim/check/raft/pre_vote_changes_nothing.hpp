@@ -15,7 +15,7 @@ class PreVoteChangesNothing {
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     if (!same_process(step)) return {};
     // A resigned leader that waited long enough opens an epoch, and may ask in the same breath (KAFKA-18379).
@@ -25,19 +25,18 @@ class PreVoteChangesNothing {
     const bool writes =
         now.writing && now.log_mark.start == before.log_mark.start && now.snapshot == before.snapshot;
     if (asks && (now.epoch != before.epoch || writes || now.disk_state != before.disk_state)) {
-      return "n" + line(now.id) + " went from epoch " + line(before.epoch) + " to " + line(now.epoch) +
-             " to request pre-votes; its state on disk is " + line(now.disk_state);
+      return failure("n", now.id, " went from epoch ", before.epoch, " to ", now.epoch,
+                     " to request pre-votes; its state on disk is ", now.disk_state);
     }
     for (const Message* message : step.sent) {
       if (const auto* asked = get_if<kraft::raft::VoteRequest>(&message->body);
           asked != nullptr && asked->pre_vote && asked->epoch > now.epoch) {
-        return "n" + line(now.id) + " is in epoch " + line(now.epoch) + " but requests pre-votes for epoch " +
-               line(asked->epoch);
+        return failure("n", now.id, " is in epoch ", now.epoch, " but requests pre-votes for epoch ", asked->epoch);
       }
       const auto* answer = get_if<kraft::raft::VoteResponse>(&message->body);
       if (answer == nullptr || !answer->pre_vote || !answer->vote_granted) continue;
       if (now.disk_state.voted_key && now.disk_state.voted_key != before.disk_state.voted_key) {
-        return "n" + line(now.id) + " wrote " + line(now.disk_state) + " for the pre-vote of n" + line(message->to);
+        return failure("n", now.id, " wrote ", now.disk_state, " for the pre-vote of n", message->to);
       }
     }
     return {};

@@ -25,8 +25,7 @@ class QuorumStateMatchesDisk {
     const bool epoch = disk.leader_epoch == now.epoch ||
                        (now.role == Role::kUnattached && now.epoch == now.log->last_epoch() && !now.leader_id);
     if (epoch && vote && leader) return {};
-    return "n" + line(now.id) + " is " + line(now.role) + " in epoch " + line(now.epoch) +
-           ", but its state on disk is " + line(disk);
+    return failure("n", now.id, " is ", now.role, " in epoch ", now.epoch, ", but its state on disk is ", disk);
   }
 
  private:

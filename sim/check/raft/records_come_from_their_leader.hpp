@@ -3,8 +3,7 @@
 // given, and so is what a disk made up.
 #pragma once
 
-#include <map>
-
+#include "sim/check/per_epoch.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -21,7 +20,7 @@ class RecordsComeFromTheirLeader {
     if (!now.up) return {};
     const bool given = step.before->incarnation == 0 || now.disk_misled;
     const auto& batches = now.log->batches();
-    for (std::size_t i = first_new_batch(step); i < batches.size(); ++i) {
+    for (std::size_t i = step.first_new_batch; i < batches.size(); ++i) {
       const auto& batch = *batches[i];
       Offset& end = ends_[batch.epoch];
       if (batch.end_offset() <= end) continue;
@@ -36,8 +35,8 @@ class RecordsComeFromTheirLeader {
       const bool was_deposed = now.is_external() && same_process(step) &&
                                step.before->role == kraft::raft::Role::kLeader && step.before->epoch == batch.epoch;
       if (!leads && !was_deposed && !given) {
-        return "n" + line(now.id) + ", " + line(now.role) + " of epoch " + line(now.epoch) + ", has " + line(batch) +
-               ", which no leader of epoch " + line(batch.epoch) + " appended";
+        return failure("n", now.id, ", ", now.role, " of epoch ", now.epoch, ", has ", batch,
+                       ", which no leader of epoch ", batch.epoch, " appended");
       }
       end = batch.end_offset();
     }
@@ -45,7 +44,7 @@ class RecordsComeFromTheirLeader {
   }
 
  private:
-  std::map<Epoch, Offset> ends_;  // of what each epoch's leader appended
+  PerEpoch<Offset> ends_;  // of what each epoch's leader appended
 };
 
 }  // namespace kraftsim::check

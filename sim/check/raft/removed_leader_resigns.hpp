@@ -20,8 +20,8 @@ class RemovedLeaderResigns {
     if (now.is_external() && now.wake_at <= step.local) return {};
     const auto& latest = now.voter_history->latest();
     if (latest.voters.contains(now.id) || now.high_watermark <= std::optional(latest.offset)) return {};
-    return "n" + line(now.id) + " leads epoch " + line(now.epoch) + " although its removal at " + line(latest.offset) +
-           " is committed";
+    return failure("n", now.id, " leads epoch ", now.epoch, " although its removal at ", latest.offset,
+                   " is committed");
   }
 };
 

@@ -21,7 +21,7 @@ class RestartNeverLeads {
     if (now.deleted_quorum_states != step.before->deleted_quorum_states) return {};
     // An only voter may well be elected, in a newer epoch, in the moment of its start.
     if (now.epoch > step.before->disk_state.leader_epoch) return {};
-    return "n" + line(now.id) + " started as the leader of epoch " + line(now.epoch);
+    return failure("n", now.id, " started as the leader of epoch ", now.epoch);
   }
 };
 

@@ -18,7 +18,7 @@ class SnapshotArrivesWhole {
   static constexpr Card kCard{"SnapshotArrivesWhole",
                               "A fetched snapshot is installed only after all of its chunks have been received.",
                               "KIP-630; RaftSnapshotWriter", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kFetches | about::kProcess | about::kStanding;
+  static constexpr Facets kLooksAt = about::kSnapshotTransfer | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
     Arrived& arrived = arrived_[step.index];
@@ -32,9 +32,8 @@ class SnapshotArrivesWhole {
       if (part->position <= bytes) bytes = std::max(bytes, part->position + part->bytes);
       const bool is_installed = step.after->snapshot == snapshot && step.before->snapshot != snapshot;
       if (is_installed && bytes < snapshot->size_bytes) {
-        broken = "n" + line(step.after->id) + " installed the snapshot up to " + line(end) +
-                 " after receiving only the first " + std::to_string(bytes) + " of " +
-                 std::to_string(snapshot->size_bytes) + " bytes";
+        broken = failure("n", step.after->id, " installed the snapshot up to ", end, " after receiving only the first ",
+                         bytes, " of ", snapshot->size_bytes, " bytes");
       }
     }
     if (step.is_about(about::kProcess | about::kStanding)) arrived = {};

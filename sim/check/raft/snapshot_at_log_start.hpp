@@ -11,17 +11,17 @@ class SnapshotAtLogStart {
   static constexpr Card kCard{"SnapshotAtLogStart",
                               "A node has a snapshot that covers all records before its log start offset.",
                               "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kDisk | about::kSnapshots;
+  static constexpr Facets kLooksAt = about::kProcess | about::kLogStart | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (now.up && !covers(now.snapshot, *now.log)) {
-      return "n" + line(now.id) + "'s log starts at " + line(now.log->start_offset()) +
-             ", but no snapshot covers the earlier records";
+      return failure("n", now.id, "'s log starts at ", now.log->start_offset(),
+                     ", but no snapshot covers the earlier records");
     }
     if (covers(now.disk_snapshot, *now.disk_log)) return {};
-    return "n" + line(now.id) + "'s log on disk starts at " + line(now.disk_log->start_offset()) +
-           ", but no snapshot covers the earlier records";
+    return failure("n", now.id, "'s log on disk starts at ", now.disk_log->start_offset(),
+                   ", but no snapshot covers the earlier records");
   }
 
  private:

@@ -12,14 +12,14 @@ class SnapshotInLog {
   static constexpr Card kCard{"SnapshotInLog",
                               "A node's log extends at least to its latest snapshot and is consistent with it.",
                               "KIP-630; KAFKA-14619", kBasic};
-  static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
+  static constexpr Facets kLooksAt = about::kLogStructure;
 
   [[nodiscard]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || now.snapshot == nullptr || now.snapshot->is_bootstrap()) return {};
     if (now.log->holds({.offset = now.snapshot->header.end_offset, .epoch = now.snapshot->header.epoch})) return {};
-    return "n" + line(now.id) + " has " + line(*now.snapshot) + ", but its log ends at " + line(now.log->end_offset()) +
-           " in epoch " + line(now.log->last_epoch());
+    return failure("n", now.id, " has ", *now.snapshot, ", but its log ends at ", now.log->end_offset(), " in epoch ",
+                   now.log->last_epoch());
   }
 };
 

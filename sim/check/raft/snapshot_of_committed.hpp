@@ -19,7 +19,7 @@ class SnapshotOfCommitted {
     if (same_process(step) && step.before->snapshot == now.snapshot) return {};
     const auto& header = now.snapshot->header;
     if (committed.ends_batch(header.end_offset, header.epoch)) return {};
-    return "n" + line(now.id) + " has " + line(*now.snapshot) + "; the committed log ends at " + line(committed.end());
+    return failure("n", now.id, " has ", *now.snapshot, "; the committed log ends at ", committed.end());
   }
 };
 

@@ -24,9 +24,9 @@ class SnapshotTellsVoters {
     const auto& header = now.snapshot->header;
     const auto& quorum = now.voter_history->at(header.end_offset);
     if (lists(*now.snapshot, quorum)) return {};
-    return "n" + line(now.id) + "'s " + line(*now.snapshot) + " lists " + std::to_string(header.voters.voters.size()) +
-           " voters under kraft.version " + std::to_string(header.kraft_version) + ", but its log has " +
-           std::to_string(quorum.voters.size()) + " under " + std::to_string(quorum.kraft_version);
+    return failure("n", now.id, "'s ", *now.snapshot, " lists ", header.voters.voters.size(),
+                   " voters under kraft.version ", header.kraft_version, ", but its log has ", quorum.voters.size(),
+                   " under ", quorum.kraft_version);
   }
 };
 

@@ -14,11 +14,12 @@ class StaleResponseIgnored {
  public:
   static constexpr Card kCard{"StaleResponseIgnored", "A response to a request that is no longer in flight is ignored.",
                               "KIP-595; KafkaRaftClient.RequestManager", kDelta, kOfOneProcess};
-  static constexpr Facets kLooksAt = about::kTalk | about::kProcess | about::kStanding;
+  static constexpr Facets kLooksAt =
+      about::kRequestSent | about::kResponseReceived | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
     Questions& questions = questions_[step.index];
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     Broken broken;
     const Message* answer = step.received;
@@ -29,10 +30,9 @@ class StaleResponseIgnored {
       const bool had_work = before.wake_at <= step.local ||
                             (before.engine == cluster::Engine::kKafka && !before.settled);
       if (!expected && same_process(step) && !had_work && !same(before, now)) {
-        broken = "n" + line(now.id) + " processed " + line(*answer) +
-                 ", which matches no request in flight: " + line(before.role) + " of epoch " + line(before.epoch) +
-                 " became " + line(now.role) + " of epoch " + line(now.epoch) + "; its log end offset is " +
-                 line(now.log->end_offset());
+        broken = failure("n", now.id, " processed ", *answer, ", which matches no request in flight: ", before.role,
+                         " of epoch ", before.epoch, " became ", now.role, " of epoch ", now.epoch,
+                         "; its log end offset is ", now.log->end_offset());
       }
       if (expected) questions.erase(open);
     }
@@ -55,7 +55,7 @@ class StaleResponseIgnored {
     kraft::CorrelationId id;
   };
   using Questions = std::vector<Question>;
-  static bool same(const NodeView& before, const NodeView& now) {
+  static bool same(const NodeState& before, const NodeView& now) {
     return before.role == now.role && before.epoch == now.epoch && before.leader_id == now.leader_id &&
            before.high_watermark == now.high_watermark && before.log_mark.end == now.log->end_offset();
   }

@@ -11,7 +11,8 @@ class StateMachineSafety {
  public:
   static constexpr Card kCard{"StateMachineSafety", "No two nodes commit different records at the same offset.",
                               "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic};
-  static constexpr Facets kLooksAt = about::kState;
+  /// Includes the facets of every invariant that reads `grew` or `fresh` of the history, which `check` resets.
+  static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kLog | about::kDisk;
   [[nodiscard]] Broken check(const Step& step) { return history_.extend(step); }
   [[nodiscard]] const CommittedHistory& history() const { return history_; }
 

@@ -29,9 +29,9 @@ class VoteNeedsUpToDateLog {
       if (asked.candidate != message->to || asked.id != message->correlation_id || !step.after->up) continue;
       if (!is_behind(asked.request, *step.after->log)) continue;
       const auto own = step.after->log->end();
-      return "n" + line(message->from) + ", whose log ends at " + line(own.offset) + "@" + line(own.epoch) +
-             ", granted its vote to n" + line(message->to) + ", whose log ends at " + line(asked.request.last_offset) +
-             "@" + line(asked.request.last_epoch) + ": " + line(*message);
+      return failure("n", message->from, ", whose log ends at ", own.offset, "@", own.epoch, ", granted its vote to n",
+                     message->to, ", whose log ends at ", asked.request.last_offset, "@", asked.request.last_epoch,
+                     ": ", *message);
     }
     return {};
   }

@@ -37,7 +37,7 @@ class VoteNotForgotten {
     const bool candidate_again = same_candidate && after.voted_key->id == self && !after.leader_id;
     const bool leader_kept = !before.leader_id || after.leader_id == before.leader_id || candidate_again;
     if (vote_kept && leader_kept) return {};
-    return "n" + line(self) + "'s state on disk regressed from " + line(before) + " to " + line(after);
+    return failure("n", self, "'s state on disk regressed from ", before, " to ", after);
   }
 
  private:

@@ -14,16 +14,16 @@ Broken VoteOnce::check(const Step& step) {
       continue;
     }
     if (!first && known->candidate != vote.candidate) {
-      return "n" + line(vote.voter) + " voted for n" + line(known->candidate) + " and for n" + line(vote.candidate) +
-             " in epoch " + line(vote.epoch);
+      return failure("n", vote.voter, " voted for n", known->candidate, " and for n", vote.candidate, " in epoch ",
+                     vote.epoch);
     }
     const kraft::raft::QuorumStateData& disk = step.after->disk_state;
     const bool on_disk = disk.leader_epoch == vote.epoch &&
                          ((disk.voted_key && disk.voted_key->id == vote.candidate) || disk.leader_id == vote.candidate);
     // A vote repeated in a later epoch's time answers a retry of the old request; what counts then is the first.
     if (first && !on_disk) {
-      return "n" + line(vote.voter) + " cast a vote for n" + line(vote.candidate) + " in epoch " + line(vote.epoch) +
-             " without persisting it; its state on disk is " + line(disk);
+      return failure("n", vote.voter, " cast a vote for n", vote.candidate, " in epoch ", vote.epoch,
+                     " without persisting it; its state on disk is ", disk);
     }
   }
   return {};

@@ -20,7 +20,7 @@ class VoteRepeated {
   [[nodiscard]] Broken check(const Step& step) const {
     const auto* ask = step.received == nullptr ? nullptr : get_if<kraft::raft::VoteRequest>(&step.received->body);
     if (ask == nullptr || ask->pre_vote || !same_process(step)) return {};
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     // Elsewhere the vote is its own, or the epoch has its leader.
     if (before.role != kraft::raft::Role::kUnattached && before.role != kraft::raft::Role::kProspective) return {};
     if (before.epoch != ask->epoch || before.disk_state.leader_epoch != ask->epoch) return {};
@@ -30,8 +30,8 @@ class VoteRepeated {
       return vote != nullptr && vote->vote_granted && message->correlation_id == step.received->correlation_id;
     });
     if (said) return {};
-    return "n" + line(before.id) + " has voted for n" + line(ask->candidate.id) + " in epoch " + line(ask->epoch) +
-           " but did not grant the repeated request";
+    return failure("n", before.id, " has voted for n", ask->candidate.id, " in epoch ", ask->epoch,
+                   " but did not grant the repeated request");
   }
 };
 

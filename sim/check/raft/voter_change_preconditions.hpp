@@ -17,7 +17,7 @@ namespace kraftsim::check {
   const NodeView& now = *step.after;
   if (!same_process(step) || now.role != kraft::raft::Role::kLeader) return nullptr;
   const auto& batches = now.log->batches();
-  for (std::size_t i = first_new_batch(step); i < batches.size(); ++i) {
+  for (std::size_t i = step.first_new_batch; i < batches.size(); ++i) {
     const auto* control = get_if<kraft::records::ControlRecords>(&batches[i]->records);
     if (control == nullptr || batches[i]->epoch != now.epoch) continue;
     if (holds_alternative<kraft::records::LeaderChangeMessage>(control->front())) continue;
@@ -34,7 +34,7 @@ class OneVoterChangeInFlight {
   static constexpr Card kCard{"OneVoterChangeInFlight",
                               "A leader changes the voter set only after the previous change is committed.",
                               "KIP-853; Raft thesis §4.1", kDelta};
-  static constexpr Facets kLooksAt = about::kLog;
+  static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {
     const auto* change = voter_change(step);
@@ -42,8 +42,8 @@ class OneVoterChangeInFlight {
     const NodeView& now = *step.after;
     const Offset before = now.voter_history->at(change->base_offset).offset;
     if (before < now.high_watermark.value_or(Offset(0))) return {};
-    return "n" + line(now.id) + " changes the voter set with " + line(*change) + " before the previous change at " +
-           line(before) + " is committed";
+    return failure("n", now.id, " changes the voter set with ", *change, " before the previous change at ", before,
+                   " is committed");
   }
 };
 
@@ -52,15 +52,15 @@ class NoVoterChangeBeforeOwnCommit {
   static constexpr Card kCard{"NoVoterChangeBeforeOwnCommit",
                               "A leader changes the voter set only after committing a record in its own epoch.",
                               "KIP-853; Ongaro, raft-dev, 2015", kDelta};
-  static constexpr Facets kLooksAt = about::kLog;
+  static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {
     const auto* change = voter_change(step);
     if (change == nullptr) return {};
     const NodeView& now = *step.after;
     if (now.high_watermark && now.log->epoch_before(*now.high_watermark) == now.epoch) return {};
-    return "n" + line(now.id) + " changes the voter set with " + line(*change) + " before any record of its epoch " +
-           line(now.epoch) + " is committed";
+    return failure("n", now.id, " changes the voter set with ", *change, " before any record of its epoch ", now.epoch,
+                   " is committed");
   }
 };
 

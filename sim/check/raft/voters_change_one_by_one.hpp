@@ -22,28 +22,31 @@ class VotersChangeOneByOne {
 
   [[nodiscard]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) {
     for (const auto& batch : fresh) {
-      const auto* control = get_if<kraft::records::ControlRecords>(&batch->records);
-      if (control == nullptr) continue;
-      for (const auto& record : *control) {
-        const auto* voters = get_if<kraft::records::VotersRecord>(&record);
-        if (voters == nullptr) continue;
-        const Keys next = keys_of(*voters);
-        Keys changed;
-        std::ranges::set_symmetric_difference(last_, next, std::back_inserter(changed));
-        if (!last_.empty() && changed.size() > 1) {
-          return std::to_string(changed.size()) + " voters were added or removed by " + line(*batch);
-        }
-        if (last_.empty() && !upgrades(step.after->configured_voters, next)) {
-          return "an upgrade changed the voter set with " + line(*batch);
-        }
-        last_ = next;
-      }
+      if (!batch->is_control()) continue;
+      if (Broken broken = check_control_batch(step, *batch)) return broken;
     }
     return {};
   }
 
  private:
   using Keys = std::vector<kraft::raft::ReplicaKey>;
+  [[nodiscard]] Broken check_control_batch(const Step& step, const kraft::records::RecordBatch& batch) {
+    for (const auto& record : get<kraft::records::ControlRecords>(batch.records)) {
+      const auto* voters = get_if<kraft::records::VotersRecord>(&record);
+      if (voters == nullptr) continue;
+      const Keys next = keys_of(*voters);
+      Keys changed;
+      std::ranges::set_symmetric_difference(last_, next, std::back_inserter(changed));
+      if (!last_.empty() && changed.size() > 1) {
+        return failure(changed.size(), " voters were added or removed by ", batch);
+      }
+      if (last_.empty() && !upgrades(step.after->configured_voters, next)) {
+        return failure("an upgrade changed the voter set with ", batch);
+      }
+      last_ = next;
+    }
+    return {};
+  }
   /// The first set in the log holds the configured voters, if there are any, now with their directories.
   static bool upgrades(const kraft::raft::VoterSet* configured, const Keys& first) {
     return configured == nullptr || configured->size() == 0 ||

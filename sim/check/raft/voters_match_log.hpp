@@ -26,29 +26,32 @@ class VotersMatchLog {
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {
+    return step.after->is_external() || step.is_about(about::kLogStructure) ? compare(step) : Broken();
+  }
+
+ private:
+  [[nodiscard]] static Broken compare(const Step& step) {
     const NodeView& now = *step.after;
     if (!now.up || now.voter_history == nullptr || now.configured_voters == nullptr) return {};
     const auto& latest = now.voter_history->latest();
     if (now.is_external() && !acts_on(now, latest)) {
-      return "n" + line(now.id) + " has the voters " + line(*now.voter_set) + " under kraft.version " +
-             std::to_string(now.kraft_version) + ", but its log records " + line(latest.voters) + " under " +
-             std::to_string(latest.kraft_version) + " as of " + line(latest.offset);
+      return failure("n", now.id, " has the voters ", *now.voter_set, " under kraft.version ", now.kraft_version,
+                     ", but its log records ", latest.voters, " under ", latest.kraft_version, " as of ",
+                     latest.offset);
     }
     if (!may_have_changed(step)) return {};
     const kraft::raft::VoterHistory told(*now.configured_voters, now.snapshot, *now.log);
     if (told.latest().kraft_version == latest.kraft_version && told.latest().voters == latest.voters) return {};
-    return "n" + line(now.id) + " has " + std::to_string(latest.voters.size()) + " voters as of " +
-           line(latest.offset) + ", but its log records " + std::to_string(told.latest().voters.size()) + " as of " +
-           line(told.latest().offset);
+    return failure("n", now.id, " has ", latest.voters.size(), " voters as of ", latest.offset,
+                   ", but its log records ", told.latest().voters.size(), " as of ", told.latest().offset);
   }
-
- private:
   static bool may_have_changed(const Step& step) {
     const NodeView& now = *step.after;
     if (!same_process(step) || step.before->snapshot != now.snapshot) return true;
-    if (!step.before->log_mark.is_prefix_of(*now.log)) return true;
+    if (step.is_about(about::kTruncation)) return true;
+    if (!step.is_about(about::kControlBatch)) return false;
     const auto& batches = now.log->batches();
-    for (std::size_t i = first_new_batch(step); i < batches.size(); ++i) {
+    for (std::size_t i = step.first_new_batch; i < batches.size(); ++i) {
       const auto* control = get_if<kraft::records::ControlRecords>(&batches[i]->records);
       if (control != nullptr && std::ranges::any_of(*control, is_of_quorum)) return true;
     }

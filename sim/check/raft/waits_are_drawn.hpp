@@ -25,7 +25,7 @@ class WaitsAreDrawn {
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {
-    const NodeView& before = *step.before;
+    const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     std::optional<Time>& since = since_[step.index];
     if (!same_process(step)) {
@@ -48,8 +48,8 @@ class WaitsAreDrawn {
       return {};
     }
     const std::string nth = waits.equal == 3 ? "the third" : "another";
-    return "n" + line(now.id) + " ended " + nth + " consecutive " + line(before.role) + " wait that lasted exactly " +
-           kraft::line(wait);
+    return failure("n", now.id, " ended ", nth, " consecutive ", before.role, " wait that lasted exactly ",
+                   kraft::line(wait));
   }
 
  private:
