@@ -30,9 +30,9 @@ trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, 
 	@tools/setup build
 	@tools/trained kraftsim
 
-bench: ## benchmark the engine, the full stack, sweeps and 2,000,000-partition clusters
+bench: ## compare speed with commit BASE and with Kafka's simulation, and measure growth; PROGRAM=path WHAT="speed kafka"
 	@tools/setup
-	@tools/bench
+	@tools/bench $(WHAT) $(addprefix --base=,$(BASE)) $(addprefix --program=,$(PROGRAM)) --json build/bench/results.json
 
 figures: ## compare simulated results with published and measured ones; plots go to build/figures
 	@tools/setup

@@ -1,0 +1,1 @@
+"""The benchmarks behind tools/bench and `make bench`."""

@@ -1,0 +1,92 @@
+"""Runs child processes and measures their CPU time and peak memory."""
+
+from __future__ import annotations
+
+import os
+import re
+import resource
+import shlex
+import shutil
+import subprocess
+import tempfile
+import time
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+WORK = ROOT / "build/bench"
+POLL_SECONDS = 0.01
+KIB, MIB, GIB = 2**10, 2**20, 2**30
+
+
+class BenchError(Exception):
+    """A failure that is reported with its message and without a traceback."""
+
+
+@dataclass(frozen=True)
+class Usage:
+    """The output and the cost of a process. CPU time is user and system time."""
+
+    stdout: str
+    cpu_seconds: float
+    elapsed_seconds: float
+    peak_bytes: int
+
+
+def require(tool: str, package: str) -> str:
+    """Returns the path of a tool."""
+    path = shutil.which(tool)
+    if path is None:
+        raise BenchError(f"'{tool}' is not in PATH; install it (Debian package: {package})")
+    return path
+
+
+def peak_bytes_of(pid: int) -> int:
+    """The peak resident memory of a running process, or 0 if it has exited."""
+    try:
+        status = Path(f"/proc/{pid}/status").read_text()
+    except OSError:
+        return 0
+    match = re.search(r"^VmHWM:\s*(\d+) kB", status, re.MULTILINE)
+    return int(match[1]) * KIB if match else 0
+
+
+def failure(command: Sequence[str], code: int, output: str = "") -> BenchError:
+    cause = f"signal {-code}" if code < 0 else f"exit code {code}"
+    return BenchError("\n".join([f"{cause} from {shlex.join(command)}", *output.splitlines()[-15:]]))
+
+
+def measure(command: Sequence[str], accept: Collection[int] = (0,), env: Mapping[str, str] | None = None) -> Usage:
+    """Runs a command in the repository's root. An exit code that `accept` does not contain is an error."""
+    with tempfile.TemporaryFile() as stdout, tempfile.TemporaryFile() as stderr:
+        start = time.monotonic()
+        child = subprocess.Popen(command, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr)
+        sampled_peak = 0
+        try:
+            while not (ended := os.wait4(child.pid, os.WNOHANG))[0]:
+                sampled_peak = max(sampled_peak, peak_bytes_of(child.pid))
+                time.sleep(POLL_SECONDS)
+        except BaseException:
+            child.kill()
+            child.wait()
+            raise
+        elapsed = time.monotonic() - start
+        _, status, used = ended
+        child.returncode = os.waitstatus_to_exitcode(status)
+        stdout.seek(0)
+        stderr.seek(0)
+        output = stdout.read().decode(errors="replace")
+        if child.returncode not in accept:
+            raise failure(command, child.returncode, stderr.read().decode(errors="replace") or output)
+    # A child inherits ru_maxrss from its parent, so the figure is the child's own only if it exceeds the parent's.
+    is_exact = used.ru_maxrss > resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    peak = used.ru_maxrss * KIB if is_exact or not sampled_peak else sampled_peak
+    return Usage(output, used.ru_utime + used.ru_stime, elapsed, peak)
+
+
+def run_visibly(command: Sequence[str]) -> None:
+    """Runs a command in the repository's root without capturing its output."""
+    code = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL).returncode
+    if code != 0:
+        raise failure(command, code)

@@ -1,0 +1,71 @@
+"""Runs a sweep or a swarm on one thread, and reads the amount of work from its JSON result."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from .process import BenchError, measure
+from .programs import Program
+
+PASSED, VIOLATED, INCONCLUSIVE = 0, 1, 4  # kraftsim's exit codes
+
+
+@dataclass(frozen=True)
+class Sample:
+    """The work done in one measurement, and its cost."""
+
+    runs: int
+    events: int
+    cpu_seconds: float
+    peak_bytes: int
+    violations: int = 0
+    digest: str | None = None
+    simulated_seconds: float | None = None
+
+
+@dataclass(frozen=True)
+class Workload:
+    arguments: tuple[str, ...]
+
+    def run(
+        self, program: Program, seeds: range, wrapper: Sequence[str] = (), env: Mapping[str, str] | None = None
+    ) -> Sample:
+        is_swarm = self.arguments[0] == "swarm"
+        command = [*wrapper, program.path, *self.arguments, "--seeds", f"{seeds[0]}-{seeds[-1]}"]
+        command += ["--jobs", "1", "--quiet", "--format", "json"]
+        with tempfile.TemporaryDirectory() as failures:
+            if is_swarm:
+                # A swarm may find a real bug in any commit. That must not prevent a comparison with the commit.
+                usage = measure([*command, "--no-shrink", "--out", failures], (PASSED, VIOLATED, INCONCLUSIVE), env)
+            else:
+                usage = measure(command, (PASSED, INCONCLUSIVE), env)
+        try:
+            document = json.loads(usage.stdout)
+            [result] = [document] if is_swarm else document["sides"]
+            runs, events, violations = int(result["runs"]), int(result["events"]), int(result["violated"])
+            digest = str(result["digest"])
+        except (ValueError, LookupError, TypeError):
+            raise BenchError(
+                f"expected the JSON result of a {self.arguments[0]} from {program.path}, got {usage.stdout[:80]!r}"
+            ) from None
+        if runs != len(seeds):
+            raise BenchError(f"expected {len(seeds)} runs from {program.path}, got {runs}")
+        return Sample(runs, events, usage.cpu_seconds, usage.peak_bytes, violations, digest)
+
+
+def sweep(scenario: str, mode: str = "kraft", overrides: Mapping[str, object] | None = None) -> Workload:
+    """`scenario` is a file of this checkout, because a program's built-in scenarios depend on its commit."""
+    settings = [f"--set={pointer}={json.dumps(value)}" for pointer, value in (overrides or {}).items()]
+    return Workload(("sweep", scenario, "--coordination", mode, *settings))
+
+
+def swarm(mode: str) -> Workload:
+    return Workload(("swarm", "--coordination", mode))
+
+
+def seed_block(index: int, size: int) -> range:
+    """Consecutive blocks of seeds, starting at seed 1."""
+    return range(index * size + 1, (index + 1) * size + 1)
