@@ -24,8 +24,13 @@ bool has_open_outage(const measure::Measures& measures) {
 
 class WatchedRun {
  public:
-  WatchedRun(const scenario::Scenario& scenario, std::uint64_t seed, const SimulationHooks& hooks)
-      : spec_(scenario.clusters.front()), run_(scenario, spec_.coordination, seed, {}), hooks_(hooks) {
+  WatchedRun(const scenario::Scenario& scenario, std::uint64_t seed, scenario::WarmUpCache& warm_ups,
+             const SimulationHooks& hooks)
+      : spec_(scenario.clusters.front()),
+        hooks_(hooks),
+        run_(warm_ups.start(scenario, spec_.coordination, seed,
+                            {.keep_going = [&](std::uint64_t, Time) { return hooks.keep_going(); }},
+                            [this](const cluster::Observation& observation) { witness(observation.fact); })) {
     while (!run_.began() && step(kraft::kNever)) {
     }
   }
@@ -96,22 +101,22 @@ class WatchedRun {
   }
 
   const cluster::ClusterSpec& spec_;
-  scenario::Run run_;
   const SimulationHooks& hooks_;
   Duration now_{};
   std::uint64_t steps_ = 0;
   bool cancelled_ = false;
   std::set<std::pair<std::string, std::int32_t>> degraded_;  // partitions without a leader or a full ISR
   Witnessed witnessed_;
+  scenario::Run run_;  // last, because its warm-up updates the members above
 };
 
 }  // namespace
 
 std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, const Schedule& schedule,
-                                  std::uint64_t seed, const SimulationHooks& hooks) {
+                                  std::uint64_t seed, scenario::WarmUpCache& warm_ups, const SimulationHooks& hooks) {
   const Duration longest = schedule.last_end + timing.recovery + kSettlingTime;
   const scenario::Scenario scenario = subject.read(subject.run_overrides(schedule.overrides, longest));
-  WatchedRun watched(scenario, seed, hooks);
+  WatchedRun watched(scenario, seed, warm_ups, hooks);
   watched.advance_to(kFailureStart);
   if (hooks.at_failure_start && watched.is_running()) hooks.at_failure_start(watched.run().plane());
 

@@ -8,6 +8,7 @@
 
 #include "sim/assess/schedule.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/warm_up_cache.hpp"
 
 namespace kraftsim::assess {
 
@@ -34,6 +35,7 @@ struct SimulationHooks {
 
 /// None if `keep_going` returned false.
 [[nodiscard]] std::optional<Simulated> simulate(const Subject& subject, const Timing& timing, const Schedule& schedule,
-                                                std::uint64_t seed, const SimulationHooks& hooks);
+                                                std::uint64_t seed, scenario::WarmUpCache& warm_ups,
+                                                const SimulationHooks& hooks);
 
 }  // namespace kraftsim::assess

@@ -21,25 +21,27 @@ struct Baseline {
 };
 
 std::optional<Outcome> run_class(const Subject& subject, const Timing& timing, const Layout& layout,
-                                 const CaseClass& of, std::uint64_t seed, const SimulationHooks& hooks) {
+                                 const CaseClass& of, std::uint64_t seed, scenario::WarmUpCache& warm_ups,
+                                 const SimulationHooks& hooks) {
   const Schedule schedule = schedule_case(subject, timing, layout, of.representative);
-  const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, hooks);
+  const std::optional<Simulated> run = simulate(subject, timing, schedule, seed, warm_ups, hooks);
   if (!run) return std::nullopt;
   return evaluate({.subject = subject, .timing = timing, .of = of, .schedule = schedule, .run = *run});
 }
 
-std::vector<Baseline> run_baselines(const Subject& subject, const Timing& timing, Batches& batches) {
+std::vector<Baseline> run_baselines(const Subject& subject, const Timing& timing, scenario::WarmUpCache& warm_ups,
+                                    Batches& batches) {
   const std::vector<std::uint64_t>& seeds = batches.options().seeds;
   std::vector<Baseline> baselines(seeds.size());
-  batches.run(Progress::Phase::kBaseline, seeds.size(),
-              [&](std::size_t index, const std::function<bool()>& keep_going) {
-                Baseline& baseline = baselines[index];
-                const auto take_layout = [&](const cluster::ControlPlane& plane) {
-                  baseline.layout = read_layout(subject, plane);
-                };
-                baseline.outcome = run_class(subject, timing, {}, {}, seeds[index], {keep_going, take_layout});
-                return baseline.outcome.has_value();
-              });
+  batches.run(
+      Progress::Phase::kBaseline, seeds.size(), [&](std::size_t index, const std::function<bool()>& keep_going) {
+        Baseline& baseline = baselines[index];
+        const auto take_layout = [&](const cluster::ControlPlane& plane) {
+          baseline.layout = read_layout(subject, plane);
+        };
+        baseline.outcome = run_class(subject, timing, {}, {}, seeds[index], warm_ups, {keep_going, take_layout});
+        return baseline.outcome.has_value();
+      });
   return baselines;
 }
 
@@ -69,17 +71,17 @@ struct Job {
 
 /// Only the outcomes of rows whose runs all finished.
 std::vector<Outcome> run_jobs(const Subject& subject, const Timing& timing, const std::vector<Baseline>& baselines,
-                              const std::vector<Job>& jobs, Batches& batches) {
+                              const std::vector<Job>& jobs, scenario::WarmUpCache& warm_ups, Batches& batches) {
   std::vector<std::optional<Outcome>> results(jobs.size());
-  batches.run(Progress::Phase::kFailures, jobs.size(),
-              [&](std::size_t number, const std::function<bool()>& keep_going) {
-                // The rolling restarts come last and take longest, so they begin first.
-                const std::size_t index = jobs.size() - 1 - number;
-                const Job& job = jobs[index];
-                results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
-                                           batches.options().seeds[job.seed_index], {.keep_going = keep_going});
-                return results[index].has_value();
-              });
+  batches.run(
+      Progress::Phase::kFailures, jobs.size(), [&](std::size_t number, const std::function<bool()>& keep_going) {
+        // The rolling restarts come last and take longest, so they begin first.
+        const std::size_t index = jobs.size() - 1 - number;
+        const Job& job = jobs[index];
+        results[index] = run_class(subject, timing, *baselines[job.seed_index].layout, job.of,
+                                   batches.options().seeds[job.seed_index], warm_ups, {.keep_going = keep_going});
+        return results[index].has_value();
+      });
   std::set<std::string> incomplete;
   for (std::size_t index = 0; index < jobs.size(); ++index) {
     if (!results[index]) incomplete.insert(jobs[index].of.row_key);
@@ -117,7 +119,8 @@ Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
   Survey result{.assessment = {.mode = subject.mode(), .verdict = Verdict::kInconclusive}};
   ModeAssessment& assessment = result.assessment;
   const Timing timing = derive_timing(subject.spec());
-  std::vector<Baseline> baselines = run_baselines(subject, timing, batches);
+  scenario::WarmUpCache warm_ups;
+  std::vector<Baseline> baselines = run_baselines(subject, timing, warm_ups, batches);
   if (batches.interrupted()) return result;
 
   std::vector<Figures> baseline_figures;
@@ -143,7 +146,7 @@ Survey survey(const Subject& subject, const Scope& scope, Batches& batches) {
     for (CaseClass& each : classify(subject, layout, cases)) jobs.push_back({index, std::move(each)});
   }
   std::ranges::stable_sort(jobs, {}, [](const Job& job) { return job.of.representative.parts.front().kind; });
-  const std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, batches);
+  const std::vector<Outcome> outcomes = run_jobs(subject, timing, baselines, jobs, warm_ups, batches);
   assessment.rows = build_rows(outcomes, batches.options().thresholds);
   decide_verdict(assessment);
   result.kills_during_roll = std::ranges::any_of(outcomes, &Outcome::killed_during_roll);

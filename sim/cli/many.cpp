@@ -77,8 +77,13 @@ void Tally::add(const scenario::RunResult& run) {
 void Tally::show() { progress_.update(done_, violated_ > 0 ? fmt::format("{} violated", violated_.load()) : ""); }
 
 scenario::SweepResult sweep_all(const scenario::Scenario& scenario, scenario::SeedRange seeds,
-                                const Arguments& arguments, Tally& tally, bool fail_fast,
-                                const std::function<void(const scenario::RunResult&)>& on_result) {
+                                const Arguments& arguments, Tally& tally) {
+  return std::move(sweep_all({&scenario}, seeds, arguments, tally, /*fail_fast=*/false, {}).front());
+}
+
+std::vector<scenario::SweepResult> sweep_all(
+    const std::vector<const scenario::Scenario*>& variants, scenario::SeedRange seeds, const Arguments& arguments,
+    Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result) {
   watch_for_interrupt();
   scenario::SweepOptions options;
   options.shuffle_ties = flag(arguments, "shuffle-ties");
@@ -87,10 +92,11 @@ scenario::SweepResult sweep_all(const scenario::Scenario& scenario, scenario::Se
     tally.show();
     return !interrupted();
   };
-  return scenario::sweep(scenario, seeds, jobs(arguments), options, [&](const scenario::RunResult& run) {
+  const auto count = [&](std::size_t variant, const scenario::RunResult& run) {
     tally.add(run);
-    if (on_result) on_result(run);
-  });
+    if (on_result) on_result(variant, run);
+  };
+  return scenario::sweep_variants(variants, {seeds}, jobs(arguments), options, count);
 }
 
 std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides) {

@@ -39,10 +39,13 @@ class Tally {
   std::atomic<std::uint64_t> violated_ = 0;
 };
 
-/// Sweeps and heeds Ctrl-C. `on_result` is called as scenario::sweep does.
+/// Sweeps and heeds Ctrl-C.
 [[nodiscard]] scenario::SweepResult sweep_all(const scenario::Scenario& scenario, scenario::SeedRange seeds,
-                                              const Arguments& arguments, Tally& tally, bool fail_fast = false,
-                                              const std::function<void(const scenario::RunResult&)>& on_result = {});
+                                              const Arguments& arguments, Tally& tally);
+/// The same for several scenarios, as scenario::sweep_variants.
+[[nodiscard]] std::vector<scenario::SweepResult> sweep_all(
+    const std::vector<const scenario::Scenario*>& variants, scenario::SeedRange seeds, const Arguments& arguments,
+    Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result);
 /// `sides` must outlive what is returned.
 [[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);
 [[nodiscard]] report::SweepFacts facts(const Arguments& arguments, bool interrupted);

@@ -23,6 +23,7 @@ inline constexpr std::int64_t kDefaultProduceRatePerBroker = kMegabyte;
 struct PartitionSize {
   std::int64_t bytes = kDefaultPartitionSize;
   bool stated = false;  // by the scenario; only a stated size bounds a follower's backlog
+  friend bool operator==(const PartitionSize&, const PartitionSize&) = default;
 };
 
 /// Sizes are in bytes, and rates in bytes per second. All rates except `produce_rate` are positive.
@@ -61,6 +62,7 @@ struct RecoverySpec {
   [[nodiscard]] std::int64_t disk_bandwidth_of(const NodeSpec& broker) const {
     return broker.disk.bandwidth_bytes_per_s > 0 ? broker.disk.bandwidth_bytes_per_s : disk_bandwidth;
   }
+  friend bool operator==(const RecoverySpec&, const RecoverySpec&) = default;
 };
 
 /// The sizes and rates that a run assumes, as sentences for reports. Empty if the recovery model is off.

@@ -98,6 +98,7 @@ struct VoterAddress {
   std::string address;
   /// localhost is everybody's own machine.
   [[nodiscard]] bool is_local() const;
+  friend bool operator==(const VoterAddress&, const VoterAddress&) = default;
 };
 /// Of "1@host:9093,2@…". What is no such thing has the id -1.
 [[nodiscard]] std::vector<VoterAddress> parse_voters(std::string_view text);
@@ -136,6 +137,7 @@ struct TopicSpec {
   std::int32_t min_insync = 0;                  // its own min.insync.replicas; 0: it has none, and the brokers' counts
   std::string name{};                           // of a single one that exists somewhere; empty: any will do
   std::vector<std::vector<NodeId>> replicas{};  // by partition; empty: the controller chooses
+  friend bool operator==(const TopicSpec&, const TopicSpec&) = default;
 };
 
 /// How a Raft quorum elects: Kafka's way, or the Raft papers' randomised time-outs on the same code.
@@ -147,12 +149,14 @@ struct RaftPaperPolicy {
   Duration candidate_timeout_low{};
   Duration candidate_timeout_high{};
   std::int32_t shorter_logs = 0;  // of the first voters, no two alike ("different logs", thesis §9.3)
+  friend bool operator==(const RaftPaperPolicy&, const RaftPaperPolicy&) = default;
 };
 
 struct LinkSpec {
   NodeId from;
   NodeId to;
   world::LinkProfile link;
+  friend bool operator==(const LinkSpec&, const LinkSpec&) = default;
 };
 
 /// What clients ask for. Operations go to a live broker drawn by the stream "workload", which sees to the rest.
@@ -165,11 +169,13 @@ struct CreateTopicsLoad {
   /// So many clients share the work, each waits for its answer before it asks again. 0: one for each call.
   std::int32_t clients = 0;
   std::optional<Duration> until{};  // no request is sent after this time; none: the load lasts for the whole run
+  friend bool operator==(const CreateTopicsLoad&, const CreateTopicsLoad&) = default;
 };
 /// Administrators who change whatever else there is, each call drawn from all that Kafka's controllers decide on.
 struct AdministrationLoad {
   Duration every{};
   std::int32_t throttle_bytes = 0;  // of each topic's list of throttled replicas; 0: the calls are drawn
+  friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
 /// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and
 /// remove-controller, kafka-features.sh upgrade.
@@ -191,6 +197,7 @@ struct QuorumChange {
   [[nodiscard]] bool is_for_raft() const {
     return kind != Kind::kFinalizeMetadataVersion && kind != Kind::kUnregisterBroker;
   }
+  friend bool operator==(const QuorumChange&, const QuorumChange&) = default;
 };
 /// Whom a producer waits for: nobody, the leader, or all in-sync replicas.
 enum class Acks : std::uint8_t { kNone, kLeader, kAll };
@@ -204,11 +211,13 @@ struct DataClients {
   Acks acks = Acks::kAll;  // of producers
   Duration every{};        // of producers: each writes a record to each partition
   ConfigValues config{};   // Kafka's client keys
+  friend bool operator==(const DataClients&, const DataClients&) = default;
 };
 /// Clients of ZooKeeper that are no brokers; there are none under KRaft.
 struct ZookeeperClients {
   std::int32_t count = 0;
   std::optional<Duration> writes_every{};  // after the answer to the last write; none: they never write
+  friend bool operator==(const ZookeeperClients&, const ZookeeperClients&) = default;
 };
 struct Workload {
   std::vector<DataClients> data_clients;
@@ -216,12 +225,14 @@ struct Workload {
   std::vector<CreateTopicsLoad> create_topics;
   std::vector<QuorumChange> quorum_changes;        // KRaft only
   std::vector<AdministrationLoad> administration;  // KRaft only
+  friend bool operator==(const Workload&, const Workload&) = default;
 };
 
 /// One pause of a process, as a log of its garbage collector has it.
 struct PauseSpec {
   Duration after{};   // how long it ran before
   Duration length{};
+  friend bool operator==(const PauseSpec&, const PauseSpec&) = default;
 };
 
 /// Nodes that share a machine, and with it its cores.
@@ -229,6 +240,7 @@ struct MachineSpec {
   std::vector<NodeId> nodes;
   std::int32_t cores = 0;      // 0: there are always enough
   std::int32_t percent = 100;  // of its own time that any work takes there, since others compute, too
+  friend bool operator==(const MachineSpec&, const MachineSpec&) = default;
 };
 
 /// How an operator moves a cluster from ZooKeeper to KRaft, step by step, each so long after the one before is complete
@@ -247,6 +259,7 @@ struct MigrationPlan {
   bool forget_migration = false;  // /migration is not deleted
   bool forget_epoch = false;      // /controller_epoch stays below that of KRaft's controllers
   std::optional<Duration> again{};  // then new controllers, with empty disks, begin anew
+  friend bool operator==(const MigrationPlan&, const MigrationPlan&) = default;
 };
 inline constexpr int kMigrationSteps = 4;
 [[nodiscard]] std::string line(MigrationPlan::Step step);  // "controllers", "migrating_brokers" ...
@@ -277,6 +290,10 @@ struct ClusterSpec {
   /// Whether the cluster emits PartitionsChanged.
   [[nodiscard]] bool tracks_partitions() const { return availability || recovery != nullptr; }
 };
+
+/// These compare the values behind shared pointers.
+[[nodiscard]] bool operator==(const NodeSpec& a, const NodeSpec& b);
+[[nodiscard]] bool operator==(const ClusterSpec& a, const ClusterSpec& b);
 
 /// The name of the topic with this number within the group with this index in `topics`.
 [[nodiscard]] std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::int32_t number);

@@ -37,6 +37,7 @@ struct ProbeSpec {
 
   /// The time from a start to SIGTERM if every check fails at once.
   [[nodiscard]] kraft::Duration budget() const { return initial_delay + (failure_threshold - 1) * period; }
+  friend bool operator==(const ProbeSpec&, const ProbeSpec&) = default;
 };
 [[nodiscard]] std::string_view line(ProbeSpec::Check check);  // "port": as in a scenario
 
@@ -51,6 +52,7 @@ struct SupervisionSpec {
   kraft::Duration grace{};  // from SIGTERM to SIGKILL
   std::optional<ProbeSpec> startup_probe{};
   std::optional<ProbeSpec> liveness_probe{};
+  friend bool operator==(const SupervisionSpec&, const SupervisionSpec&) = default;
 };
 
 /// The manager's defaults, with restarts enabled and without probes.

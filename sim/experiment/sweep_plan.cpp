@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/experiment/frame.hpp"
+#include "sim/run/variants.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -93,6 +94,22 @@ std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vecto
     if (!over) missing.push_back({piece.point, {next, piece.seeds.last}});
   }
   return missing;
+}
+
+std::vector<std::vector<Piece>> group_variants(const std::vector<Piece>& pieces,
+                                               const std::vector<const scenario::Scenario*>& scenarios) {
+  constexpr std::ptrdiff_t kMostCompared = 64;  // of the latest groups, so that the cost is linear in the grid's size
+  std::vector<std::vector<Piece>> groups;
+  for (const Piece& piece : pieces) {
+    const auto end = groups.rbegin() + std::min(std::ssize(groups), kMostCompared);
+    const auto group = std::find_if(groups.rbegin(), end, [&](const std::vector<Piece>& members) {
+      const Piece& other = members.front();
+      return other.seeds.first == piece.seeds.first && other.seeds.last == piece.seeds.last &&
+             scenario::are_variants(*scenarios.at(other.point), *scenarios.at(piece.point));
+    });
+    (group == end ? groups.emplace_back() : *group).push_back(piece);
+  }
+  return groups;
 }
 
 void add_runs(Point& point, std::vector<RunResult> runs) {

@@ -54,6 +54,10 @@ struct Piece {
                                                std::uint64_t of);
 /// What is missing among the points' results, of these pieces.
 [[nodiscard]] std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points);
+/// Groups the pieces that have the same seeds and can share their warm-up (scenario::sweep_variants), in the order of
+/// their first pieces. `scenarios` are those of the points.
+[[nodiscard]] std::vector<std::vector<Piece>> group_variants(const std::vector<Piece>& pieces,
+                                                             const std::vector<const scenario::Scenario*>& scenarios);
 
 /// In their places; what is there already stays.
 void add_runs(Point& point, std::vector<scenario::RunResult> runs);

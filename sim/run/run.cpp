@@ -14,6 +14,8 @@
 #include "sim/measure/jmx.hpp"
 #include "sim/migration/cluster.hpp"
 #include "sim/run/expect.hpp"
+#include "sim/run/variants.hpp"
+#include "sim/run/warm_up_cache.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
@@ -98,6 +100,26 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
   plane_->boot();
   if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
   if (spec_->raft_paper) begin();
+}
+
+Run::Run(std::shared_ptr<const Scenario> scenario, Coordination coordination, std::uint64_t seed,
+         const RunOptions& options)
+    : Run(*scenario, coordination, seed, options) {
+  owned_ = std::move(scenario);
+}
+
+bool Run::can_continue_as(const Scenario& variant) const {
+  if (!began_ || is_over() || is_healing() || !are_variants(*scenario_, variant, spec_->coordination)) return false;
+  const Time diverges = std::min({*first_fault_time(*scenario_), *first_fault_time(variant), Time(variant.duration)});
+  return plane_->world().now() < *began_ + diverges.time_since_epoch();
+}
+
+void Run::continue_as(const Scenario& variant) {
+  scenario_ = &variant;
+  ends_at_ = *began_ + variant.duration;
+  Strokes strokes(variant.faults, *spec_, seed_);
+  strokes.begin_in_place_of(strokes_, plane_->world());
+  strokes_ = std::move(strokes);
 }
 
 void Run::begin() {
@@ -405,7 +427,8 @@ RunResult run(const Scenario& scenario, Coordination coordination, std::uint64_t
   result.coordination = coordination;
   result.seed = seed;
   try {
-    Run run(scenario, coordination, seed, options);
+    Run run = options.warm_ups != nullptr ? options.warm_ups->start(scenario, coordination, seed, options)
+                                          : Run(scenario, coordination, seed, options);
     result = run.finish(options);
     if (options.log_dirs) result.log_dirs = log_dirs(run.plane());
   } catch (const BrokenAssumption& broken) {  // the cluster could not even be built

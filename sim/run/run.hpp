@@ -20,6 +20,8 @@ namespace kraftsim::scenario {
 enum class Verdict : std::uint8_t { kHeld, kViolated, kInconclusive };
 [[nodiscard]] std::string line(Verdict verdict);  // "held"
 
+class WarmUpCache;
+
 struct RunOptions {
   bool shuffle_ties = false;
   bool trace = false;
@@ -29,6 +31,8 @@ struct RunOptions {
   external::LogLevel engine_log = external::LogLevel::kOff;  // keep Kafka's own log lines up to this level
   /// RunResult::measures will not be read, so only what the scenario's expectations need has to be computed.
   bool verdict_only = false;
+  /// If set, `run` shares the warm-up with variants of the scenario. That changes only RunResult::wall.
+  WarmUpCache* warm_ups = nullptr;
 };
 
 struct ExpectationResult {

@@ -53,6 +53,9 @@ class Run {
  public:
   /// `scenario` must outlive the run.
   Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed, const RunOptions& options);
+  /// The run and its copies keep `scenario` alive.
+  Run(std::shared_ptr<const Scenario> scenario, Coordination coordination, std::uint64_t seed,
+      const RunOptions& options);
 
   /// Deals with one event; false when the run is over (its time, a broken invariant, or nothing left to do).
   bool step() {
@@ -64,6 +67,12 @@ class Run {
   /// One more fault, after time 0 and with a time that is still to come. The run goes on as if the scenario had had it
   /// from the start.
   void add(cluster::Fault fault) { strokes_.add(plane_->world(), std::move(fault)); }
+  /// Whether a run of `variant` would have processed the same events so far. It is assumed that ties are not shuffled
+  /// and that no fault was added.
+  [[nodiscard]] bool can_continue_as(const Scenario& variant) const;
+  /// Replaces the faults, the duration and the expectations. Requires `can_continue_as`. Both scenarios must outlive
+  /// the run.
+  void continue_as(const Scenario& variant);
   /// Goes on to the end; what came of it. Of `options` only `keep_going` counts.
   RunResult finish(const RunOptions& options);
   /// Keeps a trace from now on, and gives away what was kept.
@@ -117,6 +126,7 @@ class Run {
     return scenario_->liveness && spec_->coordination == Coordination::kKraft;
   }
 
+  std::shared_ptr<const Scenario> owned_;  // null unless the run owns the scenario that `spec_` belongs to
   const Scenario* scenario_;
   const cluster::ClusterSpec* spec_;
   std::uint64_t seed_;

@@ -13,10 +13,17 @@ Strokes::Strokes(std::vector<cluster::Fault> faults, const cluster::ClusterSpec&
   for (cluster::Fault& fault : faults) planned_.push_back({.fault = std::move(fault)});
 }
 
-void Strokes::begin(world::World& world, Time start) {
+void Strokes::begin(world::World& world, Time start) { plan_all(world, start, world.last_scheduled()); }
+
+void Strokes::begin_in_place_of(Strokes& other, world::World& world) {
+  for (Planned& planned : other.planned_) world.cancel(planned.event);
+  plan_all(world, other.start_, other.planned_after_);
+}
+
+void Strokes::plan_all(world::World& world, Time start, engine::EventId after) {
   start_ = start;
   last_end_ = start;  // what is demanded after the last fault is demanded from the start if there is none
-  planned_after_ = world.last_scheduled();
+  planned_after_ = after;
   for (std::size_t i = 0; i < planned_.size(); ++i) {
     const cluster::Fault& fault = planned_[i].fault;
     Duration at = fault.at.time_since_epoch();

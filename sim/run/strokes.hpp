@@ -24,6 +24,8 @@ class Strokes {
 
   /// `start` is the scenario's time 0.
   void begin(world::World& world, Time start);
+  /// Cancels the faults of `other`, of which none has been due, and schedules its own as if it had begun instead.
+  void begin_in_place_of(Strokes& other, world::World& world);
   /// One more fault, with a time that is still to come and not drawn. Everything is then as if it had been in the
   /// scenario from the start, behind those of the same time.
   void add(world::World& world, cluster::Fault fault);
@@ -67,6 +69,7 @@ class Strokes {
     Time waits_since{};       // for its condition
     std::optional<std::size_t> released_by{};  // the wait that lets it strike when it is next due
   };
+  void plan_all(world::World& world, Time start, engine::EventId after);
   void plan(world::World& world, std::size_t index);
   void schedule_toggle(world::World& world, std::size_t stroke);
   [[nodiscard]] Time until(const cluster::Fault& fault) const;

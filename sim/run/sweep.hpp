@@ -4,6 +4,7 @@
 // the same for any number of jobs. A sweep that is stopped keeps the runs that had ended.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -45,5 +46,12 @@ struct SweepResult {
 [[nodiscard]] SweepResult sweep(const Scenario& scenario, const std::vector<SeedRange>& seeds, int jobs,
                                 const SweepOptions& options = {},
                                 const std::function<void(const RunResult&)>& on_result = {});
+
+/// Sweeps scenarios that have the same metadata modes, and returns a result for each. One thread makes all runs of a
+/// seed, so variants (variants.hpp) share their warm-up, at the cost of one stored run per thread. A violation in any
+/// scenario triggers `fail_fast`. `on_result` also receives the index of the scenario.
+[[nodiscard]] std::vector<SweepResult> sweep_variants(
+    const std::vector<const Scenario*>& variants, const std::vector<SeedRange>& seeds, int jobs,
+    const SweepOptions& options = {}, const std::function<void(std::size_t, const RunResult&)>& on_result = {});
 
 }  // namespace kraftsim::scenario

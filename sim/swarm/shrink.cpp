@@ -13,6 +13,7 @@
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/cluster/target.hpp"
+#include "sim/run/warm_up_cache.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/duration_text.hpp"
@@ -172,6 +173,7 @@ class Shrinker {
   [[nodiscard]] RunResult run(const Document& document) {
     ++runs_;
     RunOptions run_options;
+    run_options.warm_ups = &warm_ups_;
     run_options.keep_going = [this](std::uint64_t events, Time) {
       cut_short_ = options_.keep_going && !options_.keep_going();
       return !cut_short_ && (!event_budget_ || events <= *event_budget_);
@@ -579,6 +581,7 @@ class Shrinker {
   std::uint64_t seeds_ = options_.other_seeds;  // with which a removal is tried beside its own
   Document best_;
   RunResult best_run_;
+  WarmUpCache warm_ups_;
   std::string wanted_;
   std::set<cluster::Engine> engines_;
   std::optional<std::uint64_t> event_budget_;  // of one run

@@ -56,6 +56,15 @@ std::string said(const Arguments& arguments, const char* option) {
   return text;
 }
 
+/// The pieces that run together. --fail-fast ends at the first point with a violation, so each then runs alone.
+std::vector<std::vector<Piece>> sweep_order(const std::vector<Piece>& pieces,
+                                            const std::vector<const scenario::Scenario*>& scenarios, bool fail_fast) {
+  if (!fail_fast) return report::group_variants(pieces, scenarios);
+  std::vector<std::vector<Piece>> groups;
+  for (const Piece& piece : pieces) groups.push_back({piece});
+  return groups;
+}
+
 int sweep_main(const Arguments& arguments) {
   watch_for_interrupt();
   const Plan plan = plan_of(arguments);
@@ -87,19 +96,23 @@ int sweep_main(const Arguments& arguments) {
   std::optional<external::EngineError> engine_error;
   {
     Tally tally(planned, arguments);
-    for (const Piece& piece : missing) {
-      Point& point = points[piece.point];
-      scenario::SweepResult result =
-          sweep_all(point.scenario, piece.seeds, arguments, tally, flag(arguments, "fail-fast"),
-                    [&](const scenario::RunResult& run) {
-                      if (file) file->add(piece.point, run);
-                    });
-      done += result.runs.size();
-      stopped = result.interrupted;
-      engine_error = result.engine_error;
-      const bool failed = exit_code(result.runs) == kViolated;
-      add_runs(point, std::move(result.runs));
-      if (stopped || (failed && flag(arguments, "fail-fast"))) break;
+    const bool fail_fast = flag(arguments, "fail-fast");
+    for (const std::vector<Piece>& group : sweep_order(missing, scenarios, fail_fast)) {
+      std::vector<const scenario::Scenario*> variants;
+      for (const Piece& piece : group) variants.push_back(scenarios[piece.point]);
+      const auto save = [&](std::size_t variant, const scenario::RunResult& run) {
+        if (file) file->add(group[variant].point, run);
+      };
+      std::vector<scenario::SweepResult> results =
+          sweep_all(variants, group.front().seeds, arguments, tally, fail_fast, save);
+      stopped = results.front().interrupted;
+      engine_error = results.front().engine_error;
+      const bool failed = fail_fast && exit_code(results.front().runs) == kViolated;
+      for (std::size_t variant = 0; variant < group.size(); ++variant) {
+        done += results[variant].runs.size();
+        add_runs(points[group[variant].point], std::move(results[variant].runs));
+      }
+      if (stopped || failed) break;
     }
   }
   const auto has_runs = [](const Point& point) { return !point.result.runs.empty(); };
