@@ -28,8 +28,11 @@ void Replica::fetch_from_any(Turn& turn) {
   // Voters whom its settings do not name may know the leader, and be the only ones who do: those that they name may all
   // have been removed. So may the leader that it last heard of. (Kafka asks the bootstrap servers alone.)
   RequestManager::Peers others;
-  for (const Voter& voter : voters().voters()) {
-    if (voter.id != self_.id) others.push_back(voter.id);
+  const bool voters_are_bootstrap_servers = config_.bootstrap_servers.empty() && history_.is_as_configured();
+  if (!voters_are_bootstrap_servers) {
+    for (const Voter& voter : voters().voters()) {
+      if (voter.id != self_.id) others.push_back(voter.id);
+    }
   }
   const auto leader = leader_id();
   if (leader && *leader != self_.id && !voters().contains(*leader)) others.push_back(*leader);

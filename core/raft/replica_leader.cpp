@@ -79,7 +79,7 @@ void Replica::update_high_watermark(Turn& turn) {
 
 void Replica::answer_fetch(Turn& turn, NodeId from, CorrelationId id, const FetchRequest& request) {
   if (const Error error = check(request); error != Error::kNone) {
-    say(turn, from, id, FetchResponse{.error = error, .leader = quorum_.leader_and_epoch()});
+    outbox(turn).emplace_back(self_.id, from, id, FetchResponse{.error = error, .leader = quorum_.leader_and_epoch()});
     return;
   }
   Leader& leader = quorum_.as<Leader>();

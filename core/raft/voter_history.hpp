@@ -41,6 +41,8 @@ class VoterHistory {
   void truncate_to(Offset end);
 
   [[nodiscard]] const Entry& latest() const { return entries_.back(); }
+  /// True if neither a snapshot nor the log has replaced the configured voters.
+  [[nodiscard]] bool is_as_configured() const { return entries_.size() == 1; }
   /// What counts where the log ends at `end`, which is not before the log's start.
   [[nodiscard]] const Entry& at(Offset end) const;
 

@@ -458,7 +458,7 @@ void KraftCluster::client_handle(const world::Happening& happening) {
   Clients::Effects effects;
   if (const auto* arrived = get_if<world::Arrived>(&happening.what)) {
     const auto& message = static_cast<const KraftPayload&>(*arrived->payload).message();
-    report(cluster::kClientNode, rejection_in(message));
+    if (const auto rejection = rejection_in(message)) report_rejection(cluster::kClientNode, *rejection);
     clients_.receive(happening.at, message, hosts_, effects);
   } else if (const auto* lost = get_if<world::ConnectionLost>(&happening.what)) {
     clients_.connection_lost(happening.at, *lost, hosts_, effects);

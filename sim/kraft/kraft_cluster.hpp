@@ -269,6 +269,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void emit(NodeId node, cluster::Fact&& fact);
   void emit_and_trace(NodeId node, cluster::Fact fact);
   void report(NodeId node, std::optional<cluster::Reason> reason);
+  void report_rejection(NodeId node, const Rejection& rejection);
   void note_loss_on_disks(const Host& starting);
   void note_loss_on_leader(const Host& leader);
 
@@ -311,6 +312,7 @@ class KraftCluster final : public cluster::ControlPlane {
   PartitionEvents partition_events_;
   FenceChanges fence_changes_;
   cluster::ReasonThrottle throttle_;
+  cluster::Throttle<Rejection> rejection_throttle_;  // drops what `throttle_` would, before a Reason is built
   std::optional<Time> disk_growth_since_;
 
   Clients clients_;

@@ -32,6 +32,10 @@ void KraftCluster::report(NodeId id, std::optional<cluster::Reason> reason) {
   emit(id, *std::move(reason));
 }
 
+void KraftCluster::report_rejection(NodeId id, const Rejection& rejection) {
+  if (rejection_throttle_.admits(world_->now(), id, rejection)) report(id, reason_for(rejection));
+}
+
 /// Records that are on no controller's disk are lost, whether or not the quorum elects another leader.
 void KraftCluster::note_loss_on_disks(const Host& starting) {
   if (!starting.disk.forgot()) return;

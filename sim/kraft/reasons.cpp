@@ -30,16 +30,20 @@ kraft::Error error_code_in(const kraft::node::Rpc& rpc) {
 
 }  // namespace
 
-std::optional<cluster::Reason> rejection_in(const kraft::node::Message& message) {
+std::optional<Rejection> rejection_in(const kraft::node::Message& message) {
   const kraft::Error error = visit([](const auto& held) { return error_code_in(held); }, message);
   if (error == kraft::Error::kNone) return std::nullopt;
+  return Rejection{.error = error, .peer = kraft::node::from(message), .api = kraft::node::api_name(message)};
+}
+
+cluster::Reason reason_for(const Rejection& rejection) {
   // A restarted broker is rejected until the session of its previous incarnation expires.
-  const bool awaits_session = error == kraft::Error::kDuplicateBrokerRegistration;
-  return cluster::Reason{.kind = cluster::Reason::Kind::kRejection,
-                         .request = std::string(kraft::node::api_name(message)),
-                         .key = awaits_session ? "broker.session.timeout.ms" : "",
-                         .error = line(error),
-                         .peer = kraft::node::from(message)};
+  const bool awaits_session = rejection.error == kraft::Error::kDuplicateBrokerRegistration;
+  return {.kind = cluster::Reason::Kind::kRejection,
+          .request = std::string(rejection.api),
+          .key = awaits_session ? "broker.session.timeout.ms" : "",
+          .error = line(rejection.error),
+          .peer = rejection.peer};
 }
 
 std::optional<cluster::Reason> reason_for(const kraft::raft::Transitioned& transition,

@@ -12,8 +12,17 @@
 
 namespace kraftsim::kraft_host {
 
+/// A response with an error code. It is cheaper to build and compare than its Reason, and most are throttled.
+struct Rejection {
+  kraft::Error error{};
+  kraft::NodeId peer;
+  std::string_view api;
+  friend bool operator==(const Rejection&, const Rejection&) = default;
+};
+
 /// None unless the message is a response with an error code.
-[[nodiscard]] std::optional<cluster::Reason> rejection_in(const kraft::node::Message& message);
+[[nodiscard]] std::optional<Rejection> rejection_in(const kraft::node::Message& message);
+[[nodiscard]] cluster::Reason reason_for(const Rejection& rejection);
 /// None unless a timeout caused the transition. `leader` is the one that the replica knew before.
 [[nodiscard]] std::optional<cluster::Reason> reason_for(const kraft::raft::Transitioned& transition,
                                                         const kraft::raft::ElectionPolicy& policy,

@@ -49,7 +49,7 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
     host.process.asked.add(arrived.from, {id, thread, arrived.channel, arrived.generation});
   } else {
     host.process.awaited.erase(arrived.from, arrived.channel);
-    if (auto rejection = rejection_in(message)) report(host.id, std::move(rejection));
+    if (const auto rejection = rejection_in(message)) report_rejection(host.id, *rejection);
   }
   world_->occupy({host.id, thread}, host.service.sample(service_of(message)));
   if (raft_message == nullptr) return rpc_arrived(host, arrived, get<node::Rpc>(message));
