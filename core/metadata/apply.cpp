@@ -67,10 +67,12 @@ void apply_one(Image& image, const ZkMigrationStateRecord& record) {
 }
 
 void apply_one(Image& image, const TopicRecord& record) {
-  ENSURE(!image.topics.contains(record.topic_id), "a topic created twice");
-  ENSURE(!image.topics_by_name.contains(record.name), "a topic name used twice");
+  const std::size_t topics = image.topics.size();
   image.topics.upsert(record.topic_id).name = record.name;
+  ENSURE(image.topics.size() > topics, "a topic created twice");
+  const std::size_t names = image.topics_by_name.size();
   image.topics_by_name.upsert(record.name) = record.topic_id;
+  ENSURE(image.topics_by_name.size() > names, "a topic name used twice");
 }
 
 /// LastKnownElr has one member or none.

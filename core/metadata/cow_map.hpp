@@ -137,9 +137,8 @@ class CowMap {
 
   /// True if there was such an entry.
   bool erase(const K& key) {
-    if (!contains(key)) return false;
+    if (!root_ || !erase_below(root_, key)) return false;
     --size_;
-    erase_below(root_, key);
     if (root_->fill() == 0) root_.reset();
     while (root_ && root_->children.size() == 1) root_ = Link(root_->children.front().node);
     return true;
@@ -334,19 +333,21 @@ class CowMap {
     return upper;
   }
 
-  static void erase_below(Link& link, const K& key) {
+  static bool erase_below(Link& link, const K& key) {
     Node& node = own(link);
     if (node.is_leaf()) {
-      node.entries.erase(node.entries.begin() + static_cast<std::ptrdiff_t>(position(node, key).index));
-      return;
+      const auto [index, found] = position(node, key);
+      if (found) node.entries.erase(node.entries.begin() + static_cast<std::ptrdiff_t>(index));
+      return found;
     }
     const std::size_t i = child_for(node, key);
-    erase_below(node.children[i].node, key);
+    if (!erase_below(node.children[i].node, key)) return false;
     if (node.children[i].node->fill() == 0) {
       node.children.erase(node.children.begin() + static_cast<std::ptrdiff_t>(i));
     } else if (i + 1 < node.children.size()) {
       join(node, i);
     }
+    return true;
   }
 
   /// Merges a child with its right neighbour if the two fill no more than half a node.

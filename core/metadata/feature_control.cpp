@@ -99,7 +99,8 @@ std::int16_t metadata_version_level(std::string_view version) {
   const std::string_view series = version.substr(0, version.find('.', version.find('.') + 1));
   for (std::int16_t level = kNewestMetadataVersion; level > 0; --level) {
     const std::string_view name = metadata_version_name(level);
-    if (name == version || name.substr(0, name.find('-')) == series) return level;
+    const bool is_in_series = name.size() > series.size() && name[series.size()] == '-' && name.starts_with(series);
+    if (is_in_series || name == version) return level;
   }
   return 0;
 }

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstring>
 #include <vector>
 
 namespace kraft::metadata {
@@ -23,7 +24,10 @@ std::vector<std::int32_t> raw(const Replicas& replicas) {
 
 bool CollidingNamesAdjacent::operator()(std::string_view a, std::string_view b) const {
   const std::size_t common = std::min(a.size(), b.size());
-  for (std::size_t i = 0; i < common; ++i) {
+  constexpr std::size_t kWord = 4;  // neighbouring names share a prefix, which is skipped a word at a time
+  std::size_t i = 0;
+  while (i + kWord <= common && std::memcmp(a.data() + i, b.data() + i, kWord) == 0) i += kWord;
+  for (; i < common; ++i) {
     if (a[i] != b[i] && merged(a[i]) != merged(b[i])) return merged(a[i]) < merged(b[i]);
   }
   return a.size() != b.size() ? a.size() < b.size() : a < b;

@@ -46,7 +46,7 @@ std::optional<SupportedLevels> levels_in(const FeatureList& features) {
 }
 
 std::int16_t finalized_metadata_version(const Image& image) {
-  const std::int16_t* const level = image.features.find(std::string(kMetadataVersionFeature));
+  const std::int16_t* const level = image.features.find(kMetadataVersionFeature);
   return level == nullptr ? std::int16_t{0} : *level;
 }
 

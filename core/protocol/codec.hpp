@@ -19,7 +19,7 @@ namespace kraft::protocol {
 }
 /// Of a varint, in bytes.
 [[nodiscard]] constexpr std::size_t unsigned_varint_size(std::uint64_t value) {
-  return static_cast<std::size_t>(std::bit_width(value | 1U) + 6) / 7;
+  return value < 0x80 ? 1 : static_cast<std::size_t>(std::bit_width(value) + 6) / 7;
 }
 [[nodiscard]] constexpr std::size_t varint_size(std::int64_t value) { return unsigned_varint_size(zigzag(value)); }
 
@@ -173,15 +173,19 @@ class StructSize {
   std::size_t tagged_ = 0;
 };
 
-/// What `write` makes of a message takes so many bytes. The compiler sees its fields here, which makes it fast: sizes
-/// of records are asked for all the time.
-template <class Message>
-[[nodiscard]] std::size_t size_of(const Message& message, Version version) {
+template <class Message, std::size_t... kField>
+[[nodiscard, gnu::always_inline]] inline std::size_t size_of_fields(const Message& message, Version version,
+                                                                    std::index_sequence<kField...> /*fields*/) {
   StructSize size;
-  [&]<std::size_t... kField>(std::index_sequence<kField...>) {
-    (size.add(kFields<Message>[kField], &message, version), ...);
-  }(std::make_index_sequence<kFields<Message>.size()>());
+  (size.add(kFields<Message>[kField], &message, version), ...);
   return size.total();
+}
+
+/// What `write` makes of a message takes so many bytes. The compiler sees its fields here, and a constant version,
+/// which makes it fast: sizes of records are asked for all the time.
+template <class Message>
+[[nodiscard, gnu::always_inline]] inline std::size_t size_of(const Message& message, Version version) {
+  return size_of_fields(message, version, std::make_index_sequence<kFields<Message>.size()>());
 }
 
 }  // namespace kraft::protocol

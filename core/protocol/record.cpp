@@ -33,15 +33,27 @@ void put_value(Writer& out, const ControlRecord& record, Version version) {
   write(out, *held.type, held.value, version);
 }
 
-std::size_t value_size(const MetadataRecord& record, Version version) {
-  return visit([&]<class Message>(const Message& message) {
+template <class Message>
+Version version_written(const Message& /*record*/) {
+  return kMessage<Message>.sent;
+}
+
+/// Of this one alone Kafka writes the lowest version that has every field which is set.
+Version version_written(const BrokerRegistrationChangeRecord& change) {
+  return !change.log_dirs.empty() ? 2 : change.in_controlled_shutdown != 0 ? 1 : 0;
+}
+
+/// In its current version.
+std::size_t value_size(const MetadataRecord& record) {
+  return visit([]<class Message>(const Message& message) {
+    const Version version = version_written(message);
     return unsigned_varint_size(kFrameVersion) + unsigned_varint_size(kMessage<Message>.id) +
            unsigned_varint_size(static_cast<std::uint64_t>(version)) + size_of(message, version);
   }, record);
 }
 
-std::size_t value_size(const ControlRecord& record, Version version) {
-  return visit([&](const auto& message) { return size_of(message, version); }, record);
+std::size_t value_size(const ControlRecord& record) {
+  return visit([&](const auto& message) { return size_of(message, current_version(record)); }, record);
 }
 
 template <class AnyRecord>
@@ -53,7 +65,7 @@ Bytes value_of(const AnyRecord& record, Version version) {
 
 template <class AnyRecord>
 std::size_t size_in(const AnyRecord& record, std::int32_t offset_delta, std::size_t key_size) {
-  return record_size(offset_delta, key_size, value_size(record, current_version(record)));
+  return record_size(offset_delta, key_size, value_size(record));
 }
 
 }  // namespace
@@ -69,11 +81,7 @@ Bytes write_key(const ControlRecord& record) {
 }
 
 Version current_version(const MetadataRecord& record) {
-  if (const auto* change = get_if<BrokerRegistrationChangeRecord>(&record)) {
-    // Of this one alone Kafka writes the lowest version that has every field which is set.
-    return !change->log_dirs.empty() ? 2 : change->in_controlled_shutdown != 0 ? 1 : 0;
-  }
-  return any(record).message->sent;
+  return visit([](const auto& message) { return version_written(message); }, record);
 }
 
 Version current_version(const ControlRecord&) { return 0; }  // ControlRecordUtils

@@ -13,38 +13,43 @@ using kraft::Time;
 void AdminClient::submit(Time now, Call call, NodeId broker) {
   const auto [it, fresh] = calls_.try_emplace(call, State{.submitted = now, .broker = broker});
   ENSURE(fresh, "a call is submitted once");
-  it->second.next = now;
-  deadlines_.emplace(now, call);
+  schedule(call, it->second, now);
 }
 
 void AdminClient::retry(Time now, Call call, std::optional<NodeId> broker) {
   const auto found = calls_.find(call);
   if (found == calls_.end()) return;
-  State& state = found->second;
+  retry(now, call, found->second, broker.value_or(after(found->second.broker)));
+  drop_stale_deadlines();
+}
+
+void AdminClient::retry(Time now, Call call, State& state, NodeId broker) {
   state.asked = false;
-  state.broker = broker.value_or(after(state.broker));
+  state.broker = broker;
   schedule(call, state, now + std::min(kRetryBackoffMax, kRetryBackoff * (1 << std::min(state.retries++, 8))));
 }
 
 std::vector<AdminClient::Call> AdminClient::connection_lost(Time now, NodeId broker) {
   std::vector<Call> lost;
-  for (const auto& [call, state] : calls_) {
-    if (state.asked && state.broker == broker) lost.push_back(call);
+  const NodeId next = after(broker);
+  for (auto& [call, state] : calls_) {
+    if (!state.asked || state.broker != broker) continue;
+    lost.push_back(call);
+    retry(now, call, state, next);
   }
-  for (const Call call : lost) retry(now, call, std::nullopt);
+  drop_stale_deadlines();
   return lost;
 }
 
 AdminClient::Due AdminClient::due(Time now) {
   Due due;
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-    const Call call = deadlines_.begin()->second;
+  for (; !deadlines_.empty() && deadlines_.top().first <= now; drop_stale_deadlines()) {
+    const Call call = deadlines_.top().second;
     State& state = calls_.at(call);
     if (state.submitted + kApiTimeout <= now) {
       due.failed.push_back(call);
       due.timeouts.emplace_back(call, Reason{.key = "default.api.timeout.ms", .timeout = kApiTimeout});
-      deadlines_.erase(deadlines_.begin());  // its state stays until `end`
-      state.next = kraft::kNever;
+      state.deadline = kraft::kNever;  // its state stays until `end`
       continue;
     }
     if (state.asked) {  // silence: the connection goes, and all that was asked on it is asked elsewhere
@@ -56,6 +61,7 @@ AdminClient::Due AdminClient::due(Time now) {
     }
     state.asked = true;
     due.ask.emplace_back(call, state.broker);
+    deadlines_.pop();
     schedule(call, state, now + kRequestTimeout);
   }
   return due;
@@ -65,16 +71,21 @@ std::optional<Time> AdminClient::end(Call call) {
   const auto found = calls_.find(call);
   if (found == calls_.end()) return std::nullopt;
   const Time submitted = found->second.submitted;
-  deadlines_.erase({std::min(found->second.next, submitted + kApiTimeout), call});
   calls_.erase(found);
+  drop_stale_deadlines();
   return submitted;
 }
 
 void AdminClient::schedule(Call call, State& state, Time next) {
-  const Time end = state.submitted + kApiTimeout;
-  deadlines_.erase({std::min(state.next, end), call});
-  state.next = next;
-  deadlines_.emplace(std::min(next, end), call);
+  state.deadline = std::min(next, state.submitted + kApiTimeout);
+  deadlines_.emplace(state.deadline, call);
+}
+
+void AdminClient::drop_stale_deadlines() {
+  for (; !deadlines_.empty(); deadlines_.pop()) {
+    const auto found = calls_.find(deadlines_.top().second);
+    if (found != calls_.end() && found->second.deadline == deadlines_.top().first) return;
+  }
 }
 
 NodeId AdminClient::after(NodeId broker) const {

@@ -6,9 +6,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
-#include <set>
+#include <queue>
 #include <utility>
 #include <vector>
 
@@ -43,14 +44,14 @@ class AdminClient {
   /// When it was submitted; none if it has ended already.
   std::optional<kraft::Time> end(Call call);
 
-  [[nodiscard]] kraft::Time wake_at() const { return deadlines_.empty() ? kraft::kNever : deadlines_.begin()->first; }
+  [[nodiscard]] kraft::Time wake_at() const { return deadlines_.empty() ? kraft::kNever : deadlines_.top().first; }
 
  private:
   struct State {
     kraft::Time submitted{};
     kraft::NodeId broker{};
     bool asked = false;    // and not answered yet
-    kraft::Time next{};    // when it is asked, or asked again
+    kraft::Time deadline{};  // when it is asked or asked again, or the end of the call if that comes first
     int retries = 0;
   };
   static constexpr kraft::Duration kApiTimeout = std::chrono::seconds(60);            // default.api.timeout.ms
@@ -58,11 +59,15 @@ class AdminClient {
   static constexpr kraft::Duration kRetryBackoffMax = std::chrono::milliseconds(1000);  // retry.backoff.max.ms
 
   void schedule(Call call, State& state, kraft::Time next);
+  void retry(kraft::Time now, Call call, State& state, kraft::NodeId broker);
+  void drop_stale_deadlines();
   [[nodiscard]] kraft::NodeId after(kraft::NodeId broker) const;
 
   std::vector<kraft::NodeId> brokers_;
   std::map<Call, State> calls_;
-  std::set<std::pair<kraft::Time, Call>> deadlines_;  // `next` or the end of the call, whichever comes first
+  /// Holds the deadline of every call, and stale entries. Between calls of public functions the top one is not stale.
+  using Deadline = std::pair<kraft::Time, Call>;
+  std::priority_queue<Deadline, std::vector<Deadline>, std::greater<>> deadlines_;
 };
 
 }  // namespace kraftsim::cluster

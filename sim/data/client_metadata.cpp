@@ -18,7 +18,7 @@ bool ClientMetadata::take_hint(PartitionIndex partition, Error error, const Lead
 }
 
 std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>& busy) {
-  if (asked_ || now < wake_at() || brokers_.empty()) return std::nullopt;
+  if (!is_due(now)) return std::nullopt;
   const auto load = [&](std::size_t i) {
     const auto found = busy.find(brokers_[i]);
     return std::pair(gone_.contains(brokers_[i]), found == busy.end() ? 0 : found->second);

@@ -31,6 +31,8 @@ class ClientMetadata {
 
   /// Something is wrong with what it knows: it asks as soon as it may.
   void want() { wanted_ = true; }
+  /// A Metadata request may be sent now.
+  [[nodiscard]] bool is_due(Time now) const { return !asked_ && now >= wake_at() && !brokers_.empty(); }
   /// Whom to ask now, if anybody: of the brokers that it is connected to, the one with the fewest requests under way
   /// (`busy`).
   [[nodiscard]] std::optional<NodeId> ask(Time now, const std::map<NodeId, int>& busy);

@@ -87,6 +87,7 @@ void Consumers::fetch(Time now, ClientEffects& fx) {
     }
     fx.requests.emplace_back(leader, Message{.id = id, .client = client_, .body = std::move(request)});
   }
+  if (!metadata_.is_due(now)) return;
   std::map<NodeId, int> busy;
   for (const auto& [broker, request] : requests_) busy[broker] = 1;
   if (const auto broker = metadata_.ask(now, busy)) {

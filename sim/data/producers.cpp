@@ -85,8 +85,6 @@ void Producers::detect_stall(Time now, PartitionIndex index, ClientEffects& fx) 
 
 void Producers::send(Time now, ClientEffects& fx) {
   std::map<NodeId, ProduceRequest> requests;
-  std::map<NodeId, int> busy;
-  for (const auto& [id, request] : requests_) ++busy[request.broker];
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
     Partition& partition = partitions_[i];
@@ -104,6 +102,10 @@ void Producers::send(Time now, ClientEffects& fx) {
     partition.sent = partition.queue.size();
     partition.tried = epoch;
     requests[leader].records.emplace_back(index, records);
+  }
+  std::map<NodeId, int> busy;  // without the requests that are sent below
+  if (metadata_.is_due(now)) {
+    for (const auto& [id, request] : requests_) ++busy[request.broker];
   }
   for (auto& [leader, request] : requests) send_to(now, leader, std::move(request), fx);
   if (const auto broker = metadata_.ask(now, busy)) {
@@ -124,6 +126,7 @@ void Producers::send_to(Time now, NodeId leader, ProduceRequest request, ClientE
   } else {
     Request& sent = requests_[id];
     sent = {.broker = leader, .deadline = now + config_.request_timeout, .partitions = {}};
+    sent.partitions.reserve(request.records.size());
     for (const auto& [index, records] : request.records) sent.partitions.push_back(index);
   }
   Body body = reconnects ? Body(ApiVersionsRequest{}) : Body(std::move(request));

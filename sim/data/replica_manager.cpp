@@ -172,6 +172,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
                          .client = message.client,
                          .parts = {},
                          .deadline = now + request.timeout};
+  delayed.parts.reserve(request.records.size());
   for (const auto& [index, records] : request.records) {
     Partition& partition = at(index);
     DelayedProduce::Part& part = delayed.parts.emplace_back();
@@ -217,6 +218,7 @@ void ReplicaManager::serve_produces(Time now, Effects& fx) {
     }
     if (!settled) return false;
     ProduceResponse response;
+    response.partitions.reserve(delayed.parts.size());
     for (const DelayedProduce::Part& part : delayed.parts) {
       Produced& produced = response.partitions.emplace_back();
       produced.partition = part.partition;
@@ -337,6 +339,7 @@ void ReplicaManager::serve_fetches(Time now, Effects& fx) {
     if (waits && now < delayed.interim_at) return false;
     delayed.interim_at = now + request.interim_every;
     FetchResponse response{.interim = waits};
+    response.partitions.reserve(request.partitions.size());
     for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, follower));
     fx.answers.emplace_back(delayed.from, Message{.id = delayed.request.id,
                                                   .client = delayed.request.client,
@@ -392,6 +395,7 @@ void ReplicaManager::fetch(Time now, NodeId leader, Effects& fx) {
   Fetcher& fetcher = fetchers_[leader];
   if (fetcher.id != 0 || (now < fetcher.due && fetcher.due != kraft::kNever)) return;
   FetchRequest request{.follower = self_, .partitions = {}, .max_wait = fetch_wait()};
+  request.partitions.reserve(fetcher.asked.capacity());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const Partition& partition = partitions_[i];
     const PartitionIndex index(static_cast<std::int32_t>(i));
@@ -470,7 +474,8 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
       partition.was_replicated = true;
     }
   }
-  fetcher = {.id = 0, .asked = {}, .due = now};
+  fetcher.asked.clear();
+  fetcher = {.id = 0, .asked = std::move(fetcher.asked), .due = now};  // keeps the capacity for the next fetch
   fetch(now, leader, fx);
 }
 

@@ -8,6 +8,7 @@
 #include "core/metadata/feature_control.hpp"
 #include "core/metadata/topic_control.hpp"
 #include "sim/kraft/administrator.hpp"
+#include "sim/kraft/kraft_payload.hpp"
 #include "sim/kraft/reasons.hpp"
 
 namespace kraftsim::kraft_host {
@@ -104,8 +105,8 @@ Clients::Clients(const cluster::ClusterSpec& spec) : admin_(ids(spec.brokers)) {
   if (spec.coordination == cluster::Coordination::kKraft) initial_ = initial_topics(spec);  // or they are there already
 }
 
-std::string Clients::Open::api() const {
-  if (request) return std::string(node::api_name(*request));
+std::string_view Clients::Open::api() const {
+  if (request) return node::api_name(*request);
   switch (operation.change.kind) {
     case cluster::QuorumChange::Kind::kAddVoter: return raft::AddRaftVoterRequest::kName;
     case cluster::QuorumChange::Kind::kRemoveVoter: return raft::RemoveRaftVoterRequest::kName;
@@ -117,10 +118,10 @@ std::string Clients::Open::api() const {
 }
 
 void Clients::submit(Time now, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
-  open_[operation.id] = {.operation = operation};
+  Open& open = open_.try_emplace(operation.id, operation).first->second;
   NodeId via = operation.via;
   if (changes_quorum(operation) && !operation.change.is_for_raft()) {
-    open_[operation.id].request = controller_request(operation.change);
+    open.request = controller_request(operation.change);
     const auto serving = std::ranges::find_if(hosts, [](const Host& host) { return runs(host); });
     via = serving == hosts.end() ? hosts.back().id : serving->id;
   }
@@ -146,25 +147,27 @@ void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<H
   if (!changes_quorum(open.operation) || !open.operation.change.is_for_raft()) {
     ++open.attempts;
     if (!open.request) open.request = request_for(open.operation, hosts);
-    effects.requests.emplace_back(kClientChannel, node::Rpc{.from = cluster::kClientNode,
-                                                            .to = broker,
-                                                            .correlation_id = correlation_id,
-                                                            .body = *open.request,
-                                                            .controller_id = std::nullopt});
+    auto payload = kraft::share<KraftPayload>(node::Rpc{.from = cluster::kClientNode,
+                                                        .to = broker,
+                                                        .correlation_id = correlation_id,
+                                                        .body = *open.request,
+                                                        .controller_id = std::nullopt});
+    effects.requests.push_back({.to = broker, .channel = kClientChannel, .payload = std::move(payload)});
     return;
   }
   // The tool looks for the leader first, which any controller names; then it asks, with the voters' keys as the leader
   // describes them (DescribeQuorum).
   const HostedReplica* leader = leader_of(hosts);
   if (leader == nullptr) {
-    effects.reasons.push_back({.kind = cluster::Reason::Kind::kUnreachable, .request = open.api()});
+    effects.reasons.push_back({.kind = cluster::Reason::Kind::kUnreachable, .request = std::string(open.api())});
     return admin_.retry(now, id, std::nullopt);
   }
   ++open.attempts;
   const NodeId to = leader->self().id;
   admin_.asked(id, to);
-  effects.requests.emplace_back(kRaftChannel, raft::Message(cluster::kClientNode, to, correlation_id,
-                                                            quorum_request(open.operation.change, hosts)));
+  auto payload = kraft::share<KraftPayload>(
+      raft::Message(cluster::kClientNode, to, correlation_id, quorum_request(open.operation.change, hosts)));
+  effects.requests.push_back({.to = to, .channel = kRaftChannel, .payload = std::move(payload)});
 }
 
 node::Body Clients::request_for(const Operation& operation, const std::vector<Host>& hosts) const {
@@ -179,10 +182,13 @@ node::Body Clients::request_for(const Operation& operation, const std::vector<Ho
     return draw_call(*image, rng);
   }
   if (operation.kind == Operation::Kind::kDeleteTopic) {
-    return node::DeleteTopicsRequest{.topics = {{.name = operation.topic}}};
+    node::DeleteTopicsRequest request;
+    request.topics.emplace_back().name = operation.topic;
+    return request;
   }
-  return node::CreateTopicsRequest{
-      .topics = {new_topic(operation.topic, operation.partitions, operation.replication)}};
+  node::CreateTopicsRequest request;
+  request.topics.push_back(new_topic(operation.topic, operation.partitions, operation.replication));
+  return request;
 }
 
 raft::Body Clients::quorum_request(const cluster::QuorumChange& change, const std::vector<Host>& hosts) {
@@ -219,8 +225,12 @@ void Clients::receive(Time now, const node::Message& answer, const std::vector<H
 
 void Clients::connection_lost(Time now, const world::ConnectionLost& lost, const std::vector<Host>& hosts,
                               Effects& effects) {
+  std::vector<std::string_view> apis;  // calls of the same API have the same reason, which is reported once
   for (const std::uint64_t id : admin_.connection_lost(now, lost.peer)) {
-    effects.reasons.push_back(reason_for(lost, open_.at(id).api()));
+    const std::string_view api = open_.at(id).api();
+    if (metadata::contains(apis, api)) continue;
+    apis.push_back(api);
+    effects.reasons.push_back(reason_for(lost, api));
   }
   timer(now, hosts, effects);
 }

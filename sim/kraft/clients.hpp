@@ -5,10 +5,12 @@
 // what they are asked.
 #pragma once
 
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -16,6 +18,7 @@
 #include "sim/cluster/admin_client.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/kraft/host.hpp"
+#include "sim/world/payload.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -23,10 +26,15 @@ using cluster::initial_topic_name;
 
 class Clients {
  public:
+  struct Request {
+    NodeId to;
+    world::Channel channel = 0;
+    world::PayloadRef payload;
+  };
   struct Effects {
-    std::vector<std::pair<world::Channel, kraft::node::Message>> requests;
+    boost::container::small_vector<Request, 2> requests;
     std::vector<std::pair<NodeId, world::Channel>> give_ups;  // connections on which nobody answers
-    std::vector<cluster::OperationDone> done;
+    boost::container::small_vector<cluster::OperationDone, 1> done;
     std::vector<cluster::Reason> reasons;
   };
 
@@ -59,10 +67,11 @@ class Clients {
                                                         const std::vector<Host>& hosts);
 
   struct Open {
+    explicit Open(const cluster::Operation& submitted) : operation(submitted) {}
     cluster::Operation operation;
     int attempts = 0;
     std::optional<kraft::node::Body> request{};  // the same at every attempt
-    [[nodiscard]] std::string api() const;
+    [[nodiscard]] std::string_view api() const;
   };
 
   cluster::AdminClient admin_;

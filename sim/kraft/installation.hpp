@@ -23,6 +23,15 @@ struct Installation {
   bool voters_rewritten = false;
   std::uint32_t deleted_quorum_states = 0;
   std::uint64_t level_reported_by = 0;  // the last incarnation that reported an unsupported feature level
+  /// Everything that decides whether a process supports the feature levels. Its release is fixed for an incarnation.
+  struct LevelCheck {
+    std::uint64_t incarnation = 0;
+    std::int16_t metadata_version = 0;
+    std::int16_t kraft_version = 0;
+    std::int16_t cluster_metadata_version = 0;
+    friend bool operator==(const LevelCheck&, const LevelCheck&) = default;
+  };
+  LevelCheck last_level_check{};  // an equal check is not repeated
 };
 
 /// What a cluster knows of its releases and voter lists as a whole.

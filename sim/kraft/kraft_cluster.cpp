@@ -472,9 +472,8 @@ void KraftCluster::carry_out(Clients::Effects&& effects) {
   for (const auto& [peer, channel] : effects.give_ups) {
     world_->give_up(cluster::kClientNode, peer, channel, cluster::AdminClient::kRequestTimeout);
   }
-  for (auto& [channel, message] : effects.requests) {
-    const NodeId to = node::to(message);
-    world_->request(cluster::kClientNode, to, world::PayloadRef(new KraftPayload(std::move(message))), channel);
+  for (Clients::Request& request : effects.requests) {
+    world_->request(cluster::kClientNode, request.to, std::move(request.payload), request.channel);
   }
   for (cluster::Reason& reason : effects.reasons) report(cluster::kClientNode, std::move(reason));
   for (cluster::OperationDone& done : effects.done) emit(cluster::kClientNode, std::move(done));
@@ -708,6 +707,8 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
 
 void KraftCluster::take_observations(std::vector<cluster::Observation>& out) {
   if (spec_->recovery && data_.is_own()) data_->observe(observations_);
+  if (observations_.empty()) return;
+  if (out.empty()) return out.swap(observations_);
   out.insert(out.end(), std::make_move_iterator(observations_.begin()), std::make_move_iterator(observations_.end()));
   observations_.clear();
 }

@@ -129,6 +129,11 @@ void KraftCluster::check_levels(Host& host) {
   upgrades_.metadata_version = std::max(upgrades_.metadata_version, metadata_version);
   upgrades_.kraft_version = std::max(upgrades_.kraft_version, kraft_version);
   if (metadata_version == 0 || host.installation.level_reported_by == host.incarnation) return;
+  const Installation::LevelCheck check{.incarnation = host.incarnation,
+                                       .metadata_version = metadata_version,
+                                       .kraft_version = kraft_version,
+                                       .cluster_metadata_version = upgrades_.metadata_version};
+  if (std::exchange(host.installation.last_level_check, check) == check) return;
   auto unsupported = unsupported_level(*host.spec, metadata_version, kraft_version);
   if (!unsupported) return;
   host.installation.level_reported_by = host.incarnation;

@@ -71,7 +71,8 @@ std::optional<cluster::QuorumStateMismatch> KraftCluster::quorum_state_mismatch(
   const Installation& installed = host.installation;
   const bool has_file = !installed.recorded_voters.empty() && installed.recorded_on_disk == host.disk.generation() &&
                         !(installed.pending && installed.pending->deletes_quorum_state);
-  const cluster::NodeSpec next = next_spec(host);
+  std::optional<cluster::NodeSpec> changed;
+  const cluster::NodeSpec& next = host.installation.pending ? changed.emplace(next_spec(host)) : *host.spec;
   cluster::QuorumStateMismatch mismatch{
       .release = next.release, .configured = configured_voters(next).ids(), .recorded = installed.recorded_voters};
   if (mismatch.configured.empty()) return std::nullopt;
@@ -132,7 +133,8 @@ void KraftCluster::record_voters(Host& host) {
 
 bool KraftCluster::refuses_to_start(const Host& host) const {
   if (!upgrades_.active) return false;
-  const cluster::NodeSpec next = next_spec(host);
+  std::optional<cluster::NodeSpec> changed;
+  const cluster::NodeSpec& next = host.installation.pending ? changed.emplace(next_spec(host)) : *host.spec;
   return (next.voters && next.voters->empty()) || quorum_state_mismatch(host) ||
          unsupported_level(next, upgrades_.metadata_version, upgrades_.kraft_version);
 }

@@ -337,9 +337,9 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
 std::int64_t KraftCluster::begins_to_lead(NodeId broker, const node::RaftNews& news) {
   std::int64_t count = 0;
   for (const kraft::records::BatchRef& batch : news.committed) {
-    const auto* committed = get_if<kraft::records::MetadataRecords>(&batch->records);
-    if (committed == nullptr) continue;
-    count += std::ranges::count_if(*committed, [&](const kraft::records::MetadataRecord& record) {
+    if (!batch->has<kraft::records::PartitionChangeRecord>()) continue;
+    const auto& committed = get<kraft::records::MetadataRecords>(batch->records);
+    count += std::ranges::count_if(committed, [&](const kraft::records::MetadataRecord& record) {
       const auto* change = get_if<kraft::records::PartitionChangeRecord>(&record);
       return change != nullptr && change->leader == broker;
     });
@@ -369,13 +369,13 @@ void KraftCluster::told_by(NodeId broker, bool kraft) {
 void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   effects_.clear();
   get<BrokerThreads>(host.process.above).loader.step(world_->local_now(host.id), news, applied_, effects_);
-  const bool from_zookeeper = std::ranges::any_of(news.committed, [](const kraft::records::BatchRef& batch) {
+  const auto migrates = [](const kraft::records::BatchRef& batch) {
     return batch->has<kraft::records::ZkMigrationStateRecord>();
-  });
+  };
   // Beside ZooKeeper it asks the controller for ISRs that it was told by last.
   if (host.beside_zookeeper && !host.process.obeys_kraft) {
     effects_.returned.clear();
-  } else if (host.beside_zookeeper && from_zookeeper) {
+  } else if (host.beside_zookeeper && std::ranges::any_of(news.committed, migrates)) {
     std::ranges::move(lacking(host), std::back_inserter(effects_.returned));
   }
   // Where there are data, a replica is in sync when it has them.
@@ -411,14 +411,15 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
   }
   for (node::Outgoing& request : effects_.requests) {
     const NodeId to = request.rpc.to;
-    this->request(host, to, world::PayloadRef(new KraftPayload(std::move(request.rpc))), on(request.channel));
+    this->request(host, to, kraft::share<KraftPayload>(std::move(request.rpc)), on(request.channel));
   }
   for (node::Rpc& rpc : effects_.answers) {
     const NodeId to = rpc.to;
     const kraft::CorrelationId id = rpc.correlation_id;
-    answer(host, thread, to, id, world::PayloadRef(new KraftPayload(std::move(rpc))));
+    answer(host, thread, to, id, kraft::share<KraftPayload>(std::move(rpc)));
   }
   if (thread == kMainThread) world_->set_timer({host.id, kMainThread}, effects_.wake_at);
+  if (effects_.to_raft.empty() && effects_.returned.empty() && effects_.placed.empty()) return;
   // Last, since Raft may have news for this very thread.
   std::vector<raft::Input> to_raft = std::exchange(effects_.to_raft, {});
   if (auto returned = std::exchange(effects_.returned, {}); !returned.empty()) {
@@ -428,6 +429,8 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
     tell_main(host, thread, node::Placed{std::move(placed)});
   }
   for (raft::Input& input : to_raft) tell_raft(host, thread, std::move(input));
+  to_raft.clear();
+  effects_.to_raft = std::move(to_raft);  // for its capacity
 }
 
 }  // namespace kraftsim::kraft_host
