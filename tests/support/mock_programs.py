@@ -48,6 +48,8 @@ def misbehave(step):
         time.sleep(0.7)
     if fault == "text":
         os.write(1, b"Picked up an agent\n")
+    if fault == "binary":
+        os.write(1, (b"\x7f" * 200 + b"\n") * 10)
     return fault
 
 

@@ -42,6 +42,7 @@ def test_a_response_larger_than_the_pipe(box):
         ("run1:crash", ["killed by signal 9"]),
         ("run1:out-of-memory", ["ran out of memory", "-Xmx"]),
         ("hello:text", ["something other than a response", "Picked up an agent"]),
+        ("hello:binary", ["something other than a response", "\\x7f"]),
         ("run1:twice", ["more than one response"]),
         ("run1:cut", ["protocol"]),
         ("hello:version", ["expected engine protocol version 1, found 99"]),
