@@ -269,7 +269,9 @@ TEST_CASE("beside the scenario, a real cluster's topics keep their names and pla
     CHECK(has("payments-eu") == !anonymous);
     const auto topics =
         kraftsim::scenario::read_text(imported.scenario, (folder / "c.json").string()).clusters[0].topics;
-    CHECK(topics.size() == 16);
+    // One of the 16 topics has partitions with two replica counts, and is simulated as two topics.
+    CHECK(topics.size() == 17);
+    CHECK(std::ranges::count_if(topics, [](const auto& topic) { return topic.name.ends_with("-rf1"); }) == 1);
     const std::vector<std::vector<kraft::NodeId>> payments{{kraft::NodeId(101), kraft::NodeId(102)},
                                                            {kraft::NodeId(102), kraft::NodeId(103)},
                                                            {kraft::NodeId(101), kraft::NodeId(102)}};
