@@ -38,5 +38,4 @@ endforeach()
 set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
              ${PROJECT_SOURCE_DIR}/sim/report/html/page.html ${assets})
 configure_file(${PROJECT_SOURCE_DIR}/cmake/built_in.cpp.in ${PROJECT_BINARY_DIR}/generated/built_in.cpp @ONLY)
-add_library(kraftsim_built_in STATIC ${PROJECT_BINARY_DIR}/generated/built_in.cpp)
-target_include_directories(kraftsim_built_in PRIVATE ${PROJECT_SOURCE_DIR})
+target_sources(kraftsim_sim PRIVATE ${PROJECT_BINARY_DIR}/generated/built_in.cpp)

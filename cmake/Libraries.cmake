@@ -1,6 +1,6 @@
 # Where the libraries come from: the system's packages; or, for a wheel that others install, the folder that
 # KRAFTSIM_LIBRARIES names. tools/wheel makes it: headers in include/, and the sources of Boost.Program_options,
-# yaml-cpp and Mbed TLS, which are compiled here, so that no shared library is needed that a user may lack.
+# yaml-cpp, Mbed TLS and mimalloc, which are compiled here, so that no shared library is needed that a user may lack.
 set(KRAFTSIM_LIBRARIES "" CACHE PATH "Headers and sources of the libraries (tools/wheel); empty: the system's")
 
 if(KRAFTSIM_WEB)
@@ -25,6 +25,7 @@ if(KRAFTSIM_LIBRARIES)
   add_library(kraftsim_crypto STATIC ${sources})
   target_compile_options(kraftsim_crypto PRIVATE -w)
   target_include_directories(kraftsim_crypto SYSTEM PUBLIC ${KRAFTSIM_LIBRARIES}/mbedtls/include)
+  set(crypto_library kraftsim_crypto)
 endif()
 if(KRAFTSIM_LIBRARIES AND NOT KRAFTSIM_WEB)
   foreach(name program_options yaml_cpp)
@@ -38,14 +39,5 @@ if(KRAFTSIM_LIBRARIES AND NOT KRAFTSIM_WEB)
   add_library(yaml-cpp ALIAS kraftsim_yaml_cpp)
 endif()
 if(NOT KRAFTSIM_LIBRARIES)
-  find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS program_options)
-  find_package(fmt 9 REQUIRED)
-  find_package(nlohmann_json 3.11 REQUIRED)
-  find_package(yaml-cpp 0.7 REQUIRED)
-  find_path(XXHASH_INCLUDE_DIR xxhash.h REQUIRED)  # used as a header only
-  find_path(MBEDTLS_INCLUDE_DIR mbedtls/pkcs5.h REQUIRED)
-  find_library(MBEDCRYPTO_LIBRARY mbedcrypto REQUIRED)
-  add_library(kraftsim_crypto INTERFACE)
-  target_include_directories(kraftsim_crypto SYSTEM INTERFACE ${MBEDTLS_INCLUDE_DIR})
-  target_link_libraries(kraftsim_crypto INTERFACE ${MBEDCRYPTO_LIBRARY})
+  set(crypto_library ${MBEDCRYPTO_LIBRARY})
 endif()

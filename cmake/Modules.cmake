@@ -1,4 +1,4 @@
-# One library per module. modules.json lists what each module may include; tools/tidy.py enforces the same table.
+# Turns modules into libraries. modules.json lists the modules and what each may include, which tools/tidy.py enforces.
 # Sources are found by globbing, so adding a file needs no edit here.
 set(KRAFTSIM_MODULE_TABLE ${CMAKE_CURRENT_LIST_DIR}/modules.json)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${KRAFTSIM_MODULE_TABLE})
@@ -24,17 +24,6 @@ function(kraftsim_together target files)
   endif()
 endfunction()
 
-function(kraftsim_dependencies out module)
-  set(names)
-  string(JSON count LENGTH "${KRAFTSIM_MODULES}" ${module})
-  while(count GREATER 0)
-    math(EXPR count "${count} - 1")
-    string(JSON name GET "${KRAFTSIM_MODULES}" ${module} ${count})
-    list(APPEND names ${name})
-  endwhile()
-  set(${out} ${names} PARENT_SCOPE)
-endfunction()
-
 # Every .cpp below the module's folder, except main.cpp and the files of modules within it.
 function(kraftsim_sources out module)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${module}/*.cpp)
@@ -50,43 +39,46 @@ function(kraftsim_sources out module)
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-# kraftsim_modules(<group> [COLD] MODULES <module>... [LIBS <target>...])
+# kraftsim_library(<name> LIBS <target>...)
 #
-# Defines the libraries of these modules. With KRAFTSIM_UNITY_FILES=0 the group is one translation unit, which parses
-# shared headers once, and it links the groups defined before it. COLD: a run spends little time in this code, so release
-# builds optimise it less.
-function(kraftsim_modules group)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "COLD" "" "MODULES;LIBS")
-  set(libraries)
-  if(KRAFTSIM_UNITY AND KRAFTSIM_UNITY_FILES EQUAL 0)
-    set(libraries kraftsim_group_${group})
-    add_library(${libraries} STATIC)
-    get_property(previous GLOBAL PROPERTY kraftsim_previous_group)
-    target_link_libraries(${libraries} PUBLIC ${previous})
-    set_property(GLOBAL PROPERTY kraftsim_previous_group ${libraries})
-    foreach(module IN LISTS ARG_MODULES)
-      kraftsim_target_names(target ${module})
-      kraftsim_sources(sources ${module})
-      target_sources(${libraries} PRIVATE ${sources})
-      add_library(${target} ALIAS ${libraries})
-    endforeach()
-  else()
-    foreach(module IN LISTS ARG_MODULES)
-      kraftsim_target_names(target ${module})
-      kraftsim_sources(sources ${module})
-      kraftsim_dependencies(dependencies ${module})
-      kraftsim_target_names(dependencies ${dependencies})
-      add_library(${target} STATIC ${sources})
-      target_link_libraries(${target} PUBLIC ${dependencies})
-      list(APPEND libraries ${target})
-    endforeach()
-  endif()
-  foreach(library IN LISTS libraries)
-    kraftsim_together(${library} ${KRAFTSIM_UNITY_FILES})
-    target_include_directories(${library} PUBLIC ${PROJECT_SOURCE_DIR})
-    target_link_libraries(${library} PUBLIC kraftsim_headers ${ARG_LIBS})
-    if(ARG_COLD)
-      target_compile_options(${library} PRIVATE $<$<CONFIG:Release>:-O1>)
-    endif()
-  endforeach()
+# Defines the static library kraftsim_<name>, to which kraftsim_modules() adds the code. A project that includes kraftsim
+# builds only the libraries that it links.
+function(kraftsim_library name)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "LIBS")
+  add_library(kraftsim_${name} STATIC)
+  target_link_libraries(kraftsim_${name} PUBLIC ${ARG_LIBS})
+  set_target_properties(kraftsim_${name} PROPERTIES LINKER_LANGUAGE CXX EXPORT_NAME ${name})
 endfunction()
+
+# kraftsim_modules(<group> IN <library> [HOT | WARM] MODULES <module>...)
+#
+# Compiles these modules together into the library, and makes each module's target an alias of it.
+#   HOT    runs for every event: fully optimised.
+#   WARM   runs once per run: fully optimised only in profile-guided builds.
+# Release builds compile all other code with -O1.
+function(kraftsim_modules group)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;WARM" "IN" "MODULES")
+  set(objects kraftsim_group_${group})
+  set(library kraftsim_${ARG_IN})
+  add_library(${objects} OBJECT)
+  foreach(module IN LISTS ARG_MODULES)
+    kraftsim_sources(sources ${module})
+    target_sources(${objects} PRIVATE ${sources})
+    kraftsim_target_names(alias ${module})
+    add_library(${alias} ALIAS ${library})
+  endforeach()
+  kraftsim_together(${objects} ${KRAFTSIM_UNITY_FILES})
+  target_sources(${library} PRIVATE $<TARGET_OBJECTS:${objects}>)
+  get_target_property(dependencies ${library} LINK_LIBRARIES)
+  target_link_libraries(${objects} PRIVATE ${dependencies})
+  if(ARG_HOT OR (ARG_WARM AND KRAFTSIM_TRAINING))
+    target_link_libraries(${objects} PRIVATE kraftsim_training)
+    target_sources(kraftsim_hot_objects INTERFACE $<TARGET_OBJECTS:${objects}>)
+  else()
+    target_compile_options(${objects} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endif()
+endfunction()
+
+# Of several copies of a template or an inline function, the linker keeps the first. A program that links this target has
+# the fully optimised copies before those of the libraries.
+add_library(kraftsim_hot_objects INTERFACE)

@@ -1,21 +1,16 @@
 # The Python package in the build tree: build/<preset>/python/kraftsim holds the compiled module `_core` and links to
 # python/kraftsim/*, so that PYTHONPATH=build/<preset>/python is all it takes. Under scikit-build-core (SKBUILD) only
 # the module is built, and installed into the wheel.
-set(PYBIND11_FINDPYTHON ON)
-find_package(Python 3.11 REQUIRED COMPONENTS Interpreter Development.Module)
-find_package(pybind11 2.10 CONFIG REQUIRED)
-
 file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/python/bindings/*.cpp)
 if(sources)
   pybind11_add_module(_core MODULE NO_EXTRAS ${sources})
   kraftsim_together(_core 0)
-  kraftsim_link(_core sim/report sim/output sim/ops/import sim/ops/migration sim/ops/calibrate)
+  target_link_libraries(_core PRIVATE kraftsim_ops kraftsim_hot_objects kraftsim_module_allocator)
+  target_compile_options(_core PRIVATE $<$<CONFIG:Release>:-O1>)
   # Nothing but the module's init function leaves the shared object, whatever the modules' libraries export.
   set_target_properties(_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
-  include(CheckLinkerFlag)
-  check_linker_flag(CXX -Wl,--exclude-libs,ALL KRAFTSIM_CAN_EXCLUDE_LIBS)
-  if(KRAFTSIM_CAN_EXCLUDE_LIBS)
-    target_link_options(_core PRIVATE -Wl,--exclude-libs,ALL)
+  if(NOT APPLE)
+    target_link_options(_core PRIVATE -Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/python_module.map)
   endif()
   if(DEFINED SKBUILD)
     install(TARGETS _core DESTINATION kraftsim)

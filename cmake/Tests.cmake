@@ -2,8 +2,8 @@
 
 # kraftsim_tests(<dir> [LABELS <label>...] [MODULES <module>...] [DEFINE <macro>...] [TIMEOUT <seconds>] [EACH_CASE])
 #
-# tests/<dir>/*.cpp become the doctest program test_<dir>, linked with the module of the same name unless MODULES says
-# otherwise, and one ctest test, or with EACH_CASE one per TEST_CASE. It runs in the repository's root.
+# tests/<dir>/*.cpp become the doctest program test_<dir>, linked with the library of the module of the same name unless
+# MODULES says otherwise, and one ctest test, or with EACH_CASE one per TEST_CASE. It runs in the repository's root.
 function(kraftsim_tests dir)
   if(NOT KRAFTSIM_TESTS)
     return()
@@ -27,7 +27,7 @@ function(kraftsim_tests dir)
   target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>)  # half to compile; what it tests is optimised
   target_compile_definitions(${name} PRIVATE ${ARG_DEFINE})
   kraftsim_link(${name} ${ARG_MODULES})
-  target_link_libraries(${name} PRIVATE kraftsim_test_main rapidcheck)
+  target_link_libraries(${name} PRIVATE kraftsim_test_main rapidcheck kraftsim_allocator)
   set(names ${dir})
   if(ARG_EACH_CASE)
     set(names)
@@ -59,7 +59,7 @@ function(kraftsim_programs folder)
     get_filename_component(name ${source} NAME_WE)
     set(name ${ARG_PREFIX}_${name})
     add_executable(${name} ${source})
-    target_link_libraries(${name} PRIVATE ${ARG_LIBS})
+    target_link_libraries(${name} PRIVATE ${ARG_LIBS} kraftsim_allocator)
     target_link_options(${name} PRIVATE ${ARG_OPTIONS})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${folder})
   endforeach()

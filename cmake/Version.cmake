@@ -23,5 +23,3 @@ if(top STREQUAL PROJECT_SOURCE_DIR)
 endif()
 configure_file(${PROJECT_SOURCE_DIR}/cmake/kraftsim_version.hpp.in
                ${PROJECT_BINARY_DIR}/generated/kraftsim_version.hpp @ONLY)
-add_library(kraftsim_version INTERFACE)
-target_include_directories(kraftsim_version INTERFACE ${PROJECT_BINARY_DIR}/generated)
