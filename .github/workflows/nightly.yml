@@ -15,17 +15,19 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [sanitizers, fuzzers, mutants, swarms, determinism, includes, tests]
+        part: [sanitizers, fuzzers, assertions, mutants, installation, swarms, determinism, includes, tests]
     steps:
       - name: Install what the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7.0.1
+      - run: git config --global --add safe.directory '*'  # the installation checks clone the checkout
       - run: make nightly PARTS=${{ matrix.part }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7.0.1
         if: failure()
         with:
           name: ${{ matrix.part }}
           path: |
             build/swarm
-            build/ci/reports
+            build/release/reports
+            build/checked/reports
             build/fuzz/crash-*

@@ -23,8 +23,8 @@ jobs:
     steps:
       - name: Tools that the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
-      - uses: actions/cache@v4
+      - uses: actions/checkout@v7.0.1
+      - uses: actions/cache@v5
         with:
           path: |
             .ccache
@@ -34,7 +34,7 @@ jobs:
       - run: tools/web
         env:
           CCACHE_DIR: ${{ github.workspace }}/.ccache
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/web
 
@@ -49,4 +49,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -15,16 +15,16 @@ jobs:
       matrix:
         part: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v7.0.1
+      - uses: actions/setup-python@v7.0.0
         with:
           python-version: "3.12"
       - run: >-
           sudo apt-get update && sudo apt-get install -y
           g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
-          libyaml-cpp-dev libmbedtls-dev
+          libyaml-cpp-dev libmbedtls-dev libmimalloc-dev
       - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
-      - uses: actions/cache@v4  # lets Hypothesis retry earlier failures first
+      - uses: actions/cache@v5  # lets Hypothesis retry earlier failures first
         with:
           path: .hypothesis
           key: hypothesis-${{ matrix.part }}-${{ github.run_id }}
@@ -33,7 +33,7 @@ jobs:
       - run: >-
           pytest --kraftsim-seeds commit:1000 --kraftsim-shard ${{ matrix.part }}/4
           --hypothesis-profile default --junitxml report.xml
-      - uses: actions/upload-artifact@v4  # a shrunk scenario and a report for each failure
+      - uses: actions/upload-artifact@v7.0.1  # a shrunk scenario and a report for each failure
         if: failure()
         with:
           name: kraftsim-${{ matrix.part }}
