@@ -70,13 +70,13 @@ web: ## build the browser playground in build/web; SERVE=1 serves it on http://1
 docs: ## build the HTML manual, build/docs/index.html
 	@tools/setup
 	@tools/build ci _core
-	@PYTHONPATH=build/ci/python /usr/bin/python3 -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
+	@PYTHONPATH=build/release/python /usr/bin/python3 -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
 	@echo "docs: build/docs/index.html"
 
 documents: ## run the examples in README.md and docs/, and update their output and the demo plot
 	@tools/setup
 	@tools/build ci kraftsim _core
-	@KRAFTSIM_BIN=build/ci/sim/cli/kraftsim PYTHONPATH=build/ci/python /usr/bin/python3 tools/documents
+	@KRAFTSIM_BIN=build/release/sim/cli/kraftsim PYTHONPATH=build/release/python /usr/bin/python3 tools/documents
 
 sanitize: ## run the C++ tests under AddressSanitizer and UndefinedBehaviorSanitizer
 	@tools/setup

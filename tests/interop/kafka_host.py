@@ -11,7 +11,7 @@ from pathlib import Path
 
 from kafka import ROOT, Kafka, eventually
 
-KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/ci/sim/cli/kraftsim"))
+KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 TOOLS = {
     "kafka-storage.sh": "kafka.tools.StorageTool",
     "kafka-configs.sh": "kafka.admin.ConfigCommand",

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from kafka import ROOT, Kafka, eventually, port
 
-KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/ci/sim/cli/kraftsim"))
+KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 CONTROLLERS, BROKER = (1, 2, 3), 101
 
 

@@ -15,8 +15,8 @@ from pathlib import Path
 
 from kafka import ROOT, Kafka, eventually, port
 
-KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/ci/sim/cli/kraftsim"))
-CONTROLLER = os.environ.get("KRAFTSIM_CONTROLLER", str(ROOT / "build/ci/interop_controller"))
+KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
+CONTROLLER = os.environ.get("KRAFTSIM_CONTROLLER", str(ROOT / "build/release/interop_controller"))
 NODES, OURS = (1, 2, 3), 3
 CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ"
 

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from kafka import ROOT, Kafka, eventually, port
 
-KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/ci/sim/cli/kraftsim"))
+KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 ZOOKEEPER, BROKER, CONTROLLERS = 1, 11, (3001, 3002, 3003)
 SECRET = "password"
 LOGIN = 'org.apache.kafka.common.security.{} required username="kafka" password="password"{};'

@@ -55,7 +55,7 @@ def repository() -> Path:
 @pytest.fixture(scope="session")
 def command(repository: Path) -> Path:
     """The command line program of the same build."""
-    path = Path(os.environ.get("KRAFTSIM_BIN", repository / "build/ci/sim/cli/kraftsim"))
+    path = Path(os.environ.get("KRAFTSIM_BIN", repository / "build/release/sim/cli/kraftsim"))
     if not path.exists():
         pytest.skip(f"{path} is not built")
     return path

@@ -19,7 +19,7 @@ import settings
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/ci/sim/cli/kraftsim"))
+KRAFTSIM = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 
 
 def output_of(*command: str | Path) -> str:
