@@ -17,7 +17,7 @@ from pathlib import Path
 from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, speed
 from .options import Options, ProgramError
 from .output import Record, notice, show
-from .process import BenchError
+from .process import INTERRUPTS, BenchError
 
 DEFAULT_BASE = "b66ebc8"
 INTERRUPTED = 130
@@ -175,7 +175,8 @@ def run_benchmarks(arguments: argparse.Namespace) -> int:
 
 def main() -> int:
     arguments = parse_arguments()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in INTERRUPTS:
+        signal.signal(number, signal.default_int_handler)
     try:
         return run_benchmarks(arguments)
     except OSError as error:

@@ -78,7 +78,7 @@ def run(options: Options, rows: Sequence[str]) -> Iterator[Record]:
         programs = options.programs
         show(f"== kafka: against RaftEventSimulationTest {kafka_jvm.release()}, {options.pairs} alternating pairs")
         if options.scale < 1:
-            show("   --scale shortens the JVM's warm-up, so the ratios are too high")
+            show("   --scale shortens the JVM's warm-up, so the ratios may be too high")
         warm_up(simulation, options)
         Comparison.show_heading("Kafka")
         for name in rows:

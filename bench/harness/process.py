@@ -7,16 +7,21 @@ import re
 import resource
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
+from typing import IO
 
 ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / "build/bench"
 POLL_SECONDS = 0.01
+INTERRUPTS = (signal.SIGINT, signal.SIGTERM)
 KIB, MIB, GIB = 2**10, 2**20, 2**30
 
 
@@ -57,23 +62,36 @@ def failure(command: Sequence[str], code: int, output: str = "") -> BenchError:
     return BenchError("\n".join([f"{cause} from {shlex.join(command)}", *output.splitlines()[-15:]]))
 
 
+@contextmanager
+def spawn(
+    command: Sequence[str], env: Mapping[str, str] | None, stdout: IO[bytes], stderr: IO[bytes]
+) -> Iterator[subprocess.Popen[bytes]]:
+    """Kills the child when the block ends. Interrupts are deferred during its start, when it could not be killed."""
+    unblock = partial(signal.pthread_sigmask, signal.SIG_SETMASK, signal.pthread_sigmask(signal.SIG_BLOCK, INTERRUPTS))
+    with ExitStack() as cleanup:
+        try:
+            child = subprocess.Popen(
+                command, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr, preexec_fn=unblock
+            )
+            cleanup.callback(child.wait)
+            cleanup.callback(child.kill)
+        finally:
+            unblock()
+        yield child
+
+
 def measure(command: Sequence[str], accept: Collection[int] = (0,), env: Mapping[str, str] | None = None) -> Usage:
     """Runs a command in the repository's root. An exit code that `accept` does not contain is an error."""
     with tempfile.TemporaryFile() as stdout, tempfile.TemporaryFile() as stderr:
         start = time.monotonic()
-        child = subprocess.Popen(command, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr)
         sampled_peak = 0
-        try:
+        with spawn(command, env, stdout, stderr) as child:
             while not (ended := os.wait4(child.pid, os.WNOHANG))[0]:
                 sampled_peak = max(sampled_peak, peak_bytes_of(child.pid))
                 time.sleep(POLL_SECONDS)
-        except BaseException:
-            child.kill()
-            child.wait()
-            raise
+            _, status, used = ended
+            child.returncode = os.waitstatus_to_exitcode(status)
         elapsed = time.monotonic() - start
-        _, status, used = ended
-        child.returncode = os.waitstatus_to_exitcode(status)
         stdout.seek(0)
         stderr.seek(0)
         output = stdout.read().decode(errors="replace")

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
+import shutil
 import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from .process import BenchError, measure
+from .process import ROOT, BenchError, measure
 from .programs import Program
 
 PASSED, VIOLATED, INCONCLUSIVE = 0, 1, 4  # kraftsim's exit codes
@@ -28,28 +29,33 @@ class Sample:
 
 @dataclass(frozen=True)
 class Workload:
-    arguments: tuple[str, ...]
+    """A sweep of a scenario file of this checkout, or a swarm if there is no file."""
+
+    scenario: str | None
+    options: tuple[str, ...]
 
     def run(
         self, program: Program, seeds: range, wrapper: Sequence[str] = (), env: Mapping[str, str] | None = None
     ) -> Sample:
-        is_swarm = self.arguments[0] == "swarm"
-        command = [*wrapper, program.path, *self.arguments, "--seeds", f"{seeds[0]}-{seeds[-1]}"]
+        verb = "sweep" if self.scenario else "swarm"
+        command = [*wrapper, program.path, verb, *self.options, "--seeds", f"{seeds[0]}-{seeds[-1]}"]
         command += ["--jobs", "1", "--quiet", "--format", "json"]
-        with tempfile.TemporaryDirectory() as failures:
-            if is_swarm:
-                # A swarm may find a real bug in any commit. That must not prevent a comparison with the commit.
-                usage = measure([*command, "--no-shrink", "--out", failures], (PASSED, VIOLATED, INCONCLUSIVE), env)
+        with tempfile.TemporaryDirectory() as folder:
+            if self.scenario:
+                # The copy has no profiles/ beside it, so each program uses its built-in profile. An older program
+                # would reject the keys that were added to this checkout's.
+                usage = measure([*command, shutil.copy(ROOT / self.scenario, folder)], (PASSED, INCONCLUSIVE), env)
             else:
-                usage = measure(command, (PASSED, INCONCLUSIVE), env)
+                # A swarm may find a real bug in any commit. That must not prevent a comparison with the commit.
+                usage = measure([*command, "--no-shrink", "--out", folder], (PASSED, VIOLATED, INCONCLUSIVE), env)
         try:
             document = json.loads(usage.stdout)
-            [result] = [document] if is_swarm else document["sides"]
+            [result] = document["sides"] if self.scenario else [document]
             runs, events, violations = int(result["runs"]), int(result["events"]), int(result["violated"])
             digest = str(result["digest"])
         except (ValueError, LookupError, TypeError):
             raise BenchError(
-                f"expected the JSON result of a {self.arguments[0]} from {program.path}, got {usage.stdout[:80]!r}"
+                f"expected the JSON result of a {verb} from {program.path}, got {usage.stdout[:80]!r}"
             ) from None
         if runs != len(seeds):
             raise BenchError(f"expected {len(seeds)} runs from {program.path}, got {runs}")
@@ -57,13 +63,12 @@ class Workload:
 
 
 def sweep(scenario: str, mode: str = "kraft", overrides: Mapping[str, object] | None = None) -> Workload:
-    """`scenario` is a file of this checkout, because a program's built-in scenarios depend on its commit."""
     settings = [f"--set={pointer}={json.dumps(value)}" for pointer, value in (overrides or {}).items()]
-    return Workload(("sweep", scenario, "--coordination", mode, *settings))
+    return Workload(scenario, ("--coordination", mode, *settings))
 
 
 def swarm(mode: str) -> Workload:
-    return Workload(("swarm", "--coordination", mode))
+    return Workload(None, ("--coordination", mode))
 
 
 def seed_block(index: int, size: int) -> range:

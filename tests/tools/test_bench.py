@@ -55,6 +55,7 @@ class Checkout:
     def __init__(self, folder: Path):
         self.root, self.log, self.bin = folder / "checkout", folder / "log", folder / "bin"
         shutil.copytree(ROOT / "bench", self.root / "bench", ignore=shutil.ignore_patterns("instruction_budget.json"))
+        (self.root / "scenarios").symlink_to(ROOT / "scenarios")
         (self.root / "tools").mkdir()
         shutil.copy(ROOT / "tools/bench", self.root / "tools")
         self.script(self.root / "tools/build", FAKE_BUILD.format(log=self.log))
@@ -139,10 +140,13 @@ def test_programs_alternate_on_the_same_seeds_and_scenario_file(checkout):
     done = checkout.bench("speed:write_load", *programs, "--base-program", checkout.program("old"), "--pairs", "2")
     assert done.returncode == 0, done.stderr
     assert [call.partition(" --jobs 1")[0] for call in checkout.calls()] == [
-        f"{name} sweep scenarios/write_load_3_5.json --coordination kraft --seeds {seeds}"
+        f"{name} sweep --coordination kraft --seeds {seeds}"
         for names, seeds in ((["a", "b", "old"], "1-8"), (["old", "b", "a"], "9-16"))
         for name in names
     ]
+    for call in checkout.calls():
+        scenario = Path(call.split()[-1])
+        assert scenario.name == "write_load_3_5.json" and checkout.root not in scenario.parents
     same, different = checkout.report()["results"]
     assert "digests differ" not in str(same["notes"])
     assert "digests differ: 50.0 vs 100 events per run" in different["notes"][0]
@@ -179,7 +183,7 @@ def test_growth_multiplies_one_dimension_at_a_time(checkout):
 @pytest.mark.parametrize(
     ("behaviour", "message"),
     [
-        ("echo 'unknown key' >&2; exit 3", "--format json\nunknown key"),
+        ("echo 'unknown key' >&2; exit 3", "write_load_3_5.json\nunknown key"),
         ("violated=1", "exit code 1 from"),
         ("kill -KILL $$", "signal 9 from"),
         ("echo nonsense; exit", "expected the JSON result of a sweep"),
