@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <string>
 
 #include "sim/support/duration_text.hpp"
@@ -25,6 +26,14 @@ Duration expected_length(const Document& fault, Duration extension) {
   return stated_duration(fields, "for") + stated_duration(fields, "restart_after");
 }
 
+/// Only long runs at the highest rates reach the limit. They overload the controller, and most of their requests fail.
+void limit_topic_load(Document& load, Duration until) {
+  constexpr std::int64_t kMostCreations = 800;
+  const Duration shortest = std::chrono::floor<std::chrono::milliseconds>(until / kMostCreations);
+  load["every"] = duration_value(std::max(stated_duration(load, "every"), shortest));
+  load["until"] = duration_value(until);
+}
+
 }  // namespace
 
 void trim_tail(Document& document, const TailTimes& times) {
@@ -37,7 +46,7 @@ void trim_tail(Document& document, const TailTimes& times) {
   }
   const Duration sessions_expired = faults_end + times.timeout;
   for (Document& load : document["workload"]) {
-    if (load.contains("create_topics")) load["create_topics"]["until"] = duration_value(sessions_expired + kFailover);
+    if (load.contains("create_topics")) limit_topic_load(load["create_topics"], sessions_expired + kFailover);
   }
   if (extension == Duration{}) document["duration"] = duration_value(sessions_expired + times.to_recover);
 }

@@ -14,7 +14,7 @@ struct TailTimes {
 };
 
 /// Stops the topic load shortly after the last fault, and ends the run once the liveness expectation is decided.
-/// The run is unchanged until the load stops.
+/// The rate of the load is lowered if it would create too many topics; otherwise the run is unchanged until it stops.
 void trim_tail(Document& document, const TailTimes& times);
 
 }  // namespace kraftsim::scenario
