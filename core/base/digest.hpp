@@ -20,6 +20,15 @@ class Digest {
     if (used_ == buffer_.size()) flush();
   }
   void add(std::int64_t value) { add(static_cast<std::uint64_t>(value)); }
+  /// The same as adding them one by one.
+  void add(std::uint64_t first, std::uint64_t second, std::uint64_t third) {
+    if (used_ + 3 >= buffer_.size()) return add_across_flush(first, second, third);
+    std::uint64_t* words = &buffer_[used_];
+    words[0] = first;
+    words[1] = second;
+    words[2] = third;
+    used_ += 3;
+  }
   void add(std::string_view text);
 
   /// The fingerprint of everything added so far; adding may go on afterwards.
@@ -29,6 +38,11 @@ class Digest {
 
  private:
   void flush();
+  [[gnu::noinline]] void add_across_flush(std::uint64_t first, std::uint64_t second, std::uint64_t third) {
+    add(first);
+    add(second);
+    add(third);
+  }
 
   std::array<std::uint64_t, 32> buffer_{};
   std::uint32_t used_ = 0;  // of another type than the words, so that storing a word does not force a reload

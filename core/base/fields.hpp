@@ -33,7 +33,7 @@ concept HasFields = NamesItsFields<T> || std::is_aggregate_v<T>;
 
 /// Calls `f` with each member of `value`, in the order of their declaration.
 template <HasFields T, class F>
-constexpr void for_each_field(const T& value, F&& f) {
+[[gnu::always_inline]] constexpr void for_each_field(const T& value, F&& f) {
   if constexpr (NamesItsFields<T>) {
     std::apply([&](const auto&... field) { (f(field), ...); }, value.fields());
   } else {

@@ -27,49 +27,52 @@ class Fingerprint {
  public:
   template <class T>
   Fingerprint& add(const T& value) {
-    if constexpr (std::integral<T> || std::is_enum_v<T>) {
-      state_ = std::rotl(state_ ^ static_cast<std::uint64_t>(value), 27) * 0x9e3779b97f4a7c15U;
-    } else if constexpr (std::floating_point<T>) {
-      add(std::bit_cast<std::uint64_t>(value));
-    } else if constexpr (requires { value.begin(); }) {
-      add(value.size());
-      for (const auto& item : value) add(item);
-    } else if constexpr (requires { *value; }) {
-      if (value) {
-        add(*value);
-      } else {
-        add(kMissing);
-      }
-    } else if constexpr (requires { std::remove_cvref_t<decltype(value)>::kTypes; }) {
-      add(value.index());
-      visit([this](const auto& held) { this->add(held); }, value);
-    } else {
-      add_parts(value);
-    }
+    state_ = mix(state_, value);
     return *this;
   }
   [[nodiscard]] std::uint64_t value() const { return state_; }
 
  private:
+  // The state is passed and returned by value, so that it stays in a register throughout a message.
+  template <class T>
+  static std::uint64_t mix(std::uint64_t state, const T& value) {
+    if constexpr (std::integral<T> || std::is_enum_v<T>) {
+      return std::rotl(state ^ static_cast<std::uint64_t>(value), 27) * 0x9e3779b97f4a7c15U;
+    } else if constexpr (std::floating_point<T>) {
+      return mix(state, std::bit_cast<std::uint64_t>(value));
+    } else if constexpr (requires { value.begin(); }) {
+      state = mix(state, value.size());
+      for (const auto& item : value) state = mix(state, item);
+      return state;
+    } else if constexpr (requires { *value; }) {
+      return value ? mix(state, *value) : mix(state, kMissing);
+    } else if constexpr (requires { std::remove_cvref_t<decltype(value)>::kTypes; }) {
+      state = mix(state, value.index());
+      return visit([state](const auto& held) -> std::uint64_t { return mix(state, held); }, value);
+    } else {
+      return mix_parts(state, value);
+    }
+  }
   template <class Tag, class Rep, bool kSteps>
-  void add_parts(kraft::Strong<Tag, Rep, kSteps> number) {
-    add(number.value());
+  static std::uint64_t mix_parts(std::uint64_t state, kraft::Strong<Tag, Rep, kSteps> number) {
+    return mix(state, number.value());
   }
   template <class Rep, class Period>
-  void add_parts(std::chrono::duration<Rep, Period> time) {
-    add(time.count());
+  static std::uint64_t mix_parts(std::uint64_t state, std::chrono::duration<Rep, Period> time) {
+    return mix(state, time.count());
   }
   template <class First, class Second>
-  void add_parts(const std::pair<First, Second>& both) {
-    add(both.first).add(both.second);
+  static std::uint64_t mix_parts(std::uint64_t state, const std::pair<First, Second>& both) {
+    return mix(mix(state, both.first), both.second);
   }
   template <class T>
-  void add_parts(const T& value) {
+  static std::uint64_t mix_parts(std::uint64_t state, const T& value) {
     if constexpr (requires { Essence<T>::of(value); }) {
-      std::apply([this](const auto&... part) { (this->add(part), ...); }, Essence<T>::of(value));
+      std::apply([&state](const auto&... part) { ((state = mix(state, part)), ...); }, Essence<T>::of(value));
     } else {
-      kraft::for_each_field(value, [this](const auto& field) { this->add(field); });
+      kraft::for_each_field(value, [&state](const auto& field) { state = mix(state, field); });
     }
+    return state;
   }
 
   static constexpr std::uint64_t kMissing = 0xa0761d6478bd642fU;  // a number that nothing is likely to have

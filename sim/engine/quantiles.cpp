@@ -55,15 +55,21 @@ Quantiles Quantiles::from_points(std::vector<Point> points) {
   if (points.front().value == points.back().value) return Quantiles(points.front().value);
   Quantiles result;
   result.points_ = std::move(points);
+  std::uint8_t upper = 1;
+  for (std::size_t part = 0; part < result.search_from_.size(); ++part) {
+    const std::size_t begins = part * kWhole / result.search_from_.size();
+    while (upper < UINT8_MAX && result.points_[upper].millionths <= begins) ++upper;
+    result.search_from_[part] = upper;
+  }
   return result;
 }
 
 Duration Quantiles::sample_segment(kraft::Rng& rng) const {
   // The draw is a position in units of 2^-32 millionths; one 64-bit division gives the 32-bit fraction of its segment.
-  const std::uint64_t position = (rng.next() >> 32U) * kWhole;
-  std::size_t upper = 1;
-  // Counting has no early exit, whose branch would be as random as the draw.
-  for (std::size_t i = 1; i + 1 < points_.size(); ++i) upper += (position >> 32U) >= points_[i].millionths ? 1 : 0;
+  const std::uint64_t draw = rng.next() >> 32U;
+  const std::uint64_t position = draw * kWhole;
+  std::size_t upper = search_from_[static_cast<std::size_t>((draw * search_from_.size()) >> 32U)];
+  while ((position >> 32U) >= points_[upper].millionths) ++upper;
   const Point& from = points_[upper - 1];
   const Point& to = points_[upper];
   const std::uint64_t offset = position - (std::uint64_t{from.millionths} << 32U);

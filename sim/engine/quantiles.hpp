@@ -5,6 +5,7 @@
 // event's time. Below the lowest and above the highest stated quantile the nearest segment's end is used.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -45,6 +46,9 @@ class Quantiles {
   [[nodiscard]] kraft::Duration sample_segment(kraft::Rng& rng) const;
 
   std::vector<Point> points_;  // empty: zero; one: constant; else from millionths 0 to 1000000
+  /// Derived from `points_`. Entry i is the upper point of the first segment that a draw in the i-th sixteenth of the
+  /// range can fall into, or an earlier point. The search for the segment starts there.
+  std::array<std::uint8_t, 16> search_from_{};
 };
 
 [[nodiscard]] std::string line(const Quantiles& quantiles);

@@ -72,25 +72,26 @@ class EventQueue {
     slots_[handle.slot].body = Body{};
     --pending_;
     handle = Handle{};
-    drop_cancelled();
+    if (!first_is_pending()) find_first();
     return true;
   }
 
   /// Time of the next event, none if there is none.
   [[nodiscard]] std::optional<Time> next_time() const {
-    if (pending_ == 0) return std::nullopt;
+    if (soon_count_ == 0) return std::nullopt;
     return first().at;
   }
+  [[nodiscard]] bool has_event_by(Time until) const { return soon_count_ > 0 && first().at <= until; }
 
   /// Takes the next event. The queue must not be empty.
   Event pop() {
-    ENSURE(pending_ > 0);
+    ENSURE(soon_count_ > 0);
     const Key& key = first();
     Slot& slot = slots_[key.slot];
     Event event{key.at, slot.id, slot.cause, std::move(slot.body)};
     --pending_;
     drop_first();
-    drop_cancelled();
+    if (!first_is_pending()) find_first();
     return event;
   }
 
@@ -141,29 +142,34 @@ class EventQueue {
     slots_.emplace_back();
   }
 
-  [[nodiscard]] const Key& first() const { return soon_count_ > 0 ? soon_[soon_count_ - 1] : heap_.front(); }
+  [[nodiscard]] const Key& first() const { return soon_[soon_count_ - 1]; }
+  [[nodiscard]] bool first_is_pending() const { return soon_count_ > 0 && slots_[first().slot].id != 0; }
   /// Removes the first key and frees its slot.
   void drop_first() {
-    const std::uint32_t slot = first().slot;
+    const std::uint32_t slot = soon_[--soon_count_].slot;
     slots_[slot].id = 0;
     slots_[slot].next_free = std::exchange(first_free_, slot);
-    if (soon_count_ > 0) {
-      --soon_count_;
-    } else {
-      pop_key();
-    }
   }
-  /// Restores the invariant that the first key is not that of a cancelled event.
-  void drop_cancelled() {
-    while ((soon_count_ > 0 || !heap_.empty()) && slots_[first().slot].id == 0) drop_first();
+  /// Restores the invariant that `soon_` ends with the key of the next pending event, or else the queue is empty.
+  [[gnu::noinline]] void find_first() {
+    while (!first_is_pending()) {
+      if (soon_count_ > 0) {
+        drop_first();
+      } else if (heap_.empty()) {
+        return;
+      } else {
+        soon_[soon_count_++] = heap_.front();
+        pop_key();
+      }
+    }
   }
 
   /// Adds a key to the heap. If `soon_` is full, it is emptied into the heap, because the key may precede its keys.
-  [[gnu::noinline]] void push_late(const Key& key) {
-    if (soon_count_ == soon_.size()) {
-      while (soon_count_ > 0) push_key(soon_[--soon_count_]);
-    }
+  [[gnu::noinline]] void push_late(Key key) {
     push_key(key);
+    if (soon_count_ < soon_.size()) return;
+    while (soon_count_ > 0) push_key(soon_[--soon_count_]);
+    find_first();
   }
   void push_key(const Key& key) {
     std::size_t hole = heap_.size();
@@ -176,7 +182,7 @@ class EventQueue {
     }
     heap_[hole] = key;
   }
-  [[gnu::noinline]] void pop_key() {
+  void pop_key() {
     const Key last = heap_.back();
     heap_.pop_back();
     if (heap_.empty()) return;

@@ -149,22 +149,26 @@ bool Run::step_until(Time until) {
   observations_.clear();
   if (is_over()) return false;
   try {
-    if (disk_growth_from_ < until) {
-      if (go_on(disk_growth_from_)) return true;
-      plane_->measure_disk_growth();
-      disk_growth_from_ = kraft::kNever;
-    }
-    for (Time due = next_sample(); due < until; due = next_sample()) {
-      if (go_on(due)) return true;
-      measure::sample(*plane_, due, jmx_);
-      ++samples_;
-    }
-    return go_on(until);
+    return disk_growth_from_ < until || next_sample() < until ? go_on_measuring(until) : go_on(until);
   } catch (const BrokenAssumption& broken) {
     broken_assumption_ = broken.what();
     over_ = true;
     return true;
   }
+}
+
+bool Run::go_on_measuring(Time until) {
+  if (disk_growth_from_ < until) {
+    if (go_on(disk_growth_from_)) return true;
+    plane_->measure_disk_growth();
+    disk_growth_from_ = kraft::kNever;
+  }
+  for (Time due = next_sample(); due < until; due = next_sample()) {
+    if (go_on(due)) return true;
+    measure::sample(*plane_, due, jmx_);
+    ++samples_;
+  }
+  return go_on(until);
 }
 
 /// Of Kafka's own metrics.
@@ -178,24 +182,9 @@ bool Run::go_on(Time until) {
   const world::Happening* happening = world.advance(std::min(until, ends_at_));
   at_once_ = world.now() == before ? at_once_ + 1 : 0;
   ENSURE_LE(at_once_, kAtOnce, "simulated time is not advancing: each event schedules another at the same instant");
-  if (world.has_name_failures()) {
-    for (const world::NameFailure& failure : world.take_name_failures()) recorder_.name_failure(failure);
-  }
+  if (world.has_name_failures()) note_name_failures();
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
-  if (happening == nullptr && until < ends_at_) return false;
-  if (happening == nullptr && !began_ && has_mistakes_) {
-    begin();
-    return true;
-  }
-  if (happening == nullptr) {
-    // A cluster that never starts says nothing, unless life is what is demanded: then it is asked what it lacks.
-    if (!began_ && !demands_liveness()) {
-      judge_.end(Verdict::kInconclusive, "the cluster was not ready within " + kraft::line(kStartLimit));
-    }
-    finish_safety();
-    if (is_over()) judge_.at_the_end(*plane_);
-    return true;
-  }
+  if (happening == nullptr) return ran_out_of_events(until);
   if (const auto* due_now = get_if<world::Due>(&happening->what);
       due_now != nullptr && due_now->kind < cluster::kFirstCoordinationDue) {
     due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
@@ -205,13 +194,29 @@ bool Run::go_on(Time until) {
     judge_.after_event(*plane_, *happening);
   }
   if (world.has_process_changes()) note_processes();
-  observe();
+  plane_->take_observations(observations_);
+  if (!observations_.empty()) observe();
   if (!began_ && !healing_.has_begun() && plane_->ready()) begin();
   if (scenario_->stop_at_first_failover && began_ && strokes_.over() && recorder_.settled() &&
       !recorder_.failovers().empty()) {
     finish_safety();
   }
   if (demands_liveness() && scenario_->liveness->after_last_fault && began_ && strokes_.over()) finish_safety();
+  if (is_over()) judge_.at_the_end(*plane_);
+  return true;
+}
+
+bool Run::ran_out_of_events(Time until) {
+  if (until < ends_at_) return false;
+  if (!began_ && has_mistakes_) {
+    begin();
+    return true;
+  }
+  // A cluster that never starts says nothing, unless life is what is demanded: then it is asked what it lacks.
+  if (!began_ && !demands_liveness()) {
+    judge_.end(Verdict::kInconclusive, "the cluster was not ready within " + kraft::line(kStartLimit));
+  }
+  finish_safety();
   if (is_over()) judge_.at_the_end(*plane_);
   return true;
 }
@@ -295,6 +300,10 @@ void Run::submit(const cluster::Operation& operation) {
 
 // ---- what the recorder cannot see by itself: which processes run, which links carry ----
 
+void Run::note_name_failures() {
+  for (const world::NameFailure& failure : plane_->world().take_name_failures()) recorder_.name_failure(failure);
+}
+
 void Run::note_processes() {
   ++process_changes_;
   if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(plane_->world());
@@ -316,7 +325,6 @@ void Run::note_links(const std::vector<cluster::DirectedLink>& links) {
 }
 
 void Run::observe() {
-  plane_->take_observations(observations_);
   for (const cluster::Observation& observation : observations_) {
     recorder_.observe(observation);
     if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, plane_->world());

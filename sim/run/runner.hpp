@@ -113,12 +113,18 @@ class Run {
  private:
   void begin();
   bool go_on(Time until);
+  // What few events need is kept out of `step_until` and `go_on`, which run for every event.
+  /// As `go_on`, and takes the measurements that are due before `until`.
+  [[gnu::noinline]] bool go_on_measuring(Time until);
+  /// No event comes by `until` or by the end of the run. Returns as `go_on` does.
+  [[gnu::noinline]] bool ran_out_of_events(Time until);
+  [[gnu::noinline]] void note_name_failures();
   [[nodiscard]] Time next_sample() const;
   void due(Due what, std::size_t value);
   void submit(const cluster::Operation& operation);
   void watch();
   void finish_safety();
-  void observe();
+  [[gnu::noinline]] void observe();
   void note_processes();
   void note_links(const std::vector<cluster::DirectedLink>& links);
   /// Only KRaft has a liveness phase.

@@ -23,14 +23,7 @@ class Clock {
 
   /// The first moment, `now` or later, at which it reads `local` or more.
   [[nodiscard]] Time reads_at(Time local, Time now) const {
-    if (right_ || local == kraft::kNever) return local;
-    if (read(now) >= local) return now;
-    // The inverse of `raw`, rounded down; a step or two up from there is the first that reads enough.
-    __extension__ using Wide = __int128;
-    const Wide elapsed = Wide{(local - local_).count()} * kMillion / (kMillion + drift_ppm_);
-    Time moment = true_ + Duration(static_cast<std::int64_t>(elapsed));
-    while (raw(moment) < local) moment += Duration(1);
-    return std::max(moment, now);
+    return right_ || local == kraft::kNever ? local : skewed_reads_at(local, now);
   }
 
   /// The clock is set forward, or back if `jump` is negative; a century either way is as far as it goes.
@@ -51,10 +44,19 @@ class Clock {
  private:
   static constexpr std::int64_t kMillion = 1'000'000;
 
-  [[nodiscard]] Time raw(Time now) const {
+  [[nodiscard]] [[gnu::noinline]] Time raw(Time now) const {
     __extension__ using Wide = __int128;
     const Duration elapsed = now - true_;
     return local_ + elapsed + Duration(static_cast<std::int64_t>(Wide{elapsed.count()} * drift_ppm_ / kMillion));
+  }
+  [[nodiscard]] [[gnu::noinline]] Time skewed_reads_at(Time local, Time now) const {
+    if (read(now) >= local) return now;
+    // The inverse of `raw`, rounded down; a step or two up from there is the first that reads enough.
+    __extension__ using Wide = __int128;
+    const Wide elapsed = Wide{(local - local_).count()} * kMillion / (kMillion + drift_ppm_);
+    Time moment = true_ + Duration(static_cast<std::int64_t>(elapsed));
+    while (raw(moment) < local) moment += Duration(1);
+    return std::max(moment, now);
   }
   void set(Time now, Time local, std::int32_t ppm) {
     floor_ = read(now);

@@ -245,7 +245,7 @@ bool World::is_silent(ConnectionRef ref, Direction direction) const {
   return (has_moved && direction == Direction::kToServer) || network_.is_cut(connection, reverse(direction));
 }
 
-bool World::handle(Deliver& message) {
+bool World::gets_through(Deliver& message) {
   if (message.duplicate) {
     remark("a duplicate, dropped");
     return false;
@@ -277,8 +277,22 @@ bool World::handle(Deliver& message) {
     if (sender_open) send_reset(message.connection, reverse(message.direction), now_);
     return false;
   }
-  if (sender_open) flow.rto = Duration::zero();
+  return true;
+}
+
+bool World::handle(Deliver& message) {
+  Connection& connection = network_[message.connection.index];
+  const NodeId from = connection.sender(message.direction);
   Process& receiver = at(connection.receiver(message.direction));
+  Flow& flow = connection.flow(message.direction);
+  // Nearly every message finds both ends open and no fault, and then needs none of the case analysis.
+  const bool is_routine = !message.duplicate && connection.both_open(message.connection.generation) &&
+                          at(from).departed(message.boot, message.departs) && receiver.machine_up &&
+                          network_.is_whole(connection, message.direction) && flow.stalled.empty();
+  if (!is_routine && !gets_through(message)) return false;
+  if (is_routine || connection.sender_open(message.direction, message.connection.generation)) {
+    flow.rto = Duration::zero();
+  }
   Thread& thread = serving(receiver, connection.channel);
   Arrived arrived{receiver.node, from, std::move(message.payload), connection.channel, message.connection.generation,
                   now_};

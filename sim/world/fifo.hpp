@@ -13,7 +13,7 @@ namespace kraftsim::world {
 template <class T>
 class Fifo {
  public:
-  [[nodiscard]] bool empty() const { return first_ == items_.size(); }
+  [[nodiscard]] bool empty() const { return items_.empty(); }  // `pop` clears it with the last item
   [[nodiscard]] std::size_t size() const { return items_.size() - first_; }
   void push(T&& item) { items_.push_back(std::move(item)); }
   T pop() {

@@ -106,6 +106,9 @@ struct Connection {
   [[nodiscard]] bool sender_open(Direction direction, std::uint32_t of_generation) const {
     return receiver_open(reverse(direction), of_generation);
   }
+  [[nodiscard]] bool both_open(std::uint32_t of_generation) const {
+    return sender_open(Direction::kToServer, of_generation) && receiver_open(Direction::kToServer, of_generation);
+  }
   void close_client(Client into) {
     state = into;
     waiting.clear();
@@ -156,6 +159,10 @@ class Network {
   [[nodiscard]] bool is_cut(const Connection& connection, Direction direction) const {
     return links_[link_index(connection, direction)].cuts > 0;
   }
+  [[nodiscard]] bool is_whole(const Connection& connection, Direction direction) const {
+    const Link& wire = links_[link_index(connection, direction)];
+    return wire.cuts == 0 && wire.damages == 0;
+  }
 
   // ---- times ----
   struct Arrival {
@@ -193,9 +200,9 @@ class Network {
   std::uint32_t link(NodeId from, NodeId to);
   std::uint32_t add_connection(NodeId client, NodeId server, Channel channel);
   /// When a message has left a link that has limited bandwidth or loses segments.
-  Time departure(Link& wire, Time departs, const Payload& payload);
+  [[gnu::noinline]] Time departure(Link& wire, Time departs, const Payload& payload);
   /// Puts on top of a message's times what the link's damages do to it.
-  Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
+  [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
   bool damage_loses(std::uint32_t link);
 
   std::uint64_t seed_;

@@ -22,12 +22,8 @@ World::World(const WorldOptions& options)
 // ---- building -------------------------------------------------------------------------------------------------------
 
 void World::add_node(NodeId node, const DiskProfile& disk) {
-  ENSURE_GE(node.value(), 0);
-  const auto index = static_cast<std::size_t>(node.value());
-  if (index >= processes_.size()) processes_.resize(index + 1);
-  ENSURE(!processes_[index], "a node is added once");
-  processes_[index] = kraft::Boxed<Process>(std::in_place, node, Disk(seed_, node.value(), disk));
-  at(node).machine = static_cast<std::uint32_t>(machines_.size());
+  Process& process = processes_.add(Process(node, Disk(seed_, node.value(), disk)));
+  process.machine = static_cast<std::uint32_t>(machines_.size());
   machines_.push_back({.cores = 0, .nodes = {node}});
 }
 
@@ -69,9 +65,9 @@ void World::set_link(NodeId from, NodeId to, const LinkProfile& link) { network_
 
 /// Values only, two words and the time: the kind with a node, and what else tells it from its like.
 void World::add_to_digest(std::size_t kind, NodeId node, std::uint32_t high, std::uint32_t low) {
-  digest_.add(kraft::nanos(now_));
-  digest_.add((std::uint64_t{kind} << 32U) | static_cast<std::uint32_t>(node.value()));
-  digest_.add((std::uint64_t{high} << 32U) | low);
+  digest_.add(static_cast<std::uint64_t>(kraft::nanos(now_)),
+              (std::uint64_t{kind} << 32U) | static_cast<std::uint32_t>(node.value()),
+              (std::uint64_t{high} << 32U) | low);
 }
 
 template <class T>
@@ -106,8 +102,7 @@ const Happening* World::advance(Time until) {
     if (Thread& thread = process.threads[told_->thread]; thread.has_work()) arm_cpu(process, thread);
     told_.reset();
   }
-  while (const auto next = queue_.next_time()) {
-    if (*next > until) break;
+  while (queue_.has_event_by(until)) {
     auto event = queue_.pop();
     now_ = event.at;
     current_ = event.id;
@@ -565,9 +560,7 @@ void World::mend(NodeId from, NodeId to) { network_.mend(from, to); }
 std::uint64_t World::digest() const {
   kraft::Digest whole = digest_;
   network_.add_streams_to(whole);
-  for (const auto& process : processes_) {
-    if (process) process->disk.add_streams_to(whole);
-  }
+  processes_.for_each([&](const Process& process) { process.disk.add_streams_to(whole); });
   return whole.value();
 }
 

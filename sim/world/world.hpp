@@ -26,7 +26,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/boxed.hpp"
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "core/base/ids.hpp"
@@ -38,6 +37,7 @@
 #include "sim/world/network.hpp"
 #include "sim/world/payload.hpp"
 #include "sim/world/process.hpp"
+#include "sim/world/process_table.hpp"
 #include "sim/world/profile.hpp"
 
 namespace kraftsim::world {
@@ -236,7 +236,7 @@ class World {
  private:
   // ---- the event loop: true if something was told ----
   bool dispatch(Event& event);
-  bool dispatch_traced(Event& event);
+  [[gnu::noinline]] bool dispatch_traced(Event& event);
   bool handle(Nothing&);
   bool handle(Deliver& message);
   bool handle(Handshake& attempt);
@@ -263,12 +263,8 @@ class World {
   void add_to_digest(std::size_t kind, NodeId node, std::uint32_t high, std::uint32_t low);
 
   // ---- processes (world.cpp) ----
-  [[nodiscard]] const Process& at(NodeId node) const {
-    const auto index = static_cast<std::size_t>(node.value());
-    ENSURE(index < processes_.size() && processes_[index], "no such node");
-    return *processes_[index];
-  }
-  [[nodiscard]] Process& at(NodeId node) { return const_cast<Process&>(std::as_const(*this).at(node)); }
+  [[nodiscard]] const Process& at(NodeId node) const { return processes_.at(node); }
+  [[nodiscard]] Process& at(NodeId node) { return processes_.at(node); }
   Process& running(NodeId node) {
     Process& process = at(node);
     ENSURE(process.state != ProcessState::kDown, "a process that is down does nothing");
@@ -298,7 +294,8 @@ class World {
     return cpu * process.cpu_percent / 100 * machines_[process.machine].percent / 100;
   }
   /// How long work that takes `cpu` by itself takes there if it begins then.
-  [[nodiscard]] Duration slowed(const Process& process, const Thread& thread, Time begins, Duration cpu) const;
+  [[nodiscard]] [[gnu::noinline]] Duration slowed(const Process& process, const Thread& thread, Time begins,
+                                                  Duration cpu) const;
   void crash_one(Process& process, bool machine);
   void pause_one(Process& process, Duration length);
   void launch(NodeId node, bool in_place);
@@ -315,6 +312,8 @@ class World {
   void send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload);
   void transmit(Connection& connection, Deliver&& message);
   void stall(Deliver&& message);
+  /// Whether the receiver's process gets the message. If not, the message has been dropped, stalled or refused.
+  [[gnu::noinline]] bool gets_through(Deliver& message);
   void connect(ConnectionRef ref, Time departs);
   [[nodiscard]] NameService::Resolver resolver(NodeId node) const {
     const NodeId first = sharing(node).front();
@@ -348,7 +347,7 @@ class World {
   std::uint64_t seed_;
   std::array<ThreadNumber, kChannels> served_by_;
   engine::EventQueue<Event> queue_;
-  std::vector<kraft::Boxed<Process>> processes_;  // by id
+  ProcessTable processes_;
   std::vector<Machine> machines_;
   std::vector<ProcessChange> changes_;  // not taken yet
   Network network_;
