@@ -24,7 +24,12 @@ void index(Image& image, const TopicPartition& id, const Partition& partition, s
     }
   };
   if (partition.leader == kNoLeader) return keep_in(image.leaderless);
-  if ((image.leaders.upsert(partition.leader) += by) == 0) image.leaders.erase(partition.leader);
+  std::int64_t* const led = image.leaders.find_mutable(partition.leader);
+  if (led == nullptr) {
+    image.leaders.upsert(partition.leader) = by;
+  } else if ((*led += by) == 0) {
+    image.leaders.erase(partition.leader);
+  }
   if (partition.leader != partition.replicas.front()) keep_in(image.displaced);
 }
 
@@ -84,6 +89,12 @@ std::vector<NodeId> all(const Rare<Array<NodeId>>& ids) {
   return ids ? std::vector(ids->begin(), ids->end()) : std::vector<NodeId>();
 }
 
+/// Cheaper than `assign` for a few ids.
+void assign_ids(Replicas& replicas, const Array<NodeId>& ids) {
+  replicas.clear();
+  for (const NodeId id : ids) replicas.push_back(id);
+}
+
 Array<NodeId> list(const Rare<Array<NodeId>>& ids) { return ids ? *ids : Array<NodeId>(); }
 
 Rare<Reassignment> unless_done(Reassignment&& moving) {
@@ -97,8 +108,8 @@ void apply_one(Image& image, const PartitionRecord& record) {
   const TopicPartition id{record.topic_id, record.partition_id};
   Partition& partition = topic->partitions.upsert(record.partition_id);
   if (!partition.replicas.empty()) index(image, id, partition, -1);  // it was known: the record replaces it
-  partition.replicas.assign(record.replicas.begin(), record.replicas.end());
-  partition.isr.assign(record.isr.begin(), record.isr.end());
+  assign_ids(partition.replicas, record.replicas);
+  assign_ids(partition.isr, record.isr);
   partition.leader = record.leader;
   partition.leader_epoch = record.leader_epoch;
   partition.partition_epoch = record.partition_epoch;
@@ -209,7 +220,7 @@ std::uint64_t extend(std::uint64_t history, const RecordBatch& batch) {
 }
 
 void change(Partition& partition, const PartitionChangeRecord& record) {
-  if (record.replicas) partition.replicas.assign(record.replicas->begin(), record.replicas->end());
+  if (record.replicas) assign_ids(partition.replicas, *record.replicas);
   if (record.directories) partition.directories = unless_unknown(*record.directories);
   if (record.adding_replicas || record.removing_replicas) {
     Reassignment moving = partition.reassignment ? *partition.reassignment : Reassignment{};
@@ -217,7 +228,7 @@ void change(Partition& partition, const PartitionChangeRecord& record) {
     if (record.removing_replicas) moving.removing = all(record.removing_replicas);
     partition.reassignment = unless_done(std::move(moving));
   }
-  if (record.isr) partition.isr.assign(record.isr->begin(), record.isr->end());
+  if (record.isr) assign_ids(partition.isr, *record.isr);
   if (record.eligible_leader_replicas) partition.eligible_leader_replicas = list(record.eligible_leader_replicas);
   if (record.last_known_elr) partition.last_known_leader = only(record.last_known_elr);
   if (record.leader_recovery_state != kSameRecovery) {

@@ -165,9 +165,10 @@ class CowMap {
         mine.entries = theirs.entries = {};  // a shared leaf
         continue;
       }
-      const bool only_a = b == nullptr || (a != nullptr && Less{}(a->key, b->key));
-      const bool only_b = !only_a && (a == nullptr || Less{}(b->key, a->key));
-      if (only_a || only_b || a->value != b->value) {
+      const bool in_both = a != nullptr && b != nullptr && a->key == b->key;
+      const bool only_a = !in_both && (b == nullptr || (a != nullptr && Less{}(a->key, b->key)));
+      const bool only_b = !in_both && !only_a;
+      if (!in_both || a->value != b->value) {
         changed((only_b ? b : a)->key, only_b ? nullptr : &a->value, only_a ? nullptr : &b->value);
       }
       if (!only_b) mine.entries = mine.entries.subspan(1);
@@ -198,13 +199,12 @@ class CowMap {
       if (subtrees.back().empty()) subtrees.pop_back();
     }
     /// Moves to the next leaf if the current one is exhausted. Returns nullptr at the end.
-    [[nodiscard]] const Entry* current() {
-      if (entries.empty()) {
-        const Node* const next = next_subtree();
-        if (next == nullptr) return nullptr;
-        skip_subtree();
-        enter(next);
-      }
+    [[nodiscard]] const Entry* current() { return entries.empty() ? next_leaf() : entries.data(); }
+    [[nodiscard]] const Entry* next_leaf() {
+      const Node* const next = next_subtree();
+      if (next == nullptr) return nullptr;
+      skip_subtree();
+      enter(next);
       return entries.data();
     }
     void enter(const Node* node) {

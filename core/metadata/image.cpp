@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <vector>
 
@@ -13,6 +14,26 @@ namespace kraft::metadata {
 namespace {
 
 char merged(char c) { return c == '.' ? '_' : c; }
+
+/// The first index from `i` on at which the names differ or one of them ends. Names that are compared in a search tend
+/// to share a prefix, so it takes eight characters at a time.
+inline std::size_t first_difference(std::string_view a, std::string_view b, std::size_t i) {
+  const std::size_t common = std::min(a.size(), b.size());
+  const auto word_at = [&](std::string_view name) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, name.data() + i, sizeof(word));
+    return word;
+  };
+  for (; i + sizeof(std::uint64_t) <= common; i += sizeof(std::uint64_t)) {
+    const std::uint64_t different = word_at(a) ^ word_at(b);
+    if (different == 0) continue;
+    const int bit =
+        std::endian::native == std::endian::little ? std::countr_zero(different) : std::countl_zero(different);
+    return i + static_cast<std::size_t>(bit) / 8;
+  }
+  while (i < common && a[i] == b[i]) ++i;
+  return i;
+}
 
 std::vector<std::int32_t> raw(const Replicas& replicas) {
   std::vector<std::int32_t> ids;
@@ -24,11 +45,8 @@ std::vector<std::int32_t> raw(const Replicas& replicas) {
 
 bool CollidingNamesAdjacent::operator()(std::string_view a, std::string_view b) const {
   const std::size_t common = std::min(a.size(), b.size());
-  constexpr std::size_t kWord = 4;  // neighbouring names share a prefix, which is skipped a word at a time
-  std::size_t i = 0;
-  while (i + kWord <= common && std::memcmp(a.data() + i, b.data() + i, kWord) == 0) i += kWord;
-  for (; i < common; ++i) {
-    if (a[i] != b[i] && merged(a[i]) != merged(b[i])) return merged(a[i]) < merged(b[i]);
+  for (std::size_t i = first_difference(a, b, 0); i < common; i = first_difference(a, b, i + 1)) {
+    if (merged(a[i]) != merged(b[i])) return merged(a[i]) < merged(b[i]);
   }
   return a.size() != b.size() ? a.size() < b.size() : a < b;
 }

@@ -93,13 +93,15 @@ Error elect(const Image& image, const TopicPartition& id, bool unclean, const El
 void append_changes_without(const Image& image, const BrokerShift& shift, MetadataRecords& records,
                             const ElectionRules& rules) {
   const NodeId broker = shift.leaving.value();
-  for (const TopicPartition& id : image.replicas_on(broker)) {
-    const Partition& partition = *image.partition(id);
-    const bool eligible = shift.unclean && contains(partition.eligible_leader_replicas, broker);
-    if (!contains(partition.isr, broker) && !eligible) continue;
-    const Replicas rest = without(partition.isr, broker);
-    if (auto record = change_partition(image, id, partition, {.isr = rest}, rules, shift)) {
-      records.push_back(std::move(*record));
+  for (const auto& [topic_id, topic] : image.topics) {
+    for (const auto& [partition_id, partition] : topic.partitions) {
+      if (!contains(partition.replicas, broker)) continue;
+      const bool eligible = shift.unclean && contains(partition.eligible_leader_replicas, broker);
+      if (!contains(partition.isr, broker) && !eligible) continue;
+      const PartitionWish wish{.isr = without(partition.isr, broker)};
+      if (auto record = change_partition(image, {topic_id, partition_id}, partition, wish, rules, shift)) {
+        records.push_back(std::move(*record));
+      }
     }
   }
 }

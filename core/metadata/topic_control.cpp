@@ -99,10 +99,11 @@ PartitionRecord new_partition(const Image& image, TopicId topic, std::size_t num
   PartitionRecord record;
   record.topic_id = topic;
   record.partition_id = PartitionId(static_cast<std::int32_t>(number));
-  record.replicas.assign(replicas.begin(), replicas.end());
-  record.isr.reserve(record.replicas.size());
+  record.replicas.reserve(replicas.size());
+  record.isr.reserve(replicas.size());
   bool has_directories = false;
   for (const NodeId replica : replicas) {
+    record.replicas.push_back(replica);
     const Broker* const broker = image.brokers.find(replica);
     if (broker == nullptr) continue;
     if (broker->active()) record.isr.push_back(replica);
@@ -233,7 +234,7 @@ Decision<DeleteTopicsResponse> decide(const Image& image, const DeleteTopicsRequ
   const auto is_repeated = [&](const auto& topic) { return std::ranges::count(request.topics, topic) > 1; };
   std::vector<const TopicId*> ids;  // nullptr: there is none
   for (const auto& topic : request.topics) {
-    const TopicId* const known = image.topics.contains(topic.topic_id) ? &topic.topic_id : nullptr;
+    const TopicId* const known = !topic.name && image.topics.contains(topic.topic_id) ? &topic.topic_id : nullptr;
     const bool rejected = is_malformed(topic) || (topic.name && is_repeated(topic));
     ids.push_back(rejected ? nullptr : topic.name ? image.topics_by_name.find(*topic.name) : known);
   }

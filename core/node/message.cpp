@@ -55,7 +55,16 @@ NodeId to(const Message& message) {
   return visit([](const auto& m) { return m.to; }, message);
 }
 
+/// protocol::first_error, without its walk over the field tables for the frequent responses.
 Error error_of(const Body& body) {
+  const auto first_in = [](const auto& results) {
+    for (const auto& result : results) {
+      if (result.error_code != Error::kNone) return result.error_code;
+    }
+    return Error::kNone;
+  };
+  if (const auto* created = get_if<CreateTopicsResponse>(&body)) return first_in(created->topics);
+  if (const auto* deleted = get_if<DeleteTopicsResponse>(&body)) return first_in(deleted->responses);
   return visit(
       [](const auto& held) {
         if constexpr (requires { held.error_code; }) {

@@ -1,6 +1,8 @@
 // What is committed goes into the image in the order in which it comes; all of one piece of news in one step.
 #include "core/node/metadata_loader.hpp"
 
+#include <algorithm>
+
 namespace kraft::node {
 
 void MetadataLoader::step(Time now, const RaftNews& news, metadata::ApplyCache& cache, Effects& effects) {
@@ -24,6 +26,10 @@ void MetadataLoader::step(Time now, const RaftNews& news, metadata::ApplyCache& 
 
 /// Only for a broker that names its log directories.
 void MetadataLoader::find_placed(const RaftNews& news, Effects& effects) const {
+  const auto has_partitions = [](const records::BatchRef& batch) {
+    return batch->has<records::PartitionRecord>() || batch->has<records::PartitionChangeRecord>();
+  };
+  if (news.snapshot == nullptr && std::ranges::none_of(news.committed, has_partitions)) return;
   const metadata::Broker* const self = image_->brokers.find(*broker_);
   if (self == nullptr || self->log_dirs.empty()) return;
   if (news.snapshot != nullptr) {  // what changed before its end is in no batch
@@ -36,7 +42,7 @@ void MetadataLoader::find_placed(const RaftNews& news, Effects& effects) const {
     if (partition != nullptr && metadata::contains(partition->replicas, *broker_)) effects.placed.push_back(id);
   };
   for (const records::BatchRef& batch : news.committed) {
-    if (!batch->has<records::PartitionRecord>() && !batch->has<records::PartitionChangeRecord>()) continue;
+    if (!has_partitions(batch)) continue;
     for (const records::MetadataRecord& record : get<records::MetadataRecords>(batch->records)) {
       if (const auto* made = get_if<records::PartitionRecord>(&record)) look(*made);
       const auto* change = get_if<records::PartitionChangeRecord>(&record);

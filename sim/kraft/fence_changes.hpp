@@ -20,6 +20,7 @@ class FenceChanges {
   };
 
   void decided(const Change& change) { pending_.push_back(change); }
+  [[nodiscard]] bool empty() const { return pending_.empty(); }
 
   /// Removes and returns the changes that are in the committed image of the controller that is active in `epoch`.
   [[nodiscard]] std::vector<Change> take_committed(const kraft::metadata::Image& image, kraft::Epoch epoch) {

@@ -12,11 +12,12 @@ namespace kraftsim::kraft_host {
 
 class Leaderships {
  public:
+  [[nodiscard]] bool has_seen(const kraft::metadata::Image& image) const { return image.history == seen_; }
   /// Calls `tell(node, fact)` for whatever differs from the image that was looked at before. Of what a broker leads
   /// `unreadable(broker)` lie in log directories that have failed; `again`: more may do so than before.
   template <class Unreadable, class Tell>
   void look(const kraft::metadata::Image& image, Unreadable unreadable, Tell tell, bool again) {
-    if (image.history == seen_ && !again) return;
+    if (has_seen(image) && !again) return;
     seen_ = image.history;
     leaders_.diff(image.leaders, [&](kraft::NodeId broker, const std::int64_t* /*before*/, const std::int64_t* after) {
       led_[broker].committed = after == nullptr ? 0 : *after;

@@ -231,6 +231,8 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   const HostedController* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
   const kraft::metadata::Image& image = *controller->committed_image();
+  const bool is_known = partition_events_.committed_image() == &image && leaderships_.has_seen(image);
+  if (is_known && fence_changes_.empty() && !directory_failed) return;
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
     emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
   }

@@ -109,6 +109,21 @@ TEST_CASE("names that differ by '.' and '_' only are found") {
   CHECK(named("my_topic")->topic("my.topic") == nullptr);
 }
 
+TEST_CASE("names are ordered as if '.' were '_', and then by themselves, wherever they differ") {
+  std::vector<std::string> names;
+  for (const std::string prefix : {"", "orders", "orders.e", "orders_e", "orders.eu.west-1", "orders_eu.west-1"}) {
+    for (const char* suffix : {"", ".", "_", "A", "a", ".z", "_a", "-0123456789"}) names.push_back(prefix + suffix);
+  }
+  const auto sort_key = [](const std::string& name) {
+    std::string merged = name;
+    std::ranges::replace(merged, '.', '_');
+    return std::pair(merged, name);
+  };
+  for (const std::string& a : names) {
+    for (const std::string& b : names) REQUIRE(CollidingNamesAdjacent{}(a, b) == (sort_key(a) < sort_key(b)));
+  }
+}
+
 BatchRef no_op(const Ref<Image>& image, std::int64_t at) {
   return make_batch(image->end_offset, Epoch(1), at_nanos(at), MetadataRecords{NoOpRecord{}});
 }
