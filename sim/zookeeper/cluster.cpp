@@ -261,14 +261,15 @@ void ZookeeperCluster::ended(NodeId node) {
 void ZookeeperCluster::arrived(NodeId node, NodeId from, const Message& message, Effects& fx) {
   const Packet& packet = message.packet;
   const Time now = world_->local_now(node);
-  if (const auto server = servers_.find(node); server != servers_.end()) {
+  if (cluster::is_broker(node)) {
+    brokers_.at(node).receive(now, from, message, fx);
+  } else if (servers_.contains(node)) {
+    Server& server = servers_.at(node);
     // QuorumCnxManager.receiveConnection: a peer's new election connection replaces the previous one.
     if (holds_alternative<Notification>(packet) && world_->disconnect_if_moved(node, from, berth_.channel)) {
-      server->second.connection_lost(now, from, /*as_client=*/true, fx);
+      server.connection_lost(now, from, /*as_client=*/true, fx);
     }
-    server->second.receive(now, from, packet, fx);
-  } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
-    broker->second.receive(now, from, message, fx);
+    server.receive(now, from, packet, fx);
   } else if (const auto* reply = get_if<AdminReply>(&packet)) {
     admin_.receive(now, from, *reply, fx);
   } else {
@@ -323,8 +324,9 @@ void ZookeeperCluster::release_elections() {
 // ---- effects ----
 
 void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
-  for (std::size_t i = 0; i < acts.size(); ++i) {
-    const std::span<Act> later = std::span(acts).subspan(i + 1);
+  for (std::span<Act> later = acts; !later.empty();) {
+    Act& current = later.front();
+    later = later.subspan(1);
     /// Together with the next message to the same peer, unless that takes its time.
     const auto say = [&]<class Send>(Send& send, const auto& leave) {
       const Packet& packet = send.message->packet;
@@ -353,12 +355,13 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
                      world_->set_timer({node, on(a.thread)}, world_->local_now(node));  // due once it is free
                    },
                },
-               acts[i]);
+               current);
   }
+  acts.clear();
 }
 
 void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
-  act(node, fx.acts);
+  if (!fx.acts.empty()) act(node, fx.acts);
   if (fx.write_bytes > 0) {
     if (world_->take_over({node, on(kSyncThread)}, on(kMainThread))) {
       world_->write({node, on(kSyncThread)}, fx.write_bytes, true);
@@ -368,7 +371,8 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   }
   if (!fx.expired.empty() || !fx.committed.empty()) record_decisions(node, fx);
   for (auto& [who, fact] : fx.facts) observe(who, std::move(fact));
-  world_->note_digest(fingerprint(node));
+  const auto [fingerprint, wake] = status(node);
+  world_->note_digest(fingerprint);
 
   if (fx.stop) {
     data_->close_logs(node);
@@ -376,7 +380,6 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
     ended(node);
     return;
   }
-  const Time wake = wake_at(node);
   if (const auto timer = timers_.try_emplace(node, kNever).first; timer->second != wake) {
     timer->second = wake;
     world_->set_timer({node, on(kMainThread)}, wake);
@@ -497,16 +500,11 @@ void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out)
   observations_.clear();
 }
 
-Time ZookeeperCluster::wake_at(NodeId node) const {
-  if (const auto server = servers_.find(node); server != servers_.end()) return server->second.wake_at();
-  if (const auto broker = brokers_.find(node); broker != brokers_.end()) return broker->second.wake_at();
-  return std::min(sessions_.wake_at(), admin_.wake_at());
-}
-
-std::uint64_t ZookeeperCluster::fingerprint(NodeId node) const {
-  if (const auto server = servers_.find(node); server != servers_.end()) return server->second.fingerprint();
-  if (const auto broker = brokers_.find(node); broker != brokers_.end()) return broker->second.fingerprint();
-  return sessions_.connected();
+ZookeeperCluster::NodeStatus ZookeeperCluster::status(NodeId node) const {
+  const auto of = [](const auto& process) { return NodeStatus{process.fingerprint(), process.wake_at()}; };
+  if (cluster::is_broker(node)) return of(brokers_.at(node));
+  if (servers_.contains(node)) return of(servers_.at(node));
+  return {sessions_.connected(), std::min(sessions_.wake_at(), admin_.wake_at())};
 }
 
 // ---- the port's other half ----

@@ -118,6 +118,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void release_elections();
   /// What a node did in one step.
   void carry_out(NodeId node, Effects& fx);
+  /// Carries out the acts and removes them.
   void act(NodeId node, std::vector<Act>& acts);
   void record_decisions(NodeId server, const Effects& fx);
   void learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions);
@@ -125,8 +126,11 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void settle_data();
   void advance_recovery();
   void observe(NodeId node, cluster::Fact&& fact);
-  [[nodiscard]] Time wake_at(NodeId node) const;
-  [[nodiscard]] std::uint64_t fingerprint(NodeId node) const;
+  struct NodeStatus {
+    std::uint64_t fingerprint;
+    Time wake_at;
+  };
+  [[nodiscard]] NodeStatus status(NodeId node) const;
   [[nodiscard]] TopicNumber number_of(const std::string& topic);
   [[nodiscard]] PartitionStatusReader partition_reader() const;
   [[nodiscard]] world::ThreadNumber on(world::ThreadNumber thread) const {

@@ -11,6 +11,7 @@ using Kind = Path::Kind;
 
 Controller::Partitions Controller::partitions_of(TopicNumber topic) const {
   Partitions keys;
+  keys.reserve(topics_.at(topic).size());
   for (std::int32_t p = 0; p < std::ssize(topics_.at(topic)); ++p) keys.push_back({topic, p});
   return keys;
 }
@@ -21,6 +22,7 @@ Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
   if (resign_if_moved(step)) return Wait::kNothing;
   const auto is_online = [&](NodeId replica) { return may_lead(replica); };
   std::vector<Request> writes;
+  writes.reserve(job.partitions.size());
   switch (job.stage) {
     case Stage::kBegin:
       for (const PartitionKey& key : partitions_of(job.topic)) {
@@ -39,6 +41,7 @@ Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
       for (const PartitionKey& key : job.partitions) {
         Partition& partition = at(key);
         partition.state.controller_epoch = epoch_;
+        partition.state.isr.reserve(partition.replicas.size());
         std::ranges::copy_if(partition.replicas, std::back_inserter(partition.state.isr), is_online);
         partition.state.leader = partition.state.isr.front();
         partition.version = 0;
@@ -72,6 +75,7 @@ Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
   if (job.stage == Stage::kBegin && (!topics_.contains(job.topic) || !is_deletable(job.topic))) return Wait::kNothing;
   const Partitions keys = partitions_of(job.topic);
   std::vector<Request> writes;
+  writes.reserve(keys.size());
   switch (job.stage) {
     case Stage::kBegin:
       for (const NodeId broker : live_brokers()) {

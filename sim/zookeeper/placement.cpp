@@ -36,7 +36,9 @@ std::vector<Replicas> place(const Racks& brokers, std::int32_t partitions, std::
   const auto at = [&](std::int32_t index) { return ring[static_cast<std::size_t>(index % size)]; };
 
   std::vector<Replicas> assignment;
+  assignment.reserve(static_cast<std::size_t>(std::max(partitions, 0)));
   std::vector<std::int32_t> used_racks;
+  used_racks.reserve(static_cast<std::size_t>(replication));
   for (std::int32_t p = 0; p < partitions; ++p) {
     const std::int32_t first = (start + p) % size;
     const std::int32_t shift = size > 1 ? (start + p) / size % (size - 1) : 0;  // each turn pairs other neighbours

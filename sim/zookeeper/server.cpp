@@ -113,6 +113,11 @@ void Server::after_election(Time now, Effects& fx) {
 
 // ---- what happens ----
 
+void Server::end_step(Time now, Effects& fx) {
+  if (!opened_.empty()) read_early(now, fx);
+  flush(fx);
+}
+
 void Server::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
   const auto from_leader = [&](const auto&) {
     const auto* following = get_if<Following>(&role_);
@@ -168,8 +173,7 @@ void Server::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
           [&](const AdminReply& p) { not_for_servers(p); },
       },
       packet);
-  read_early(now, fx);
-  flush(fx);
+  end_step(now, fx);
 }
 
 void Server::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
@@ -203,8 +207,7 @@ void Server::timer(Time now, Effects& fx) {
              },
              role_);
   if (holds_alternative<Looking>(role_)) after_election(now, fx);
-  read_early(now, fx);
-  flush(fx);
+  end_step(now, fx);
 }
 
 Time Server::wake_at() const {
@@ -273,8 +276,7 @@ void Server::write_done(Time now, Effects& fx) {
                  },
              },
              role_);
-  read_early(now, fx);
-  flush(fx);
+  end_step(now, fx);
 }
 
 void Server::apply_until(Zxid zxid, Effects& fx) {

@@ -139,6 +139,7 @@ class Server {
   void send_votes(const Election::Out& out, Effects& fx);
   void after_election(Time now, Effects& fx);
   void receive_notification(Time now, NodeId from, const Notification& notification, Effects& fx);
+  void end_step(Time now, Effects& fx);
   void append(TxnRef txn);
   void persist(std::int64_t bytes, std::vector<Act> then);
   void enter_epoch(std::int64_t epoch);

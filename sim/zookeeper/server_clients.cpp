@@ -57,7 +57,6 @@ void Server::establish(ConnectionKey key, Socket& socket, bool fresh, Effects& f
 
 /// What clients have sent on the heels of their request to connect.
 void Server::read_early(Time now, Effects& fx) {
-  if (opened_.empty()) return;
   for (const ConnectionKey& key : std::exchange(opened_, {})) {
     const auto socket = sockets_.find(key);
     if (socket == sockets_.end()) continue;

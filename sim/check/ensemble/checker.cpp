@@ -6,6 +6,18 @@
 #include "sim/data/data_plane.hpp"
 
 namespace kraftsim::check {
+namespace {
+
+/// Not inlined, because few invariants apply to any one event.
+template <class Invariant, class... Others>
+[[gnu::noinline]] bool is_violated_in_ensemble(std::optional<Violation>& found, const ensemble::Step& step,
+                                               Invariant& invariant, Others&... others) {
+  Broken broken = invariant.check(step, others...);
+  if (broken) found = Violation{Invariant::kCard.name, std::move(*broken)};
+  return broken.has_value();
+}
+
+}  // namespace
 
 const std::vector<Card>& ensemble_invariants() {
   using namespace ensemble;
@@ -35,11 +47,8 @@ std::optional<Violation> EnsembleChecker::after_event(const zookeeper::Zookeeper
       happening.what);
   const ensemble::Step step(cluster, ++steps_, arrived, node);
   std::optional<Violation> found;
-  const auto ask = [&]<class Invariant>(Invariant& invariant, auto&... others) {
-    if (!invariant.applies(step)) return false;
-    Broken broken = invariant.check(step, others...);
-    if (broken) found = Violation{Invariant::kCard.name, std::move(*broken)};
-    return broken.has_value();
+  const auto ask = [&](auto& invariant, auto&... others) {
+    return invariant.applies(step) && is_violated_in_ensemble(found, step, invariant, others...);
   };
   static_cast<void>(
       ask(one_ensemble_leader_) || ask(same_transactions_) || ask(leader_has_committed_, same_transactions_) ||
