@@ -4,6 +4,8 @@
 #include <limits>
 #include <optional>
 #include <string>
+#include <thread>
+#include <vector>
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
@@ -146,6 +148,28 @@ TEST_CASE("a check handler is put back when its guard goes") {
   { const ThrowingChecks guard; }
   const CheckHandler restored = set_check_handler(outer);
   CHECK((restored != outer));
+}
+
+TEST_CASE("a digest takes three words at once as it takes them one by one") {
+  Digest together;
+  Digest singly;
+  for (std::uint64_t word = 0; word < 100; ++word) {
+    together.add(word, word + 1, word + 2);
+    for (const std::uint64_t each : {word, word + 1, word + 2}) singly.add(each);
+    CHECK(together.value() == singly.value());
+  }
+}
+
+TEST_CASE("Ref counts references that several threads take and drop") {
+  struct Thing : Shared<Thing> {};
+  const Ref<Thing> one = share<Thing>();
+  const auto copy_often = [&one] {
+    for (int i = 0; i < 1000; ++i) const std::vector<Ref<Thing>> copies(100, one);
+  };
+  std::thread other(copy_often);
+  copy_often();
+  other.join();
+  CHECK(one->use_count() == 1);
 }
 
 TEST_CASE("Ref shares one constant object among copies") {

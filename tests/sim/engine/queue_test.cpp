@@ -134,3 +134,19 @@ TEST_CASE("shuffled ties: times keep their order, equal times do not, and the st
   CHECK(std::is_permutation(one.begin(), one.begin() + 10, in_order.begin()));
   CHECK(std::is_permutation(one.begin() + 10, one.end(), in_order.begin() + 10));
 }
+
+TEST_CASE("order is kept when many events in a row precede all others, and some are cancelled") {
+  Queue queue;
+  std::vector<std::string> expected;
+  for (int at = 100; at > 0; --at) {
+    Handle handle = queue.schedule(at_nanos(at), 0, std::to_string(at));
+    CHECK(queue.has_event_by(at_nanos(at)));
+    CHECK_FALSE(queue.has_event_by(at_nanos(at - 1)));
+    if (at % 3 == 0) {
+      queue.cancel(handle);
+    } else {
+      expected.insert(expected.begin(), std::to_string(at));
+    }
+  }
+  CHECK(drain(queue) == expected);
+}
