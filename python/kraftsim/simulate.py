@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, elsewhere, precision
@@ -16,6 +16,8 @@ from .sweeps import Part, Sweep, Unfinished
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
+
+_LEAST_SEEDS_PER_JOB = 8  # in a batch, so that threads are rarely idle
 
 
 class Metric(NamedTuple):
@@ -146,12 +148,24 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     return precision.reach(plan, earlier, until, complete) if until else complete(plan, earlier)
 
 
+def _batches(plan: Plan, gaps: list[Gap], jobs: int) -> Iterator[list[Gap]]:
+    """Gaps with the same seeds, whose runs share their warm-up.
+
+    The full results of a batch are held until it ends, so a batch has about as many runs as one gap.
+    """
+    for group in _core.group_variants(gaps, [point.scenario._checked for point in plan.points]):
+        _, first, last = group[0]
+        size = max((last - first + len(group) - 1) // len(group), _LEAST_SEEDS_PER_JOB * jobs)
+        for begin in range(first, last, size):
+            yield [Gap(point, begin, min(begin + size, last)) for point, _, _ in group]
+
+
 def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Callable[[int], object]) -> None:
     """Makes these runs here and adds them to `parts`. Raises what interrupts it, and what `tell` does."""
     for point in dict.fromkeys(gap.point for gap in gaps):
         with engine_for(all_modes(plan.points[point].scenario, plan.coordination)):
             pass  # an unavailable release fails before the first run
-    for gap in gaps:
+    for batch in _batches(plan, gaps, jobs):
         told = 0
 
         def progress(done: int, planned: int) -> None:
@@ -159,14 +173,16 @@ def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Calla
             told, new = done, done - told
             tell(new)
 
-        scenario = plan.points[gap.point].scenario
-        with engine_for(all_modes(scenario, plan.coordination)):
-            frames, stopped = _core.sweep(scenario._checked, plan.some(gap), jobs, plan.coordination, progress)
-        tables = plan.labelled(gap.point, frames)
-        [runs] = [table.rows for table in tables if table.name == "runs"]
-        seeds = runs // plan.runs(Gap(gap.point, 0, 1))
-        if seeds:
-            parts.append(Part(gap._replace(last=gap.first + seeds), tables))
+        scenarios = [plan.points[gap.point].scenario for gap in batch]
+        with engine_for(all_modes(scenarios[0], plan.coordination)):  # a run on an engine is alone in its batch
+            results, stopped = _core.sweep_variants([scenario._checked for scenario in scenarios], plan.some(batch[0]),
+                                                    jobs, plan.coordination, progress)
+        for gap, frames in zip(batch, results):
+            tables = plan.labelled(gap.point, frames)
+            [runs] = [table.rows for table in tables if table.name == "runs"]
+            seeds = runs // plan.runs(Gap(gap.point, 0, 1))
+            if seeds:
+                parts.append(Part(gap._replace(last=gap.first + seeds), tables))
         if stopped:
             raise stopped
 
