@@ -1,78 +1,11 @@
 // Builds the views, skips what did not change, and asks. Logs are pointed at, never copied.
 #include "sim/check/checker.hpp"
 
-#include <utility>
-
+#include "sim/check/host_view.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
 namespace kraftsim::check {
 namespace {
-
-const kraft::records::Snapshot* latest(const std::vector<kraft::records::SnapshotRef>& snapshots) {
-  return snapshots.empty() ? nullptr : snapshots.back().get();
-}
-
-/// `Replica` is kraft::raft::Replica or kraft_host::HostedReplica. `view.active` must be set.
-template <class Replica>
-void look_at_replica(const Replica& replica, NodeView& view) {
-  view.role = replica.role();
-  view.epoch = replica.epoch();
-  view.leader_id = replica.leader_id();
-  view.high_watermark = replica.high_watermark();
-  view.log_mark = LogMark::of(replica.log());
-  view.snapshot = latest(replica.snapshots());
-  view.log = &replica.log();
-  view.voter_set = &replica.voters();
-  view.voter_history = &replica.voter_history();
-  view.configured_voters = &replica.configured_voters();
-  view.config = &replica.config();
-  const bool appends = view.active && view.role == kraft::raft::Role::kLeader;
-  view.epoch_start = appends ? replica.epoch_start_offset() : Offset(0);
-  view.next_append = appends ? replica.next_append_offset() : Offset(0);
-}
-
-/// Overwrites every field in place, since a view is large and one is made at every event.
-void look(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host, NodeView& view) {
-  const kraft_host::HostedReplica* replica = host.replica();
-  if (replica == nullptr) view = {};
-  view.id = host.id;
-  view.voter = cluster::is_coordinator(host.id);
-  view.engine = host.spec->engine;
-  view.incarnation = host.incarnation;
-  const kraft::raft::Durable& disk = host.disk.contents();
-  view.disk_number = host.disk.generation();
-  view.directory = host.key().directory_id;
-  view.disk_forgot = host.forgot(cluster.spec());
-  view.deleted_quorum_states = host.installation.deleted_quorum_states;
-  view.disk_misled = host.disk.misled();
-  view.took_garbled = host.disk.took_garbled();
-  view.disk_state = disk.quorum_state;
-  view.disk_mark = LogMark::of(disk.log);
-  view.synced_end = host.disk.synced_end();
-  view.disk_snapshot = latest(disk.snapshots);
-  view.disk_log = &disk.log;
-  if (replica == nullptr) return;
-  view.up = true;
-  // Blocked, or about to die of a write that failed.
-  view.writing = host.process.writing.has_value() || cluster.world().process(host.id) == world::ProcessState::kDown;
-  view.wake_at = host.wake_at();
-  view.image = host.image();
-  view.image_end = view.image->end_offset;
-  view.image_history = view.image->history;
-  const auto* controller = host.controller();
-  const bool active = controller != nullptr && controller->is_active();
-  view.active = active;
-  view.awaits_added_only = active && !controller->config().elections.reassignment_waits_for_all;
-  view.ahead_end = active ? controller->decided_end() : Offset(0);
-  view.settled = (active || view.is_external()) && host.is_settled();
-  if (const kraft::raft::Replica* native = replica->native_replica()) {
-    look_at_replica(*native, view);
-    view.kraft_version = 0;
-  } else {
-    look_at_replica(*replica, view);
-    view.kraft_version = replica->external_client()->state().kraft_version;
-  }
-}
 
 /// Calls the invariant's `check` with the arguments that it takes besides the step.
 template <class Invariant>
@@ -167,7 +100,7 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   if (nodes_.empty() || nodes_[index].disk_log != &host->disk.contents().log) look_at_all(cluster);
   NodeView& node = nodes_[index];
   const NodeState before = node;
-  look(cluster, *host, node);
+  const Facets changes = update_view(cluster, *host, node);
   const auto* timer = get_if<world::TimerFired>(&happening.what);
   const auto* arrived = get_if<world::Arrived>(&happening.what);
   const kraft::node::Message* received = nullptr;
@@ -190,16 +123,16 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
     step.busy_loop = cluster.busy_loop();
     step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
   }
-  note_facets(step);
+  note_facets(step, changes);
   if (node.is_external()) observe_external(step, received);
   if (step.facets == 0) return {};
   const bool violated = step.fatal_fault == nullptr ? check(step) : check_halt(step);
   if (step.is_about(about::kLog | about::kDisk | about::kSnapshots)) held_[index].update(node);
   if (violated) return violation_;
-  return {};
+  return std::nullopt;
 }
 
-void Checker::observe_external(const Step& step, const kraft::node::Message* received) {
+[[gnu::noinline]] void Checker::observe_external(const Step& step, const kraft::node::Message* received) {
   if (const auto* rpc = received == nullptr ? nullptr : get_if<kraft::node::Rpc>(received)) {
     const auto* deletion = get_if<kraft::node::DeleteTopicsRequest>(&rpc->body);
     if (deletion != nullptr) known_bugs_.observe_deletion(*deletion, step, committed());
@@ -208,7 +141,7 @@ void Checker::observe_external(const Step& step, const kraft::node::Message* rec
 }
 
 /// Makes the views of nodes that have not been looked at yet, and finds their disks again in a forked cluster.
-void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
+[[gnu::noinline]] void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
   if (nodes_.empty()) known_bugs_ = KnownBugDetector(cluster.engine_release());
   for (std::size_t i = 0; i < hosts.size(); ++i) {
@@ -216,8 +149,7 @@ void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;
       continue;
     }
-    NodeView& view = nodes_.emplace_back();
-    look(cluster, hosts[i], view);
+    NodeView& view = nodes_.emplace_back(view_of(cluster, hosts[i]));
     view.up = false;  // nothing has been looked at yet
     view.incarnation = 0;
     view.log_mark = {};
@@ -251,13 +183,15 @@ template <class Invariant, class... Others>
   }
 }
 
-bool Checker::check_halt(Step step) {
+[[gnu::noinline]] bool Checker::check_halt(const Step& halt) {
+  Step step = halt;
   if (violates(step, no_fatal_fault_)) return true;
   step.received = nullptr;  // the process halted instead of handling it
   return check(step);
 }
 
 // The order of the invariants decides which one is reported. Each call groups neighbours that look at similar steps.
+// The `check` of an invariant that runs at most events is always inlined, since a call costs as much as its work.
 bool Checker::check_messages(const Step& step) {
   if (step.is_about(Markers::kHears)) markers_.hear(step);
   return violates(step, vote_once_, observer_only_follows_, vote_repeated_, vote_needs_up_to_date_log_,
@@ -289,7 +223,7 @@ bool Checker::check_state(const Step& step) {
 }
 
 /// The image that a new part of the history made, where it is applied first.
-bool Checker::check_applied(const Step& step) {
+[[gnu::noinline]] bool Checker::check_applied(const Step& step) {
   const auto fresh = committed().between(applied_, step.after->image_end);
   applied_ = step.after->image_end;
   if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh);

@@ -107,7 +107,7 @@ class Checker {
   [[nodiscard]] bool check_state(const Step& step);
   [[nodiscard]] bool check_applied(const Step& step);
   /// The same for a step with a fatal fault.
-  [[nodiscard]] bool check_halt(Step step);
+  [[nodiscard]] bool check_halt(const Step& halt);
   /// Evaluates those of the invariants that look at the step. One test skips a group of which none does.
   template <class Invariant, class... Others>
   [[nodiscard]] bool violates(const Step& step, Invariant& invariant, Others&... others);

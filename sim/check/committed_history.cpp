@@ -8,35 +8,17 @@
 
 namespace kraftsim::check {
 
-namespace {
-
-/// What lies before its high watermark. What a process committed in the step in which it ended nobody saw, but for the
-/// snapshot that it made of it, which the next one finds.
-Offset committed_by(const Step& step) {
-  const NodeView& node = *step.after;
-  if (!node.up) return Offset(0);
-  const Offset known = node.high_watermark.value_or(Offset(0));
-  if (same_process(step) || node.snapshot == nullptr) return known;
-  return std::max(known, node.snapshot->header.end_offset);
-}
-
-}  // namespace
-
-Broken CommittedHistory::extend(const Step& step) {
-  grew_ = false;
-  const NodeView& node = *step.after;
-  const Offset committed = committed_by(step);
-  if (committed == Offset(0)) return {};
+Broken CommittedHistory::compare(const NodeView& node, Offset committed, Cursor& cursor) {
   old_size_ = batches_.size();
-  Cursor& cursor = cursors_[step.index];
-  if (cursor.incarnation != node.incarnation) cursor = Cursor{node.incarnation, Offset(0)};
+  if (cursor.incarnation != node.incarnation) cursor = Cursor{.incarnation = node.incarnation};
   if (cursor.compared < node.log->start_offset()) {
     if (Broken broken = compare_start(node)) return broken;
     cursor.compared = node.log->start_offset();
+    cursor.place = index_of(cursor.compared);
   }
   if (committed <= cursor.compared) return {};
   const auto& log = node.log->batches();
-  std::size_t place = index_of(cursor.compared);
+  std::size_t& place = cursor.place;
   for (std::size_t i = node.log->index_of(cursor.compared); i < log.size() && log[i]->end_offset() <= committed; ++i) {
     const auto& batch = log[i];
     if (place == batches_.size()) {

@@ -3,6 +3,7 @@
 // calls committed what is not what others committed there.
 #pragma once
 
+#include <algorithm>
 #include <span>
 #include <vector>
 
@@ -13,7 +14,16 @@ namespace kraftsim::check {
 class CommittedHistory {
  public:
   /// Takes in what the node now calls committed. Says what is wrong if that contradicts the history.
-  [[nodiscard]] Broken extend(const Step& step);
+  [[nodiscard, gnu::always_inline]] Broken extend(const Step& step) {
+    grew_ = false;
+    const NodeView& node = *step.after;
+    const Offset committed = committed_by(step);
+    if (committed == Offset(0)) return {};
+    Cursor& cursor = cursors_[step.index];
+    const bool is_compared =
+        cursor.incarnation == node.incarnation && cursor.compared >= std::max(committed, node.log->start_offset());
+    return is_compared ? Broken() : compare(node, committed, cursor);
+  }
 
   [[nodiscard]] Offset end() const { return batches_.empty() ? Offset(0) : batches_.back()->end_offset(); }
   [[nodiscard]] const std::vector<kraft::records::BatchRef>& batches() const { return batches_; }
@@ -26,7 +36,9 @@ class CommittedHistory {
   /// The batches that begin at or after `from` and before `to`.
   [[nodiscard]] std::span<const kraft::records::BatchRef> between(Offset from, Offset to) const {
     const std::size_t first = index_of(from);
-    return std::span(batches_).subspan(first, index_of(to) - first);
+    std::size_t last = first;
+    while (last < batches_.size() && batches_[last]->base_offset < to) ++last;
+    return std::span(batches_).subspan(first, last - first);
   }
   /// True if a batch of it, of that epoch, ends at `offset`.
   [[nodiscard]] bool ends_batch(Offset offset, Epoch epoch) const {
@@ -43,7 +55,18 @@ class CommittedHistory {
   struct Cursor {
     std::uint64_t incarnation = 0;
     Offset compared{0};  // the node's log agrees with the history up to here
+    std::size_t place = 0;  // index_of(compared)
   };
+  /// What lies before its high watermark. What a process committed in the step in which it ended nobody saw, but for
+  /// the snapshot that it made of it, which the next one finds.
+  [[nodiscard]] static Offset committed_by(const Step& step) {
+    const NodeView& node = *step.after;
+    if (!node.up) return Offset(0);
+    const Offset known = node.high_watermark.value_or(Offset(0));
+    if (same_process(step) || node.snapshot == nullptr) return known;
+    return std::max(known, node.snapshot->header.end_offset);
+  }
+  [[nodiscard]] Broken compare(const NodeView& node, Offset committed, Cursor& cursor);
   [[nodiscard]] Broken compare_start(const NodeView& node) const;
   [[nodiscard]] std::size_t index_of(Offset offset) const;
 

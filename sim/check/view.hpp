@@ -98,6 +98,7 @@ struct NodeState {
   const kraft::records::Snapshot* disk_snapshot = nullptr;
 
   [[nodiscard]] bool is_external() const { return engine != cluster::Engine::kNative; }
+  friend bool operator==(const NodeState&, const NodeState&) = default;
 };
 
 struct NodeView : NodeState {
@@ -111,6 +112,8 @@ struct NodeView : NodeState {
   const kraft::metadata::Image* image = nullptr;
   /// Set for an external engine only. Like `voter_set`, it is the engine's own, while `voter_history` follows the log.
   kraft::raft::KRaftVersion kraft_version = 0;
+
+  friend bool operator==(const NodeView&, const NodeView&) = default;
 };
 
 /// What an event was about, as flags. An invariant names in `kLooksAt` those without which it has nothing to judge or
@@ -236,10 +239,10 @@ inline constexpr Facets kTopic<kraft::raft::EndQuorumEpochRequest> = about::kEle
   return 0;
 }
 
-/// Completes a step whose other fields are set.
-inline void note_facets(Step& step) {
+/// Completes a step whose other fields are set. `changes` are the `differences` between its views.
+[[gnu::always_inline]] inline void note_facets(Step& step, Facets changes) {
   const NodeView& node = *step.after;
-  Facets facets = differences(*step.before, node);
+  Facets facets = changes;
   if ((facets & (about::kLog | about::kProcess)) == about::kLog && node.up) facets |= note_log_change(step);
   if (step.timer || step.other_timer) facets |= about::kTimer;
   if (step.disconnected) facets |= about::kDisconnected;

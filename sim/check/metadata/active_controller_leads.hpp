@@ -16,7 +16,7 @@ class ActiveControllerLeads {
   static constexpr Facets kLooksAt =
       about::kProcess | about::kStanding | about::kImage | about::kActive | about::kWriting;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     // What its thread has not heard yet it cannot act upon; what it appends meanwhile, Raft refuses.
     if (!now.up || !now.active || now.writing || !now.settled) return {};

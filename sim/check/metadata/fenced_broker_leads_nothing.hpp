@@ -8,6 +8,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/variant.hpp"
+#include "sim/check/metadata/broker_memo.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -20,13 +21,19 @@ class FencedBrokerLeadsNothing {
 
   [[nodiscard]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) const {
     using kraft::records::BrokerRegistrationChangeRecord;
+    const auto& brokers = step.after->image->brokers;
+    BrokerMemo unfenced;
     for (const auto& batch : fresh) {
       const auto* records = get_if<kraft::records::MetadataRecords>(&batch->records);
       if (records == nullptr) continue;
       for (const auto& record : *records) {
         const NodeId id = named_by(record);
-        const auto* broker = id == kraft::records::kNoLeader ? nullptr : step.after->image->brokers.find(id);
-        if (broker == nullptr || !broker->fenced) continue;
+        const auto is_unfenced = [&] {
+          const auto* registered = brokers.find(id);
+          return registered == nullptr || !registered->fenced;
+        };
+        if (id == kraft::records::kNoLeader || unfenced.passes(id, is_unfenced)) continue;
+        const auto* broker = brokers.find(id);
         if (broker->is_migrating && !holds_alternative<BrokerRegistrationChangeRecord>(record)) continue;
         const std::int64_t leads = step.after->image->leaders_on(id);
         if (leads == 0) continue;

@@ -24,7 +24,7 @@ class ImagesAgree {
       "Raft §5.4.3; KAFKA-14618", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kImage;
 
-  [[nodiscard]] Broken check(const Step& step, const CommittedHistory& history) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& history) {
     const NodeView& now = *step.after;
     Seen& seen = seen_[step.index];
     if (!same_process(step)) seen = {};

@@ -9,6 +9,7 @@
 
 #include "core/base/variant.hpp"
 #include "core/metadata/config_control.hpp"
+#include "sim/check/metadata/broker_memo.hpp"
 
 namespace kraftsim::check {
 namespace {
@@ -91,8 +92,12 @@ struct Changed {
   const Image& image;                   // after
   const Written& written;
   PartitionChangeCounts& changes;
+  BrokerMemo& active_brokers;
   Awaited awaited;
 
+  [[nodiscard]] bool is_active(NodeId broker) const {
+    return active_brokers.passes(broker, [&] { return image.is_active(broker); });
+  }
   [[nodiscard]] bool is_new() const { return before.replicas.empty(); }
   /// Or else there was something in between, which nobody sees.
   [[nodiscard]] bool in_one_step() const {
@@ -121,7 +126,7 @@ bool epochs_rise(const Changed& p) {
 bool nobody_fenced_joins(const Changed& p) {
   if (!p.in_one_step()) return true;
   return all_gained(p.after.isr, p.before.isr, [&](NodeId id) {
-    return p.image.is_active(id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
+    return p.is_active(id) || (p.is_new() && p.image.brokers.find(id)->is_migrating);
   });
 }
 
@@ -177,8 +182,9 @@ bool is_unregistered_since(const Changed& p, NodeId broker) {
 }
 
 bool replicas_are_brokers(const Changed& p) {
-  return all_gained(p.after.replicas, p.before.replicas,
-                    [&](NodeId id) { return p.image.brokers.contains(id) || is_unregistered_since(p, id); });
+  return all_gained(p.after.replicas, p.before.replicas, [&](NodeId id) {
+    return p.is_active(id) || p.image.brokers.contains(id) || is_unregistered_since(p, id);
+  });
 }
 
 /// Somebody may be both: where a new reassignment adds nobody, Kafka keeps the list of the one that it replaces.
@@ -275,6 +281,7 @@ bool nobody_waits_in_vain(const BrokerRegistrationChangeRecord& record, const Im
 }
 
 bool names_are_apart(const TopicRecord& record, const Image& /*before*/, const Image& after) {
+  if (std::ranges::none_of(record.name, [](char c) { return c == '.' || c == '_'; })) return true;
   const auto same = [](char a, char b) { return (a == '.' ? '_' : a) == (b == '.' ? '_' : b); };
   std::string first = record.name;
   std::ranges::replace(first, '_', '.');
@@ -288,10 +295,11 @@ bool names_are_apart(const TopicRecord& record, const Image& /*before*/, const I
 }
 
 bool leaves_nothing(const RemoveTopicRecord& record, const Image& before, const Image& after) {
-  const auto* topic = before.topics.find(record.topic_id);
+  const auto* topic = after.settings.configs.empty() ? nullptr : before.topics.find(record.topic_id);
   const bool configured = topic != nullptr && !after.topics_by_name.contains(topic->name) &&
                           after.settings.configs.contains({ResourceType::kTopic, topic->name});
   const auto listed = [&](const auto& partitions) {
+    if (partitions.empty()) return false;
     const auto it = partitions.lower_bound({record.topic_id, {}});
     return it != partitions.end() && it->key.topic_id == record.topic_id;
   };
@@ -416,6 +424,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
   PartitionFinder in_before(before);
   PartitionFinder in_after(after);
   PartitionChangeCounts changes(written);
+  BrokerMemo active_brokers;
   for (const auto& records : written) {
     for (const MetadataRecord& record : records) {
       const auto id = partition_of(record);
@@ -428,7 +437,8 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       if (now == nullptr) continue;  // deleted again
       const Partition* const then = in_before.find(*id);
       const Changed changed{
-          *id, then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, awaited};
+          *id,    then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, active_brokers,
+          awaited};
       if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
         return Violation{violated->name, line(*id) + " changed from " + line(changed.before) + " to " + line(*now)};
       }

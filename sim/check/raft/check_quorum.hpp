@@ -21,7 +21,7 @@ class CheckQuorum {
                               "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];

@@ -13,7 +13,7 @@ class CommitsComeFromLeaders {
                               "KIP-595", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
     if (!now.up || !now.high_watermark || *now.high_watermark <= made_) return {};
     // One that removed itself resigns in the step that commits it (KIP-853).

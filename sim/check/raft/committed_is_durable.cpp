@@ -3,13 +3,6 @@
 
 namespace kraftsim::check {
 
-Broken CommittedIsDurable::check(const Step& step, const CommittedHistory& committed) {
-  const bool lost = step.after->voter && step.is_about(about::kDisk) &&
-                    (step.after->synced_end < step.before->synced_end ||
-                     !step.before->disk_mark.is_prefix_of(*step.after->disk_log));
-  return committed.grew() || lost || violated_ ? count(step, committed) : Broken();
-}
-
 Broken CommittedIsDurable::count(const Step& step, const CommittedHistory& committed) {
   if (const auto* history = step.after->voter_history; committed.grew() && history != nullptr) {
     voters_ = history->latest().voters;

@@ -14,7 +14,13 @@ class CommittedIsDurable {
   static constexpr Card kCard{"CommittedIsDurable", "Every committed record is synced on a majority of voters' disks.",
                               "Raft thesis §3.8; KIP-595; KAFKA-10533", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kDisk;
-  [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed);
+
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& committed) {
+    const bool lost = step.after->voter && step.is_about(about::kDisk) &&
+                      (step.after->synced_end < step.before->synced_end ||
+                       !step.before->disk_mark.is_prefix_of(*step.after->disk_log));
+    return committed.grew() || lost || violated_ ? count(step, committed) : Broken();
+  }
 
  private:
   [[nodiscard]] Broken count(const Step& step, const CommittedHistory& committed);

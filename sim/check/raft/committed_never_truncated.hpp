@@ -19,7 +19,7 @@ class CommittedNeverTruncated {
                               "KIP-595; Raft §5.4.3", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
-  [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& committed) {
     std::vector<kraft::records::BatchRef>& unsure = unsure_[step.index];
     if (step.is_about(about::kTruncation)) return check_truncation(step, committed, unsure);
     if (step.is_about(about::kProcess)) unsure.clear();

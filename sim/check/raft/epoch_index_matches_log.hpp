@@ -14,7 +14,7 @@ class EpochIndexMatchesLog {
                               "KIP-595; KAFKA-10706", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up) return {};
     const bool grew = !step.is_about(about::kProcess | about::kTruncation);

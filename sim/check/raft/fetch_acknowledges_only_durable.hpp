@@ -14,7 +14,7 @@ class FetchAcknowledgesOnlyDurable {
                               "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kRequestSent;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     if (!step.after->voter) return {};
     for (const Message* message : step.sent) {
       const auto* fetch = get_if<kraft::raft::FetchRequest>(&message->body);

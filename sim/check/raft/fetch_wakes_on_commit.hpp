@@ -23,7 +23,7 @@ class FetchWakesOnCommit {
   static constexpr Facets kLooksAt =
       about::kFetches | about::kTimer | about::kProcess | about::kStanding | about::kCommits | about::kWriting;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     Waiting& waiting = waiting_[step.index];
     const auto* request = step.received == nullptr ? nullptr : get_if<kraft::raft::FetchRequest>(&step.received->body);
     return request == nullptr && waiting.fetches.empty() ? Broken() : follow(step, request, waiting);
@@ -69,7 +69,7 @@ class FetchWakesOnCommit {
     }
     if (step.is_about(about::kCommits | about::kStanding | about::kTimer)) waiting.unchecked = fetches.size();
     // What it says to a write of this event, it says once that is durable.
-    if (!now.up || now.writing) return {};
+    if (fetches.empty() || waiting.unchecked == 0 || !now.up || now.writing) return {};
     return check_held(step, std::span(fetches).last(std::min(std::exchange(waiting.unchecked, 0), fetches.size())));
   }
 

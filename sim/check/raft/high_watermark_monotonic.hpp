@@ -12,7 +12,18 @@ class HighWatermarkMonotonic {
                               "The high watermark never decreases during the lifetime of a process.",
                               "KIP-595; Kafka's MonotonicHighWatermark", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
-  [[nodiscard]] Broken check(const Step& step);
+
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
+    const NodeView& node = *step.after;
+    if (!node.up || !node.high_watermark) return {};
+    Known& known = known_[step.index];
+    if (known.incarnation != node.incarnation) known = Known{node.incarnation, *node.high_watermark};
+    if (*node.high_watermark < known.offset) {
+      return failure("n", node.id, "'s high watermark decreased from ", known.offset, " to ", *node.high_watermark);
+    }
+    known.offset = *node.high_watermark;
+    return {};
+  }
 
  private:
   struct Known {

@@ -13,7 +13,7 @@ class HighWatermarkNeedsOwnEpoch {
                               "Raft §5.4.2; KAFKA-12619", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kCommits;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader || !now.high_watermark) return {};
     if (step.before->high_watermark == now.high_watermark && step.before->epoch == now.epoch && same_process(step)) {

@@ -12,7 +12,7 @@ class HighWatermarkWithinLog {
                               "KIP-595; Raft §5.3", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kCommits;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || !now.high_watermark || *now.high_watermark <= now.log->end_offset()) return {};
     return failure("n", now.id, " has a high watermark of ", *now.high_watermark, ", beyond its log end offset ",

@@ -19,7 +19,7 @@ class LeaderTellsVoters {
                               "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader) return {};
     Reign& reign = reigns_[step.index];

@@ -17,7 +17,7 @@ class LiveFollowerDeniesPreVote {
       "KIP-996; KAFKA-17641", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding | about::kCommits;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     const NodeState& before = *step.before;
     const NodeView& now = *step.after;
     std::optional<Time>& heard = heard_[step.index];

@@ -4,25 +4,9 @@
 #include "core/base/search.hpp"
 
 namespace kraftsim::check {
-namespace {
 
-/// The end of a log may be its owner's alone.
-bool is_of_its_own(kraft::raft::Role role) {
-  return role == kraft::raft::Role::kLeader || role == kraft::raft::Role::kResigned;
-}
-
-}  // namespace
-
-Broken LogMatching::check(const Step& step) {
+Broken LogMatching::check_log(const Step& step, const kraft::raft::Log& log, const LogMark& seen) {
   const NodeView& node = *step.after;
-  if (!node.up) return {};
-  // What a leader has not synced and nobody has fetched from it never was: if it crashes it may win the same epoch
-  // again (its vote is all that is on its disk) and write another first record. Who fetches it is looked at as well.
-  // (One that shuts down resigns in the step in which it is elected.)
-  const bool leads = is_of_its_own(node.role) || is_of_its_own(step.before->role);
-  const kraft::raft::Log& log = leads ? *node.disk_log : *node.log;
-  const LogMark& seen = leads ? step.before->disk_mark : step.before->log_mark;
-  if (same_process(step) && seen == (leads ? node.disk_mark : node.log_mark)) return {};
   const bool grew = same_process(step) && seen.is_prefix_of(log);
   const auto& batches = log.batches();
   for (std::size_t i = grew ? log.index_of(seen.end) : 0; i < batches.size(); ++i) {

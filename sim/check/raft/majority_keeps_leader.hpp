@@ -19,7 +19,7 @@ class MajorityKeepsLeader {
                               "KIP-595; Raft thesis §6.2", kDelta, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kProcess | about::kStanding;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     using kraft::raft::Role;
     const NodeView& now = *step.after;
     Reign& reign = reigns_[step.index];

@@ -16,7 +16,15 @@ class NoBusyLoop {
   /// Within `kWindow`, besides one for each node: fetches that wait may all be due at once.
   static constexpr int kLimit = 16;
   static constexpr kraft::Duration kWindow = std::chrono::milliseconds(1);
-  [[nodiscard]] Broken check(const Step& step);
+
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
+    if (step.busy_loop) return failure("n", step.after->id, " polls without waiting as ", step.after->role);
+    if (!step.timer && !step.other_timer) return {};
+    Run& run = runs_[step.index];
+    if (step.now - run.since > kWindow) run = Run{step.now, 0};
+    if (++run.fired < kLimit + static_cast<int>(step.nodes.size())) return {};
+    return failure("n", step.after->id, "'s timer fired ", run.fired, " times since ", run.since);
+  }
 
  private:
   struct Run {

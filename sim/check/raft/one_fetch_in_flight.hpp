@@ -15,7 +15,7 @@ class OneFetchInFlight {
   static constexpr Facets kLooksAt =
       about::kFetches | about::kDisconnected | about::kProcess | about::kStanding | about::kQuorumState;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     Asked& asked = asked_[step.index];
     constexpr Facets kEnds = about::kDisconnected | about::kProcess | about::kStanding | about::kQuorumState;
     if (step.is_about(kEnds) || (step.received != nullptr && step.received->correlation_id == asked.id)) {

@@ -15,7 +15,7 @@ class QuorumStateMatchesDisk {
       "KIP-595; Raft §5.2", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState | about::kWriting;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || !now.voter || now.writing) return {};
     const auto& disk = now.disk_state;

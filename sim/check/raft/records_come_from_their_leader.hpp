@@ -15,7 +15,7 @@ class RecordsComeFromTheirLeader {
                               "Raft §5.3; camunda#5360", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     const NodeView& now = *step.after;
     if (!now.up) return {};
     const bool given = step.before->incarnation == 0 || now.disk_misled;

@@ -13,7 +13,7 @@ class RemovedLeaderResigns {
                               "KIP-853; Raft thesis §4.2.2", kBasic, kOfOneProcess};
   static constexpr Facets kLooksAt = about::kCommits | about::kWriting;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     const NodeView& now = *step.after;
     if (!now.up || now.role != kraft::raft::Role::kLeader || now.writing || now.voter_history == nullptr) return {};
     // Kafka resigns at its next poll (LeaderState.requestResign), which is still due after a write in the same poll.

@@ -17,7 +17,7 @@ class StaleResponseIgnored {
   static constexpr Facets kLooksAt =
       about::kRequestSent | about::kResponseReceived | about::kProcess | about::kStanding;
 
-  [[nodiscard]] Broken check(const Step& step) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
     Questions& questions = questions_[step.index];
     const NodeState& before = *step.before;
     const NodeView& now = *step.after;

@@ -13,7 +13,7 @@ class StateMachineSafety {
                               "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic};
   /// Includes the facets of every invariant that reads `grew` or `fresh` of the history, which `check` resets.
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kLog | about::kDisk;
-  [[nodiscard]] Broken check(const Step& step) { return history_.extend(step); }
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) { return history_.extend(step); }
   [[nodiscard]] const CommittedHistory& history() const { return history_; }
 
  private:

@@ -20,7 +20,7 @@ class VotersChangeOneByOne {
                               "Raft thesis §4.1; KIP-853", kDelta};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
-  [[nodiscard]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) {
     for (const auto& batch : fresh) {
       if (!batch->is_control()) continue;
       if (Broken broken = check_control_batch(step, *batch)) return broken;

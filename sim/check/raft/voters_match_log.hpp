@@ -25,7 +25,7 @@ class VotersMatchLog {
       "VotersMatchLog", "A node's voter set matches the one recorded in its own snapshot and log.", "KIP-853", kBasic};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
-  [[nodiscard]] Broken check(const Step& step) const {
+  [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {
     return step.after->is_external() || step.is_about(about::kLogStructure) ? compare(step) : Broken();
   }
 

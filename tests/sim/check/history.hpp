@@ -86,7 +86,7 @@ template <class Invariant> class History {
     step.disconnected = event.disconnected;
     step.busy_loop = event.busy_loop;
     step.fatal_fault = event.fatal_fault ? &*event.fatal_fault : nullptr;
-    note_facets(step);
+    note_facets(step, differences(*step.before, *step.after));
     static_cast<void>(votes_.check(step));
     Broken broken = judge(step);
     before_[step.index] = views[step.index];

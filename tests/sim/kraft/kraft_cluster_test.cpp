@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/check/checker.hpp"
+#include "sim/check/host_view.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
@@ -189,6 +190,32 @@ TEST_CASE("the voters of a paper study start with the logs that the study asks f
   std::vector<std::int64_t> ends;
   for (const Host& host : cluster.hosts()) ends.push_back(host.disk.contents().log.end_offset().value());
   CHECK(ends == std::vector<std::int64_t>{0, 1, 2, 2, 2});
+}
+
+TEST_CASE("an updated view of a host equals a new one, across a failover and a restart") {
+  KraftCluster cluster(spec_of(3, 2), {.seed = 1});
+  cluster.boot();
+  std::vector<check::NodeView> views(cluster.hosts().size());
+  const auto run_for = [&](kraft::Duration duration) {
+    const Time until = cluster.world().now() + duration;
+    while (const world::Happening* happening = cluster.world().advance(until)) {
+      cluster.handle(*happening);
+      const Host* host = cluster.touched();
+      if (host == nullptr) continue;
+      check::NodeView& view = views[static_cast<std::size_t>(host - cluster.hosts().data())];
+      const check::NodeView expected = check::view_of(cluster, *host);
+      const check::Facets changes = check::differences(view, expected);
+      REQUIRE(check::update_view(cluster, *host, view) == changes);
+      REQUIRE((view == expected));
+    }
+  };
+  run_for(10s);
+  REQUIRE(cluster.active_controller().has_value());
+  const NodeId leader = *cluster.active_controller();
+  cluster.world().crash(leader);
+  run_for(10s);
+  cluster.world().start(leader);
+  run_for(10s);
 }
 
 }  // namespace kraftsim::kraft_host
