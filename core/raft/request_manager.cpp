@@ -91,7 +91,7 @@ bool RequestManager::is_bootstrap(NodeId peer) const {
 }
 
 bool RequestManager::has_any_in_flight() const {
-  return std::ranges::any_of(connections_, [](const Connection& c) { return c.state == State::kAwaiting; });
+  return std::ranges::find(connections_, State::kAwaiting, &Connection::state) != connections_.end();
 }
 
 std::optional<NodeId> RequestManager::random_ready(Rng& rng, const Peers& others) const {
@@ -108,6 +108,7 @@ std::optional<NodeId> RequestManager::random_ready(Rng& rng, const Peers& others
 }
 
 Time RequestManager::deadline() const {
+  if (next_expiry_ == kNever) return kNever;
   Time earliest = kNever;
   for (const Connection& connection : connections_) earliest = std::min(earliest, connection.until);
   return earliest;

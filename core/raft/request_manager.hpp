@@ -88,7 +88,7 @@ class RequestManager {
   }
   void back_off(Connection& connection, Time now, State why);
 
-  boost::container::small_vector<Connection, 4> connections_;
+  std::vector<Connection> connections_;
   Duration request_timeout_;
   Duration retry_backoff_;
   CorrelationId last_id_;

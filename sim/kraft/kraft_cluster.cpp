@@ -177,7 +177,7 @@ void KraftCluster::handle(const world::Happening& happening) {
   const auto at = [&](NodeId id, auto&& act) {
     if (id == cluster::kClientNode) return client_handle(happening);
     touched_ = index_of(id);
-    if (touched_ < hosts_.size() && hosts_[touched_].replica() != nullptr) act(hosts_[touched_]);
+    if (touched_ != SIZE_MAX && hosts_[touched_].replica() != nullptr) act(hosts_[touched_]);
   };
   visit(
       kraft::overloaded{
@@ -458,7 +458,8 @@ void KraftCluster::client_handle(const world::Happening& happening) {
   Clients::Effects effects;
   if (const auto* arrived = get_if<world::Arrived>(&happening.what)) {
     const auto& message = static_cast<const KraftPayload&>(*arrived->payload).message();
-    if (const auto rejection = rejection_in(message)) report_rejection(cluster::kClientNode, *rejection);
+    const auto rejection = visit([](const auto& held) { return rejection_in(held); }, message);
+    if (rejection) report_rejection(cluster::kClientNode, *rejection);
     clients_.receive(happening.at, message, hosts_, effects);
   } else if (const auto* lost = get_if<world::ConnectionLost>(&happening.what)) {
     clients_.connection_lost(happening.at, *lost, hosts_, effects);

@@ -133,7 +133,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] kraft::raft::VoterSet configured_voters() const;
   void set_clocks();
   /// The host whose state the last `handle` may have changed; none if it changed none.
-  [[nodiscard]] const Host* touched() const { return touched_ < hosts_.size() ? &hosts_[touched_] : nullptr; }
+  [[nodiscard]] const Host* touched() const { return touched_ != SIZE_MAX ? &hosts_[touched_] : nullptr; }
 
   /// False if the node's disk lacks something or holds something damaged: its next process may end at once.
   [[nodiscard]] bool disk_is_sound(const Host& host) const {
@@ -233,6 +233,8 @@ class KraftCluster final : public cluster::ControlPlane {
 
   // ---- the threads of a node (threads.cpp) ----
   void arrived(Host& host, const world::Arrived& message);
+  template <class Message>
+  void note_arrival(Host& host, world::ThreadNumber thread, const world::Arrived& arrived, const Message& message);
   void rpc_arrived(Host& host, const world::Arrived& arrived, const kraft::node::Rpc& rpc);
   [[nodiscard]] bool is_gone(const Host& host) const;
   void tell_raft(Host& host, world::ThreadNumber from, kraft::raft::Input&& input);

@@ -28,13 +28,16 @@ kraft::Error error_code_in(const kraft::node::Rpc& rpc) {
   return kraft::node::error_of(rpc.body);
 }
 
+template <class Message> std::optional<Rejection> find_rejection(const Message& message) {
+  const kraft::Error error = error_code_in(message);
+  if (error == kraft::Error::kNone) return std::nullopt;
+  return Rejection{.error = error, .peer = message.from, .api = kraft::node::api_name(message.body)};
+}
+
 }  // namespace
 
-std::optional<Rejection> rejection_in(const kraft::node::Message& message) {
-  const kraft::Error error = visit([](const auto& held) { return error_code_in(held); }, message);
-  if (error == kraft::Error::kNone) return std::nullopt;
-  return Rejection{.error = error, .peer = kraft::node::from(message), .api = kraft::node::api_name(message)};
-}
+std::optional<Rejection> rejection_in(const kraft::raft::Message& message) { return find_rejection(message); }
+std::optional<Rejection> rejection_in(const kraft::node::Rpc& rpc) { return find_rejection(rpc); }
 
 cluster::Reason reason_for(const Rejection& rejection) {
   // A restarted broker is rejected until the session of its previous incarnation expires.

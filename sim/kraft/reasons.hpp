@@ -21,7 +21,8 @@ struct Rejection {
 };
 
 /// None unless the message is a response with an error code.
-[[nodiscard]] std::optional<Rejection> rejection_in(const kraft::node::Message& message);
+[[nodiscard]] std::optional<Rejection> rejection_in(const kraft::raft::Message& message);
+[[nodiscard]] std::optional<Rejection> rejection_in(const kraft::node::Rpc& rpc);
 [[nodiscard]] cluster::Reason reason_for(const Rejection& rejection);
 /// None unless a timeout caused the transition. `leader` is the one that the replica knew before.
 [[nodiscard]] std::optional<cluster::Reason> reason_for(const kraft::raft::Transitioned& transition,

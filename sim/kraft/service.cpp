@@ -37,14 +37,13 @@ ServiceTimer::ServiceTimer(const cluster::ServiceTimes& times, kraft::Rng rng) :
   }
 }
 
-Service service_of(const kraft::node::Message& message) {
-  namespace node = kraft::node;
-  if (const auto* rpc = get_if<node::Rpc>(&message)) {
-    return node::is_request(*rpc) ? Service::kControllerRequest : Service::kBrokerResponse;
-  }
-  const auto& m = get<raft::Message>(message);
-  const Pair pair = kraft::by_request(m.body, []<class Request>() { return kPair<Request>; });
-  return raft::is_request(m) ? pair.request : pair.response;
+Service service_of(const raft::Message& message) {
+  const Pair pair = kraft::by_request(message.body, []<class Request>() { return kPair<Request>; });
+  return raft::is_request(message) ? pair.request : pair.response;
+}
+
+Service service_of(const kraft::node::Rpc& rpc) {
+  return kraft::node::is_request(rpc) ? Service::kControllerRequest : Service::kBrokerResponse;
 }
 
 }  // namespace kraftsim::kraft_host

@@ -56,6 +56,7 @@ class ServiceTimer {
 };
 
 /// The kind of work that an arriving message is.
-[[nodiscard]] Service service_of(const kraft::node::Message& message);
+[[nodiscard]] Service service_of(const kraft::raft::Message& message);
+[[nodiscard]] Service service_of(const kraft::node::Rpc& rpc);
 
 }  // namespace kraftsim::kraft_host

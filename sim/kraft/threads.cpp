@@ -40,19 +40,24 @@ bool commits_own_append(const HostedReplica& replica, const raft::Effects& effec
 
 // ---- what comes in ----
 
-void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
-  const node::Message& message = static_cast<const KraftPayload&>(*arrived.payload).message();
-  const auto* raft_message = get_if<raft::Message>(&message);
-  const world::ThreadNumber thread = raft_message != nullptr ? kRaftThread : kMainThread;
-  if (visit([](const auto& held) { return is_request(held); }, message)) {
-    const kraft::CorrelationId id = visit([](const auto& held) { return held.correlation_id; }, message);
-    host.process.asked.add(arrived.from, {id, thread, arrived.channel, arrived.generation});
+/// Updates the open requests, reports a rejection, and charges the thread for the message.
+template <class Message>
+void KraftCluster::note_arrival(Host& host, world::ThreadNumber thread, const world::Arrived& arrived,
+                                const Message& message) {
+  if (is_request(message)) {
+    host.process.asked.add(arrived.from, {message.correlation_id, thread, arrived.channel, arrived.generation});
   } else {
     host.process.awaited.erase(arrived.from, arrived.channel);
     if (const auto rejection = rejection_in(message)) report_rejection(host.id, *rejection);
   }
   world_->occupy({host.id, thread}, host.service.sample(service_of(message)));
+}
+
+void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
+  const node::Message& message = static_cast<const KraftPayload&>(*arrived.payload).message();
+  const auto* raft_message = get_if<raft::Message>(&message);
   if (raft_message == nullptr) return rpc_arrived(host, arrived, get<node::Rpc>(message));
+  note_arrival(host, kRaftThread, arrived, *raft_message);
   if (upgrades_.active && refuses(host, *raft_message)) return;
   begin_raft_step(host);
   host.process.raft->step(world_->local_now(host.id), *raft_message, raft_effects_);
@@ -60,6 +65,7 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
 }
 
 void KraftCluster::rpc_arrived(Host& host, const world::Arrived& arrived, const node::Rpc& rpc) {
+  note_arrival(host, kMainThread, arrived, rpc);
   // Beside ZooKeeper it passes requests on to the controller that it was told of
   // (MetadataCacheControllerNodeProvider).
   if (host.beside_zookeeper && !host.process.obeys_kraft && rpc.from == cluster::kClientNode) {
