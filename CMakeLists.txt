@@ -31,6 +31,7 @@ option(KRAFTSIM_PYTHON "Build the Python module" ${in_wheel})
 option(KRAFTSIM_BENCH "Build bench/ (Google Benchmark)" OFF)
 set(KRAFTSIM_MIMALLOC AUTO CACHE STRING "Whether programs allocate with mimalloc: ON, OFF or AUTO (if it is installed)")
 option(KRAFTSIM_MODULE_MIMALLOC "The Python module does too; requires a statically linked C++ library (tools/wheel)" OFF)
+option(KRAFTSIM_LIBRARY_ASSERTIONS "Check the preconditions of libstdc++ and Boost; ENSURE is always on" OFF)
 option(KRAFTSIM_WEB "Build the program of the web page and nothing else (tools/web)" OFF)
 option(KRAFTSIM_FUZZ "Build tests/fuzz/ (libFuzzer; clang only)" OFF)
 set(KRAFTSIM_TRAINING "" CACHE STRING "Profile-guided optimisation: 'record' or 'apply' a profile (cmake/Training.cmake)")
@@ -70,6 +71,8 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wno-deprecated-declarations)  # of libstdc++ 12 in itself: clang sees the use, GCC does not
 endif()
+
+add_compile_definitions($<IF:$<BOOL:${KRAFTSIM_LIBRARY_ASSERTIONS}>,_GLIBCXX_ASSERTIONS,BOOST_DISABLE_ASSERTS>)
 
 find_program(KRAFTSIM_CCACHE ccache)
 if(KRAFTSIM_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
