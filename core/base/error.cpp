@@ -26,6 +26,7 @@ std::vector<std::string> parse_error_names() {
 }  // namespace
 
 std::string line(Error error) {
+  // tidy: allow(static) because the table is constant and is the same for every run.
   static const std::vector<std::string> kNames = parse_error_names();
   const int number = static_cast<int>(error);
   const auto index = static_cast<std::size_t>(number - static_cast<int>(Error::kUnknownServerError));
