@@ -115,7 +115,8 @@ NodeView view_of(const kraft_host::KraftCluster& cluster, const kraft_host::Host
   return view;
 }
 
-Facets update_view(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host, NodeView& view) {
+[[gnu::flatten]] Facets update_view(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                    NodeView& view) {
   const kraft::raft::Replica* replica = host.replica() == nullptr ? nullptr : host.replica()->native_replica();
   if (replica == nullptr || !has_only_progressed(host, *replica, view)) return replace_view(cluster, host, view);
   return update_progress(cluster, host, *replica, view);

@@ -278,13 +278,13 @@ class PerNode {
  public:
   PerNode() = default;
   explicit PerNode(T initial) : initial_(std::move(initial)) {}
-  [[nodiscard]] T& operator[](std::size_t index) {
+  [[nodiscard, gnu::always_inline]] T& operator[](std::size_t index) {
     if (values_.size() <= index) grow(index + 1);
     return values_[index];
   }
 
  private:
-  [[gnu::noinline]] void grow(std::size_t size) { values_.resize(size, initial_); }
+  [[gnu::cold, gnu::noinline]] void grow(std::size_t size) { values_.resize(size, initial_); }
 
   T initial_{};
   boost::container::vector<T> values_;  // of bools too

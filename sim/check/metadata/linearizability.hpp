@@ -17,7 +17,7 @@
 #include <functional>
 #include <map>
 #include <string>
-#include <unordered_map>
+#include <unordered_map>  // tidy: allow(unordered) because no table here is iterated.
 #include <vector>
 
 #include "sim/check/committed_history.hpp"

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 #include <optional>
-#include <unordered_map>
+#include <unordered_map>  // tidy: allow(unordered) because no table here is iterated.
 
 #include "core/base/variant.hpp"
 #include "sim/check/view.hpp"
