@@ -174,7 +174,8 @@ class StructSize {
 };
 
 template <class Message, std::size_t... kField>
-[[nodiscard, gnu::always_inline]] inline std::size_t size_of_fields(const Message& message, Version version,
+[[nodiscard, gnu::always_inline]] inline std::size_t size_of_fields(const Message& message,
+                                                                    [[maybe_unused]] Version version,
                                                                     std::index_sequence<kField...> /*fields*/) {
   StructSize size;
   (size.add(kFields<Message>[kField], &message, version), ...);

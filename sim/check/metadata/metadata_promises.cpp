@@ -64,7 +64,7 @@ class PartitionChangeCounts {
 /// Finds partitions in an image, with one topic lookup for consecutive partitions of the same topic.
 class PartitionFinder {
  public:
-  explicit PartitionFinder(const Image& image) : image_(&image) {}
+  explicit PartitionFinder(const Image& image) : image_(&image), topic_(image.topics.find(topic_id_)) {}
 
   const Partition* find(const TopicPartition& id) {
     if (topic_id_ != id.topic_id) {
@@ -78,8 +78,8 @@ class PartitionFinder {
 
  private:
   const Image* image_;
-  std::optional<kraft::TopicId> topic_id_;
-  const kraft::metadata::Topic* topic_ = nullptr;
+  kraft::TopicId topic_id_{};
+  const kraft::metadata::Topic* topic_;
 };
 
 // ---- of a partition ----
