@@ -13,6 +13,7 @@
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/measure/jmx.hpp"
 #include "sim/migration/cluster.hpp"
+#include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/variants.hpp"
 #include "sim/run/warm_up_cache.hpp"
@@ -376,6 +377,11 @@ RunResult Run::result() const {
   const Verdict verdict = result.verdict;
   judge_expectations(*scenario_, recovery, watched, result);
   if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
+  if (result.invariant == "Expectation" && !recovery && recovery_.commits() &&
+      spec_->coordination == Coordination::kZookeeper) {
+    const auto lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
+    if (lockout) result.detail += "; " + *lockout;
+  }
   if (!broken_assumption_.empty()) {
     if (const auto exemption = check::assertion_exemption(*plane_, *spec_)) {
       end_inconclusive(result, *exemption + "; then " + broken_assumption_);

@@ -1,9 +1,20 @@
 // Generates DNS failures and addresses that change with a restart. Cache lifetimes are of the order of the timeouts, so
 // that both expired and live entries occur in a short run.
+#include <algorithm>
+
 #include "sim/swarm/draw_operations.hpp"
 #include "sim/swarm/drawn_faults.hpp"
 
 namespace kraftsim::scenario {
+namespace {
+
+/// Whether the fault can keep a node from noticing that a peer's connections have closed.
+bool can_hide_close(const Document& fault) {
+  if (fault.contains("crash")) return fault["crash"].value("machine", false);
+  return fault.contains("partition") || fault.contains("cut") || fault.contains("flaky") || fault.contains("bad_link");
+}
+
+}  // namespace
 
 void draw_dns(Dice& dice, const GeneratedScenario& scenario) {
   const kraft::Duration timeout = scenario.timeout;
@@ -17,6 +28,12 @@ void draw_dns(Dice& dice, const GeneratedScenario& scenario) {
   if (dice.chance(2, 3)) {
     if (!cluster.contains("supervision")) cluster["supervision"]["manager"] = "none";
     cluster["supervision"]["new_address"] = true;
+    // ZooKeeper's election connections have no timeout. A server that misses a peer's exit and next election sends its
+    // votes to the old address until TCP gives up, which is not modelled and takes longer than the liveness bound.
+    if (scenario.coordination == cluster::Coordination::kZookeeper &&
+        std::ranges::any_of(scenario.document["faults"], can_hide_close)) {
+      cluster["zookeeper"]["supervision"]["new_address"] = false;
+    }
   }
 
   DrawnFaults faults(scenario.document, scenario.horizon);

@@ -66,6 +66,7 @@ class Server {
   }
   [[nodiscard]] const ServerConfig& config() const { return config_; }
   [[nodiscard]] std::int64_t epoch() const { return disk_.current_epoch; }
+  [[nodiscard]] std::int64_t accepted_epoch() const { return disk_.accepted_epoch; }
   /// "looking", "following", "leading".
   [[nodiscard]] std::string role() const;
   [[nodiscard]] Zxid last_logged() const { return disk_.log.empty() ? Zxid{} : disk_.log.back()->zxid; }

@@ -77,6 +77,26 @@ TEST_CASE("in a ZooKeeper scenario, the topic load outlasts the faults and then 
   for (const auto& fault : result.measures.faults) CHECK(fault.to.value_or(kraft::kNever) < last);
 }
 
+TEST_CASE("a ZooKeeper server that accepted a later epoch fails the expectation, but not the swarm") {
+  constexpr std::uint64_t kSeed = 2077;
+  const RunResult result = run_document(draw_scenario(kSeed, Coordination::kZookeeper), "generated.json", {});
+  CHECK(result.verdict == Verdict::kViolated);
+  CHECK(result.detail.ends_with("server 2 accepted epoch 3, and the leader has epoch 2"));
+
+  SwarmOptions options;
+  options.coordination = Coordination::kZookeeper;
+  const SwarmResult total = swarm({.first = kSeed, .last = kSeed}, 1, options, [](std::uint64_t, const auto*) {});
+  CHECK(total.violated == 0);
+  CHECK(total.inconclusive.size() == 1);
+}
+
+TEST_CASE("ZooKeeper servers keep their addresses if a network partition can hide a restart") {
+  Document document = draw_scenario(882, Coordination::kZookeeper);
+  CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kHeld);
+  document["cluster"]["zookeeper"]["supervision"]["new_address"] = true;
+  CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kViolated);
+}
+
 TEST_CASE("every seed draws a scenario that the reader takes; all kinds of fault and sizes of cluster occur") {
   std::set<std::string> kinds;
   std::set<std::int64_t> controllers;
