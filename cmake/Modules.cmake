@@ -1,8 +1,5 @@
 # Turns modules into libraries. modules.json lists the modules and what each may include, which tools/tidy.py enforces.
 # Sources are found by globbing, so adding a file needs no edit here.
-set(KRAFTSIM_MODULE_TABLE ${CMAKE_CURRENT_LIST_DIR}/modules.json)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${KRAFTSIM_MODULE_TABLE})
-file(READ ${KRAFTSIM_MODULE_TABLE} KRAFTSIM_MODULES)
 
 # "core/raft" -> kraftsim_core_raft
 function(kraftsim_target_names out)
@@ -24,15 +21,13 @@ function(kraftsim_together target files)
   endif()
 endfunction()
 
-# Every .cpp below the module's folder, except main.cpp and the files of modules within it.
-function(kraftsim_sources out module)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${module}/*.cpp)
+# Every .cpp below the folder, except main.cpp and the files that an earlier call returned.
+function(kraftsim_sources out folder)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-  string(REGEX MATCHALL "\"${module}/[a-z]+\":" nested "${KRAFTSIM_MODULES}")
-  foreach(key IN LISTS nested)
-    string(REGEX REPLACE "[\":]" "" folder ${key})
-    list(FILTER sources EXCLUDE REGEX "^${folder}/")
-  endforeach()
+  get_property(taken GLOBAL PROPERTY kraftsim_taken_sources)
+  list(REMOVE_ITEM sources ${taken})
+  set_property(GLOBAL APPEND PROPERTY kraftsim_taken_sources ${sources})
   if(KRAFTSIM_WEB)
     list(FILTER sources EXCLUDE REGEX "/machine/")  # sim/web/main.cpp replaces these
   endif()
@@ -50,14 +45,12 @@ function(kraftsim_library name)
   set_target_properties(kraftsim_${name} PROPERTIES LINKER_LANGUAGE CXX EXPORT_NAME ${name})
 endfunction()
 
-# kraftsim_modules(<group> IN <library> [HOT | WARM] MODULES <module>...)
+# kraftsim_modules(<group> IN <library> [HOT] MODULES <module>...)
 #
 # Compiles these modules together into the library, and makes each module's target an alias of it.
-#   HOT    runs for every event: fully optimised.
-#   WARM   runs once per run: fully optimised only in profile-guided builds.
-# Release builds compile all other code with -O1.
+# HOT: the code runs for every event, and is fully optimised. Release builds compile all other code with -O1.
 function(kraftsim_modules group)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;WARM" "IN" "MODULES")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT" "IN" "MODULES")
   set(objects kraftsim_group_${group})
   set(library kraftsim_${ARG_IN})
   add_library(${objects} OBJECT)
@@ -71,7 +64,7 @@ function(kraftsim_modules group)
   target_sources(${library} PRIVATE $<TARGET_OBJECTS:${objects}>)
   get_target_property(dependencies ${library} LINK_LIBRARIES)
   target_link_libraries(${objects} PRIVATE ${dependencies})
-  if(ARG_HOT OR (ARG_WARM AND KRAFTSIM_TRAINING))
+  if(ARG_HOT)
     target_link_libraries(${objects} PRIVATE kraftsim_training)
     target_sources(kraftsim_hot_objects INTERFACE $<TARGET_OBJECTS:${objects}>)
   else()

@@ -8,7 +8,6 @@ if(sources)
   target_link_libraries(_core PRIVATE kraftsim_ops kraftsim_hot_objects kraftsim_module_allocator)
   target_compile_options(_core PRIVATE $<$<CONFIG:Release>:-O1>)
   # Nothing but the module's init function leaves the shared object, whatever the modules' libraries export.
-  set_target_properties(_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
   if(NOT APPLE)
     target_link_options(_core PRIVATE -Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/python_module.map)
   endif()
