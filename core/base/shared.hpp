@@ -9,16 +9,20 @@
 #include <cstdint>
 #include <utility>
 
-#if __has_include(<sys/single_threaded.h>)
+#if defined(__GLIBC__) && __GLIBC_MINOR__ >= 32
 #include <sys/single_threaded.h>
+#elif defined(__GLIBC__)
+extern "C" [[gnu::weak]] char __libc_single_threaded;  // the program may run on a newer glibc than it was built for
 #endif
 
 namespace kraft {
 
 /// True only if the C library knows that the process has one thread. libstdc++'s shared_ptr makes the same test.
 [[nodiscard]] inline bool is_single_threaded() {
-#if __has_include(<sys/single_threaded.h>)
+#if defined(__GLIBC__) && __GLIBC_MINOR__ >= 32
   return __libc_single_threaded != 0;
+#elif defined(__GLIBC__)
+  return &__libc_single_threaded != nullptr && __libc_single_threaded != 0;
 #else
   return false;
 #endif
