@@ -16,7 +16,7 @@ SCENARIO = {
 
 def test_a_grid_over_faults_has_the_digests_of_separate_sweeps():
     times, counts = ["2s", "1s", "0s"], [3, 5]
-    seeds = "1-10,21-30"  # more than one batch
+    seeds = [*range(1, 11), *range(21, 31)]  # more than one batch
     progress = []
     grid = kraftsim.sweep(
         SCENARIO,
