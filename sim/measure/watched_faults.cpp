@@ -70,7 +70,7 @@ std::optional<std::int64_t> roll_duration(const Measures& measures, std::size_t 
   std::optional<std::int64_t> longest;
   for (const RollResult& roll : measures.rolls) {
     const Time end = is_incomplete_roll(roll) ? measures.end : *roll.to;
-    longest = std::max(longest.value_or(0), (end - roll.from).count());
+    longest = std::max<std::int64_t>(longest.value_or(0), (end - roll.from).count());
   }
   return longest;
 }
