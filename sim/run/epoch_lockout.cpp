@@ -16,8 +16,10 @@ std::optional<std::string> epoch_lockout(const zookeeper::ZookeeperCluster& plan
   for (const auto& [node, server] : plane.servers()) {
     if (server.is_serving() || plane.world().process(node) == world::ProcessState::kDown) continue;
     if (server.accepted_epoch() <= epoch) return std::nullopt;
-    description = fmt::format("{}: server {} accepted epoch {}, and the leader has epoch {}", kEpochLockout,
-                              node.value(), server.accepted_epoch(), epoch);
+    description = fmt::format(
+        "a ZooKeeper server cannot rejoin until the next leader election: "
+        "server {} accepted epoch {}, and the leader has epoch {}",
+        node.value(), server.accepted_epoch(), epoch);
   }
   return description;
 }

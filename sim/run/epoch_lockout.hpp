@@ -4,16 +4,12 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 
 namespace kraftsim::zookeeper {
 class ZookeeperCluster;
 }
 
 namespace kraftsim::scenario {
-
-/// The beginning of every description that `epoch_lockout` returns.
-inline constexpr std::string_view kEpochLockout = "a ZooKeeper server cannot rejoin until the next leader election";
 
 /// Describes the lockout, if the ensemble has a leader and every running server either serves or is locked out.
 [[nodiscard]] std::optional<std::string> epoch_lockout(const zookeeper::ZookeeperCluster& plane);

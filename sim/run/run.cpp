@@ -379,8 +379,8 @@ RunResult Run::result() const {
   if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
   if (result.invariant == "Expectation" && !recovery && recovery_.commits() &&
       spec_->coordination == Coordination::kZookeeper) {
-    const auto lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
-    if (lockout) result.detail += "; " + *lockout;
+    result.epoch_lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
+    if (result.epoch_lockout) result.detail += "; " + *result.epoch_lockout;
   }
   if (!broken_assumption_.empty()) {
     if (const auto exemption = check::assertion_exemption(*plane_, *spec_)) {

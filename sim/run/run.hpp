@@ -82,6 +82,7 @@ struct RunResult {
   std::vector<check::KnownBugHit> known_bugs;  // in order of first occurrence
   std::vector<external::LogLine> engine_log;
   std::uint64_t engine_steps = 0;  // requests to the engine
+  std::optional<std::string> epoch_lockout;  // if that made the recovery expectation fail (epoch_lockout.hpp)
 };
 
 /// A broken invariant or a failed ENSURE within the run is a verdict. Throws only external::EngineError.

@@ -13,7 +13,6 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/external/releases.hpp"
-#include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
@@ -54,11 +53,10 @@ SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
 /// A generated scenario expects every server to rejoin, which ZooKeeper does not guarantee after two failed elections.
 /// No choice of faults rules those out. An expectation that a user wrote is not exempt.
 void exempt_epoch_lockout(RunResult& run) {
-  const std::size_t cause = run.detail.find(kEpochLockout);
-  if (run.invariant != "Expectation" || cause == std::string::npos) return;
+  if (!run.epoch_lockout) return;
   run.verdict = Verdict::kInconclusive;
   run.invariant.reset();
-  run.detail.erase(0, cause);
+  run.detail = *run.epoch_lockout;
 }
 
 /// The engine and release of a given scenario's controllers.
