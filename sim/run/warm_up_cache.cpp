@@ -78,10 +78,11 @@ Run WarmUpCache::start(const Scenario& scenario, Coordination coordination, std:
     return run;
   }
   const cluster::ClusterSpec& spec = scenario.spec(coordination);
-  std::unique_lock lock(mutex_);
-  const bool is_worth_storing = has_room(key, spec);
-  lock.unlock();
-  if (!is_worth_storing) return from_seed();
+  const auto is_worth_storing = [&] {
+    const std::lock_guard lock(mutex_);
+    return has_room(key, spec);
+  };
+  if (!is_worth_storing()) return from_seed();
 
   Run run(std::make_shared<const Scenario>(scenario), coordination, seed, options);
   std::vector<cluster::Observation> observations;
