@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/measure/stopped_load.hpp"
 #include "sim/measure/tables.hpp"
 
 namespace kraftsim::measure::so_far {
@@ -90,7 +91,7 @@ Bound controller(const Measures& measures, std::size_t) {
 Bound changes(const Measures& measures, std::size_t) {
   return measured_if(!measures.operations.asked.empty() &&
                      (measures.is_open(Missed::What::kChanges) || measures.is_open(Missed::What::kController) ||
-                      measures.unfinished.recent_fault));
+                      measures.unfinished.recent_fault || stopped_load(measures) != nullptr));
 }
 
 Bound partitions(const Measures& measures, std::size_t) {

@@ -7,6 +7,7 @@
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/chronicle.hpp"
+#include "sim/measure/stopped_load.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::scenario {
@@ -96,9 +97,12 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
 
 /// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
 void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
-  const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
-  if (gap == measures.not_modelled.end() || result.held || !result.lower_bound) return;
+  if (result.held || !result.lower_bound) return;
   const auto bound = measure::find_metric(expected.metric)->so_far;
+  const measure::NotModelled* stopped = measure::stopped_load(measures);
+  if (stopped != nullptr && bound == measure::so_far::changes) result.observed = "not modelled: " + stopped->text;
+  const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
+  if (gap == measures.not_modelled.end()) return;
   if (bound == measure::so_far::writing || bound == measure::so_far::reading) {
     result.observed = "not modelled: " + gap->text;
   }
