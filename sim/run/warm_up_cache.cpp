@@ -80,7 +80,7 @@ Run WarmUpCache::start(const Scenario& scenario, Coordination coordination, std:
   const cluster::ClusterSpec& spec = scenario.spec(coordination);
   const auto is_worth_storing = [&] {
     const std::lock_guard lock(mutex_);
-    return has_room(key, spec);
+    return can_store(key, spec);
   };
   if (!is_worth_storing()) return from_seed();
 
@@ -112,13 +112,13 @@ std::shared_ptr<const WarmUpCache::Entry> WarmUpCache::find(const Key& key, cons
   return found->second;
 }
 
-bool WarmUpCache::has_room(const Key& key, const cluster::ClusterSpec& spec) const {
+bool WarmUpCache::can_store(const Key& key, const cluster::ClusterSpec& spec) const {
   return entries_.contains(key) || entries_.size() < capacity(spec);
 }
 
 void WarmUpCache::store(const Key& key, const cluster::ClusterSpec& spec, std::shared_ptr<const Entry> entry) {
   const std::lock_guard lock(mutex_);
-  if (has_room(key, spec)) entries_[key] = std::move(entry);
+  if (can_store(key, spec)) entries_[key] = std::move(entry);
 }
 
 }  // namespace kraftsim::scenario

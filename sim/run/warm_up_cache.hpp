@@ -50,7 +50,7 @@ class WarmUpCache {
   /// Null if there is none that `scenario` can continue.
   [[nodiscard]] std::shared_ptr<const Entry> find(const Key& key, const Scenario& scenario);
   /// The caller holds the mutex.
-  [[nodiscard]] bool has_room(const Key& key, const cluster::ClusterSpec& spec) const;
+  [[nodiscard]] bool can_store(const Key& key, const cluster::ClusterSpec& spec) const;
   void store(const Key& key, const cluster::ClusterSpec& spec, std::shared_ptr<const Entry> entry);
 
   mutable Mutex mutex_;  // guards the members below
