@@ -99,7 +99,7 @@ include(cmake/Version.cmake)
 add_library(kraftsim_headers INTERFACE)
 set_target_properties(kraftsim_headers PROPERTIES EXPORT_NAME headers)
 target_compile_features(kraftsim_headers INTERFACE cxx_std_20)
-# A fused multiply-add rounds differently; without contraction, -O0 and -O3 and both compilers agree.
+# A fused multiply-add rounds differently; without contraction, -O0 and -O2 and both compilers agree.
 target_compile_options(kraftsim_headers INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
 target_link_libraries(kraftsim_headers INTERFACE Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(kraftsim_headers INTERFACE

@@ -60,7 +60,7 @@ mutants: ## run mutation testing and update docs/mutants.md; SAMPLE=2 only tests
 	@tools/setup
 	@tools/validation/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
 
-determinism: ## compare digests across g++ -O3, g++ -O0 and clang -O2, repeated runs and forks
+determinism: ## compare digests across g++ -O2, g++ -O0 and clang -O2, repeated runs and forks
 	@tools/setup
 	@tools/validation/determinism
 
