@@ -76,6 +76,12 @@ struct BatchCommitted {
   Time leader_durable{};  // on the leader's disk
   Time committed{};       // on a majority's, and known to be
 };
+/// Every live broker has applied a committed metadata change: a KRaft batch with records other than NoOpRecord, or a
+/// ZooKeeper transaction that changes a partition's state or deletes a topic. A broker is live while its process
+/// exists and it is registered and unfenced.
+struct MetadataPropagated {
+  Time committed{};  // by the simulation's clock, like Observation::at
+};
 /// One client operation ended.
 struct OperationDone {
   std::uint64_t operation = 0;
@@ -278,7 +284,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             DiskOverloaded, AppendsBlocked, DiskFilled,
                             PartitionsChanged,
                             UpgradeObserved,
-                            LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded>;
+                            LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 
