@@ -40,6 +40,9 @@ bool waits_for_zookeeper(const metadata::Image& image) { return image.migration 
 metadata::ElectionRules rules_in_force(const ControllerConfig& config, const metadata::Image& image) {
   metadata::ElectionRules rules = config.elections;
   rules.eligible_leader_replicas = image.features.contains("eligible.leader.replicas.version");
+  constexpr std::int16_t kKeepsEpochSince = 12;  // 3.6-IV0
+  const std::int16_t level = metadata::finalized_metadata_version(image);
+  rules.bumps_epoch_on_isr_shrink = level > 0 && level < kKeepsEpochSince;
   return rules;
 }
 
@@ -425,7 +428,9 @@ void Controller::fence_one_stale_broker(const Step& step) {
     active_->next_fence_check = step.now + fence_check_period(config_);
     return;
   }
-  const Time due = active_->next_fence_check;
+  // A real timer fires after its deadline, never at it. Sessions that began at the activation therefore end at the
+  // eighth check, which is due exactly one session timeout later.
+  const Time due = active_->next_fence_check + Duration(1);
   const std::optional<NodeId> stale = active_->heartbeats.expired(due);
   if (config_.periodic_tasks) {
     active_->next_fence_check = step.now + (stale ? kImmediatePeriod : fence_check_period(config_));
