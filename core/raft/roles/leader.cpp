@@ -35,13 +35,18 @@ void Leader::set_voters(const VoterSet& voter_set, Time now) {
     next.push_back(std::move(progress));
   }
   voters = std::move(next);
-  if (voters.size() == 1 && is_voter()) {  // nobody to tell, and no majority to lose (KAFKA-16144)
+  if (voters.size() == 1 && is_voter()) {  // nobody to tell
     begin_epoch_deadline = kNever;
-    check_quorum_deadline = kNever;
-    return;
+  } else if (begin_epoch_deadline == kNever) {
+    begin_epoch_deadline = now;
   }
-  if (begin_epoch_deadline == kNever) begin_epoch_deadline = now;
-  if (check_quorum && check_quorum_deadline == kNever) check_quorum_deadline = now + check_quorum_timeout;
+  // Kafka skips the check for any single voter (KAFKA-16144). A leader that has removed itself from two voters must not
+  // resign: the other voter cannot win its vote before it has fetched that change.
+  if (voters.size() == 1) {
+    check_quorum_deadline = kNever;
+  } else if (check_quorum && check_quorum_deadline == kNever) {
+    check_quorum_deadline = now + check_quorum_timeout;
+  }
 }
 
 bool Leader::is_voter() const {
