@@ -36,7 +36,10 @@ void Replica::fetch_from_any(Turn& turn) {
   }
   const auto leader = leader_id();
   if (leader && *leader != self_.id && !voters().contains(*leader)) others.push_back(*leader);
-  if (const auto server = requests_.random_ready(rng_, others)) fetch(turn, *server, /*as_bootstrap=*/true);
+  // Without controller.quorum.bootstrap.servers the bootstrap nodes have the voters' ids, and so their connections
+  // (KafkaRaftClient.initialize).
+  const bool as_bootstrap = !config_.bootstrap_servers.empty();
+  if (const auto server = requests_.random_ready(rng_, others)) fetch(turn, *server, as_bootstrap);
 }
 
 bool Replica::accept(Turn& turn, const FetchResponse& response) {
