@@ -136,7 +136,7 @@ PartitionChangeRecord difference(const TopicPartition& id, const Partition& part
     return !std::ranges::all_of(before, [&](NodeId replica) { return contains(after, replica); });
   };
   // PartitionChangeBuilder.triggerLeaderEpochBumpForIsrShrinkIfNeeded.
-  const bool shrinks = rules.migrating && loses(partition.isr, target.isr);
+  const bool shrinks = (rules.migrating || rules.bumps_epoch_on_isr_shrink) && loses(partition.isr, target.isr);
   if (target.leader != partition.leader || shrinks || loses(partition.replicas, target.replicas)) {
     record.leader = target.leader;
     // PartitionChangeBuilder.maybeUpdateLastKnownLeader.

@@ -25,6 +25,8 @@ struct ElectionRules {
   /// zookeeper.metadata.migration.enable: brokers may still run with ZooKeeper. These take no news of a partition in
   /// the same leader epoch, so it rises whenever somebody leaves an ISR.
   bool migrating = false;
+  /// Below metadata.version 3.6-IV0 it does so too (KAFKA-15021).
+  bool bumps_epoch_on_isr_shrink = false;
   /// Before Kafka 4.3 every reassignment waited until all remaining replicas were in sync (KAFKA-19975).
   bool reassignment_waits_for_all = false;
 };
