@@ -104,7 +104,8 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   const auto* timer = get_if<world::TimerFired>(&happening.what);
   const auto* arrived = get_if<world::Arrived>(&happening.what);
   const kraft::node::Message* received = nullptr;
-  if (arrived != nullptr && kraft_host::KraftCluster::speaks_on(arrived->channel)) {
+  if (arrived != nullptr && cluster::channel::is_kraft(arrived->channel) &&
+      cluster::metadata_message(*arrived) == nullptr) {
     received = &static_cast<const kraft_host::KraftPayload&>(*arrived->payload).message();
   }
   Step step{.now = happening.at,

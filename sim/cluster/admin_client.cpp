@@ -1,84 +1,246 @@
-// A call is either asked or waits to be asked again; its one deadline ends both.
+// A call is either assigned to a node or waits: for its retry backoff, for metadata, or for a reconnect backoff.
 #include "sim/cluster/admin_client.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/channels.hpp"
 
 namespace kraftsim::cluster {
+namespace {
 
-using kraft::NodeId;
-using kraft::Time;
+constexpr Duration kAdminRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
+constexpr Duration kAdminApiTimeout = std::chrono::seconds(60);      // default.api.timeout.ms
+constexpr Duration kAdminMetadataMaxAge = std::chrono::minutes(5);   // metadata.max.age.ms
 
-void AdminClient::submit(Time now, Call call, NodeId broker) {
-  const auto [it, fresh] = calls_.try_emplace(call, State{.submitted = now, .broker = broker});
-  ENSURE(fresh, "a call is submitted once");
-  schedule(call, it->second, now);
+}  // namespace
+
+AdminClient::AdminClient(const ClusterSpec& spec, world::Channel channel, const Settings& settings, std::uint64_t seed)
+    : channel_(channel),
+      retry_backoff_(settings.retry_backoff),
+      rng_(kraft::Rng::stream(seed, channel, "admin.client")),
+      brokers_(ids_of(spec.brokers), settings.rebootstraps) {}
+
+// ---- calls ----
+
+void AdminClient::submit(Time now, Call call, Route route) {
+  const auto [added, is_new] = calls_.try_emplace(call, State{.submitted = now, .route = route});
+  ENSURE(is_new, "a call is submitted once");
+  if (route == Route::kController && !idle_forwarders_.empty()) {
+    added->second.forwarder = idle_forwarders_.back();
+    idle_forwarders_.pop_back();
+  }
+  if (metadata_expires_ == kraft::kNever) metadata_expires_ = now + kAdminMetadataMaxAge;
+  schedule(call, added->second, now);
 }
 
-void AdminClient::retry(Time now, Call call, std::optional<NodeId> broker) {
+void AdminClient::retry(Time now, Call call) {
   const auto found = calls_.find(call);
   if (found == calls_.end()) return;
-  retry(now, call, found->second, broker.value_or(after(found->second.broker)));
-  drop_stale_deadlines();
-}
-
-void AdminClient::retry(Time now, Call call, State& state, NodeId broker) {
-  state.asked = false;
-  state.broker = broker;
-  schedule(call, state, now + std::min(kRetryBackoffMax, kRetryBackoff * (1 << std::min(state.retries++, 8))));
-}
-
-std::vector<AdminClient::Call> AdminClient::connection_lost(Time now, NodeId broker) {
-  std::vector<Call> lost;
-  const NodeId next = after(broker);
-  for (auto& [call, state] : calls_) {
-    if (!state.asked || state.broker != broker) continue;
-    lost.push_back(call);
-    retry(now, call, state, next);
+  State& state = found->second;
+  if (state.route != Route::kQuorumLeader) {
+    wants_refresh_ = true;
+    if (controller_ == state.assigned) controller_.reset();
   }
+  back_off(now, call, state);
   drop_stale_deadlines();
-  return lost;
-}
-
-AdminClient::Due AdminClient::due(Time now) {
-  Due due;
-  for (; !deadlines_.empty() && deadlines_.top().first <= now; drop_stale_deadlines()) {
-    const Call call = deadlines_.top().second;
-    State& state = calls_.at(call);
-    if (state.submitted + kApiTimeout <= now) {
-      due.failed.push_back(call);
-      due.timeouts.emplace_back(call, Reason{.key = "default.api.timeout.ms", .timeout = kApiTimeout});
-      state.deadline = kraft::kNever;  // its state stays until `end`
-      continue;
-    }
-    if (state.asked) {  // silence: the connection goes, and all that was asked on it is asked elsewhere
-      const NodeId silent = state.broker;
-      due.silent.push_back(silent);
-      due.timeouts.emplace_back(call, Reason{.key = "request.timeout.ms", .timeout = kRequestTimeout, .peer = silent});
-      connection_lost(now, silent);
-      continue;
-    }
-    state.asked = true;
-    due.ask.emplace_back(call, state.broker);
-    deadlines_.pop();
-    schedule(call, state, now + kRequestTimeout);
-  }
-  return due;
 }
 
 std::optional<Time> AdminClient::end(Call call) {
   const auto found = calls_.find(call);
   if (found == calls_.end()) return std::nullopt;
-  const Time submitted = found->second.submitted;
+  State& state = found->second;
+  const Time submitted = state.submitted;
+  if (state.forwarder) idle_forwarders_.push_back(*state.forwarder);
+  unassign(state);
   calls_.erase(found);
   drop_stale_deadlines();
   return submitted;
 }
 
+AdminClient::Due AdminClient::poll(world::World& world) {
+  const Time now = world.now();
+  Due due;
+  if (refresh_ && refresh_->deadline <= now) close(world, refresh_->broker);
+  for (; !deadlines_.empty() && deadlines_.top().first <= now; drop_stale_deadlines()) {
+    const Call call = deadlines_.top().second;
+    State& state = calls_.at(call);
+    if (state.submitted + kAdminApiTimeout <= now) {
+      due.failed.push_back(call);
+      due.reasons.emplace_back(call, Reason{.key = "default.api.timeout.ms", .timeout = kAdminApiTimeout});
+      state.deadline = kraft::kNever;  // its state stays until `end`
+    } else if (state.assigned) {
+      due.reasons.emplace_back(
+          call, Reason{.key = "request.timeout.ms", .timeout = kAdminRequestTimeout, .peer = state.assigned});
+      close(world, *state.assigned);
+    } else {
+      dispatch(world, call, state, due);
+    }
+  }
+  if (next_refresh() <= now) refresh_metadata(world);
+  return due;
+}
+
+Time AdminClient::wake_at() const {
+  return std::min(deadlines_.empty() ? kraft::kNever : deadlines_.top().first,
+                  refresh_ ? refresh_->deadline : next_refresh());
+}
+
+void AdminClient::dispatch(world::World& world, Call call, State& state, Due& due) {
+  const Time now = world.now();
+  if (state.route == Route::kQuorumLeader) {
+    due.send.emplace_back(call, NodeId(-1));
+    return schedule(call, state, now + kAdminRequestTimeout);
+  }
+  const std::optional<NodeId> broker = state.route == Route::kController ? controller_for(state) : least_loaded(world);
+  if (!broker && state.route == Route::kController) {
+    wants_refresh_ = true;
+    return schedule(call, state, kraft::kNever);
+  }
+  if (!broker) return schedule(call, state, now + retry_backoff_.initial);
+  const Time connects_at = world.connection_status(kClientNode, *broker, channel_).retry_at;
+  if (connects_at > now) return schedule(call, state, connects_at);
+  assign(state, *broker);
+  due.send.emplace_back(call, *broker);
+  schedule(call, state, now + kAdminRequestTimeout);
+}
+
+// ---- the choice of a node ----
+
+std::optional<NodeId> AdminClient::controller_for(State& state) {
+  if (!channel::is_kraft(channel_)) return controller_;
+  const std::vector<NodeId>& live = brokers_.all();
+  if (live.empty()) return std::nullopt;
+  if (!state.forwarder || !brokers_.contains(*state.forwarder)) state.forwarder = live[rng_.below(live.size())];
+  return state.forwarder;
+}
+
+/// NetworkClient.leastLoadedNode. None if every broker is in its reconnect backoff.
+std::optional<NodeId> AdminClient::least_loaded(const world::World& world) {
+  enum class Rank : std::uint8_t { kConnecting, kDisconnected, kBusy };
+  const std::vector<NodeId>& live = brokers_.all();
+  if (live.empty()) return std::nullopt;
+  std::optional<NodeId> best;
+  std::tuple<Rank, std::int64_t, Time> best_order;
+  const std::size_t offset = rng_.below(live.size());
+  for (std::size_t i = 0; i < live.size(); ++i) {
+    const NodeId broker = live[(offset + i) % live.size()];
+    const world::ConnectionStatus status = world.connection_status(kClientNode, broker, channel_);
+    if (status.retry_at > world.now()) continue;
+    const auto assigned = load_.find(broker);
+    const std::int64_t load =
+        (assigned == load_.end() ? 0 : assigned->second) + (refresh_ && refresh_->broker == broker ? 1 : 0);
+    if (status.is_ready && load == 0) return broker;
+    const Rank not_ready = status.is_connecting ? Rank::kConnecting : Rank::kDisconnected;
+    const std::tuple order(status.is_ready ? Rank::kBusy : not_ready, load, status.retry_at);
+    if (best && best_order <= order) continue;
+    best = broker;
+    best_order = order;
+  }
+  return best;
+}
+
+void AdminClient::assign(State& state, NodeId node) {
+  state.assigned = node;
+  ++load_[node];
+}
+
+void AdminClient::unassign(State& state) {
+  if (const std::optional<NodeId> node = std::exchange(state.assigned, std::nullopt)) --load_[*node];
+}
+
+// ---- failures ----
+
+void AdminClient::back_off(Time now, Call call, State& state) {
+  unassign(state);
+  state.not_before = now + retry_backoff_.draw(state.tries++, rng_);
+  schedule(call, state, state.not_before);
+}
+
+std::vector<AdminClient::Call> AdminClient::connection_lost(Time now, const world::ConnectionLost& lost) {
+  if (is_broker(lost.peer)) brokers_.failed(lost.peer, lost.timed_out.has_value());
+  // The lookup of the quorum leader is not simulated, so the retry backoff alone paces such a call.
+  std::vector<Call> calls = fail_calls(now, lost.peer, lost.was_established || !is_broker(lost.peer));
+  drop_stale_deadlines();
+  return calls;
+}
+
+/// After a request timeout.
+void AdminClient::close(world::World& world, NodeId node) {
+  world.disconnect(kClientNode, node, is_broker(node) ? channel_ : channel::kRaft);
+  if (is_broker(node)) brokers_.failed(node, /*timed_out=*/true);
+  fail_calls(world.now(), node, /*were_sent=*/true);
+}
+
+/// Any disconnect triggers a refresh. A call that was never sent has not used up a try.
+std::vector<AdminClient::Call> AdminClient::fail_calls(Time now, NodeId node, bool were_sent) {
+  wants_refresh_ = wants_refresh_ || is_broker(node);
+  if (refresh_ && refresh_->broker == node) refresh_.reset();
+  std::erase(idle_forwarders_, node);
+  std::vector<Call> failed;
+  for (auto& [call, state] : calls_) {
+    if (state.assigned != node || state.deadline == kraft::kNever) continue;
+    failed.push_back(call);
+    if (were_sent) {
+      back_off(now, call, state);
+    } else {
+      unassign(state);
+      schedule(call, state, now);
+    }
+  }
+  return failed;
+}
+
+// ---- metadata ----
+
+Time AdminClient::next_refresh() const {
+  if (refresh_ || metadata_expires_ == kraft::kNever || brokers_.all().empty()) return kraft::kNever;
+  return wants_refresh_ ? refresh_not_before_ : std::max(refresh_not_before_, metadata_expires_);
+}
+
+void AdminClient::refresh_metadata(world::World& world) {
+  const Time now = world.now();
+  refresh_not_before_ = now + retry_backoff_.initial;
+  brokers_.before_request(now);
+  const std::optional<NodeId> broker = least_loaded(world);
+  if (!broker) return;
+  refresh_ = Refresh{.broker = *broker, .deadline = now + kAdminRequestTimeout};
+  world.request(kClientNode, *broker, kraft::share<MetadataMessage>(std::nullopt), channel_);
+}
+
+void AdminClient::receive(world::World& world, NodeId broker, const ClusterMetadata& metadata) {
+  const Time now = world.now();
+  if (metadata.brokers.empty()) {  // a broker that is starting would have refused the connection
+    world.disconnect(kClientNode, broker, channel_);
+    connection_lost(now, {.node = kClientNode, .peer = broker});
+    return;
+  }
+  refresh_.reset();
+  wants_refresh_ = false;
+  metadata_expires_ = now + kAdminMetadataMaxAge;
+  brokers_.heard_from(broker);
+  brokers_.update(metadata.brokers);
+  controller_ = metadata.controller && brokers_.contains(*metadata.controller) ? metadata.controller : std::nullopt;
+  // Calls that have not been sent are assigned again (unassignUnsentCalls).
+  for (auto& [call, state] : calls_) {
+    if (state.route == Route::kQuorumLeader) continue;
+    if (state.assigned) {
+      if (!world.connection_status(kClientNode, *state.assigned, channel_).is_connecting) continue;
+      world.withdraw_unsent(kClientNode, *state.assigned, channel_);
+      unassign(state);
+    }
+    state.forwarder.reset();
+    schedule(call, state, std::max(now, state.not_before));
+  }
+  drop_stale_deadlines();
+}
+
+// ---- deadlines ----
+
 void AdminClient::schedule(Call call, State& state, Time next) {
-  state.deadline = std::min(next, state.submitted + kApiTimeout);
-  deadlines_.emplace(state.deadline, call);
+  const Time deadline = std::min(next, state.submitted + kAdminApiTimeout);
+  if (std::exchange(state.deadline, deadline) != deadline) deadlines_.emplace(deadline, call);
 }
 
 void AdminClient::drop_stale_deadlines() {
@@ -86,12 +248,6 @@ void AdminClient::drop_stale_deadlines() {
     const auto found = calls_.find(deadlines_.top().second);
     if (found != calls_.end() && found->second.deadline == deadlines_.top().first) return;
   }
-}
-
-NodeId AdminClient::after(NodeId broker) const {
-  if (brokers_.empty()) return broker;  // who changes the quorum asks its leader
-  const auto next = std::ranges::upper_bound(brokers_, broker);
-  return next == brokers_.end() ? brokers_.front() : *next;
 }
 
 }  // namespace kraftsim::cluster

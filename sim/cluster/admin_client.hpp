@@ -1,7 +1,9 @@
-// AdminClient: Kafka's administration client, as far as it decides whom to ask when (KafkaAdminClient).
+// AdminClient: which broker receives each administrative call, and when a call is retried (KafkaAdminClient and
+// AdminMetadataManager). It does not know what a call contains; its owner sends the requests and reads the responses.
 //
-// A call goes to one broker. Without an answer in time, or with one that says to try again, it goes to another after a
-// pause that doubles; after default.api.timeout.ms it has failed. It must not know what a call says or how it travels.
+// A Kafka admin client has one call in flight per broker, so concurrent calls stand for separate clients. These share
+// their connections and their list of brokers here. In KRaft mode each keeps the random broker that was named to it as
+// the controller, and a new call reuses the client that finished last.
 #pragma once
 
 #include <chrono>
@@ -13,60 +15,94 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/ids.hpp"
-#include "core/base/time.hpp"
+#include "core/base/rng.hpp"
+#include "sim/cluster/known_brokers.hpp"
+#include "sim/cluster/metadata_message.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
 
 class AdminClient {
  public:
-  static constexpr kraft::Duration kRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
   using Call = std::uint64_t;
+  enum class Route : std::uint8_t {
+    kController,    // ControllerNodeProvider
+    kLeastLoaded,   // LeastLoadedNodeProvider
+    kQuorumLeader,  // the owner finds it, and calls `sent_to` or `retry`
+  };
+  struct Settings {
+    world::Backoff retry_backoff{};
+    bool rebootstraps = false;
+  };
   struct Due {
-    std::vector<std::pair<Call, kraft::NodeId>> ask;  // this broker, now
-    std::vector<Call> failed;                         // too late for these; `end` them
-    std::vector<kraft::NodeId> silent;                // the connections there are to be closed
-    std::vector<std::pair<Call, Reason>> timeouts;    // behind `failed` and `silent`; the caller adds the API
+    std::vector<std::pair<Call, NodeId>> send;     // to this broker, now
+    std::vector<Call> failed;                      // `end` them
+    std::vector<std::pair<Call, Reason>> reasons;  // of timeouts; the owner adds the API
   };
 
-  explicit AdminClient(std::vector<kraft::NodeId> brokers) : brokers_(std::move(brokers)) {}
+  /// `channel` also selects the metadata mode.
+  AdminClient(const ClusterSpec& spec, world::Channel channel, const Settings& settings, std::uint64_t seed);
 
-  /// Due at once.
-  void submit(kraft::Time now, Call call, kraft::NodeId broker);
-  /// Its answer says to try again: at `broker`, or at the next one if none is named.
-  void retry(kraft::Time now, Call call, std::optional<kraft::NodeId> broker);
-  /// It has been asked of this node and no other.
-  void asked(Call call, kraft::NodeId node) { calls_.at(call).broker = node; }
-  /// What was asked there is asked again elsewhere. Returns those calls.
-  std::vector<Call> connection_lost(kraft::Time now, kraft::NodeId broker);
-  [[nodiscard]] Due due(kraft::Time now);
-  /// When it was submitted; none if it has ended already.
-  std::optional<kraft::Time> end(Call call);
+  /// The call is due at once.
+  void submit(Time now, Call call, Route route);
+  /// The response was NOT_CONTROLLER, or the owner found no quorum leader.
+  void retry(Time now, Call call);
+  void sent_to(Call call, NodeId leader) { assign(calls_.at(call), leader); }
+  /// When the call was submitted; none if it has ended already.
+  std::optional<Time> end(Call call);
 
-  [[nodiscard]] kraft::Time wake_at() const { return deadlines_.empty() ? kraft::kNever : deadlines_.top().first; }
+  void receive(world::World& world, NodeId broker, const ClusterMetadata& metadata);
+  /// Returns the calls that had been assigned to that node.
+  std::vector<Call> connection_lost(Time now, const world::ConnectionLost& lost);
+  /// Refreshes the metadata and closes connections as needed.
+  [[nodiscard]] Due poll(world::World& world);
+  [[nodiscard]] Time wake_at() const;
 
  private:
   struct State {
-    kraft::Time submitted{};
-    kraft::NodeId broker{};
-    bool asked = false;    // and not answered yet
-    kraft::Time deadline{};  // when it is asked or asked again, or the end of the call if that comes first
-    int retries = 0;
+    Time submitted{};
+    Route route{};
+    std::optional<NodeId> forwarder{};  // KRaft: the broker that its client takes for the controller
+    std::optional<NodeId> assigned{};   // its request is in flight there, or waits for the connection
+    Time not_before{};                  // the end of the retry backoff
+    Time deadline = kraft::kNever;      // of the attempt or the wait, at the latest that of the call
+    std::uint32_t tries = 0;
   };
-  static constexpr kraft::Duration kApiTimeout = std::chrono::seconds(60);            // default.api.timeout.ms
-  static constexpr kraft::Duration kRetryBackoff = std::chrono::milliseconds(100);    // retry.backoff.ms
-  static constexpr kraft::Duration kRetryBackoffMax = std::chrono::milliseconds(1000);  // retry.backoff.max.ms
+  struct Refresh {
+    NodeId broker;
+    Time deadline{};
+  };
 
-  void schedule(Call call, State& state, kraft::Time next);
-  void retry(kraft::Time now, Call call, State& state, kraft::NodeId broker);
+  void dispatch(world::World& world, Call call, State& state, Due& due);
+  [[nodiscard]] std::optional<NodeId> controller_for(State& state);
+  [[nodiscard]] std::optional<NodeId> least_loaded(const world::World& world);
+  void assign(State& state, NodeId node);
+  void unassign(State& state);
+  void back_off(Time now, Call call, State& state);
+  void schedule(Call call, State& state, Time next);
   void drop_stale_deadlines();
-  [[nodiscard]] kraft::NodeId after(kraft::NodeId broker) const;
+  void close(world::World& world, NodeId node);
+  std::vector<Call> fail_calls(Time now, NodeId node, bool were_sent);
+  void refresh_metadata(world::World& world);
+  [[nodiscard]] Time next_refresh() const;
 
-  std::vector<kraft::NodeId> brokers_;
+  world::Channel channel_;
+  world::Backoff retry_backoff_;
+  kraft::Rng rng_;
+
+  KnownBrokers brokers_;
+  std::optional<NodeId> controller_;     // ZooKeeper mode
+  std::vector<NodeId> idle_forwarders_;  // KRaft: of the clients without a call, the latest last
+  std::optional<Refresh> refresh_;       // the Metadata request in flight
+  bool wants_refresh_ = false;
+  Time refresh_not_before_{};
+  Time metadata_expires_ = kraft::kNever;  // from the first call on
+
   std::map<Call, State> calls_;
+  std::map<NodeId, std::int64_t> load_;  // assigned calls
   /// Holds the deadline of every call, and stale entries. Between calls of public functions the top one is not stale.
-  using Deadline = std::pair<kraft::Time, Call>;
+  using Deadline = std::pair<Time, Call>;
   std::priority_queue<Deadline, std::vector<Deadline>, std::greater<>> deadlines_;
 };
 

@@ -14,6 +14,7 @@
 
 #include "core/base/ids.hpp"
 #include "sim/cluster/disk_usage.hpp"
+#include "sim/cluster/metadata_message.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
@@ -32,10 +33,9 @@ struct Operation {
   std::string topic;
   std::int32_t partitions = 1;
   std::int32_t replication = 1;
-  NodeId via{};            // the broker that the client talks to
   QuorumChange change{};   // of kChangeQuorum, which goes to the quorum's leader
   std::uint64_t draw = 0;  // of kAdminister: a random number that says what is asked for
-  std::int32_t throttle_bytes = 0;  // or else, AdministrationLoad's
+  AdministrationLoad load{};  // of kAdminister
 };
 
 /// Of a disk; `path` is relative to what the node calls its log directory.
@@ -111,6 +111,8 @@ class ControlPlane {
     std::vector<std::pair<NodeId, std::int64_t>> voters{};  // those whose process runs
   };
   [[nodiscard]] virtual Progress progress() const { return {}; }
+  /// A metadata change would be committed now. Only a mode that writes nothing while idle needs to tell.
+  [[nodiscard]] virtual bool could_commit() const { return false; }
 
   /// Of the metadata that a controller has applied.
   struct MetadataCounts {
@@ -166,6 +168,8 @@ class ControlPlane {
   [[nodiscard]] virtual std::vector<NodeState> node_states(Counts detail) const = 0;
   /// Every partition, according to the committed metadata. Takes time in proportion to their number.
   [[nodiscard]] virtual std::vector<PartitionStatus> partitions() const { return {}; }
+  /// What the broker would answer to a Metadata request.
+  [[nodiscard]] virtual ClusterMetadata metadata_at(NodeId broker) const = 0;
   /// Takes constant time. Controllers and ZooKeeper servers listen as soon as they run.
   [[nodiscard]] virtual StartupPhase startup_phase(NodeId node) const {
     return world().process(node) == world::ProcessState::kDown ? StartupPhase::kDown : StartupPhase::kListening;
@@ -176,7 +180,7 @@ class ControlPlane {
   /// From its next start on the node has the change's release, voters and files. Use NodeChange::apply.
   virtual void reinstall(NodeId, const NodeChange&) {}
 
-  /// Whether administrators can be answered now; under ZooKeeper what they ask for is left out.
+  /// Whether administrators can be answered now; before a migration, what they ask for is left out.
   [[nodiscard]] virtual bool administers() const { return true; }
   /// Administrators no longer try to change who coordinates.
   virtual void give_up_quorum_changes() {}

@@ -72,9 +72,8 @@ std::string line(const Fact& fact) {
           },
           [](const SessionWrote& f) { return "wrote to ZooKeeper in " + kraft::line(f.took); },
           [](const SessionConnected& f) { return std::string(f.fresh ? "new session" : "session reconnected"); },
-          [](const MetadataPropagated& f) {
-            return "all live brokers applied the commit of " + kraft::line(f.committed.time_since_epoch());
-          },
+          [](const MetadataPropagated& f) { return "all live brokers applied a commit in " + kraft::line(f.took); },
+          [](const UnmodelledRelease& f) { return "not modelled: " + std::string(describe(f.gap).mechanism); },
           [](const CommitAdvanced&) { return std::string("commit"); },
           [](const PartitionStands& f) {
             return fmt::format("client {} partition {} stands since {}", f.client, f.partition, line(f.since));

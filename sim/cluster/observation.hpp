@@ -16,6 +16,7 @@
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/cluster/recovery_facts.hpp"
+#include "sim/cluster/release_gap.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/engine/queue.hpp"
 
@@ -77,10 +78,14 @@ struct BatchCommitted {
   Time committed{};       // on a majority's, and known to be
 };
 /// Every live broker has applied a committed metadata change: a KRaft batch with records other than NoOpRecord, or a
-/// ZooKeeper transaction that changes a partition's state or deletes a topic. A broker is live while its process
-/// exists and it is registered and unfenced.
+/// ZooKeeper transaction that writes a partition's state. A broker is live while its process exists and it is
+/// registered and unfenced.
 struct MetadataPropagated {
-  Time committed{};  // by the simulation's clock, like Observation::at
+  Duration took{};  // since the commit
+};
+/// The run depends on a change between Kafka releases that the node's release lacks, and that is not modelled.
+struct UnmodelledRelease {
+  ReleaseGap gap{};
 };
 /// One client operation ended.
 struct OperationDone {
@@ -284,7 +289,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             DiskOverloaded, AppendsBlocked, DiskFilled,
                             PartitionsChanged,
                             UpgradeObserved,
-                            LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated>;
+                            LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
+                            UnmodelledRelease>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

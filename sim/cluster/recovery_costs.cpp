@@ -23,8 +23,11 @@ std::vector<ConfigKey> recovery_config_keys() {
        "Segment size of topic logs. After an unclean shutdown, the active segment of every log is validated. Requires "
        "the recovery model."},
       {kReceiveBufferKey, kBroker, 65'536, -1, kMost,
-       "A fetcher thread receives at most this much per round trip; -1 lets the operating system size the buffer. The "
-       "leader's send buffer is assumed to be as large. Requires the recovery model."},
+       "A fetcher thread receives at most this much per round trip; -1 lets the operating system size the buffer. "
+       "Requires the recovery model."},
+      {kSendBufferKey, kBroker, 102'400, -1, kMost,
+       "A leader sends a fetcher thread at most twice this much per round trip, because Linux doubles the value; -1 "
+       "lets the operating system size the buffer. Requires the recovery model."},
   };
 }
 
@@ -33,7 +36,8 @@ RecoveryConfig recovery_config(const ConfigValues& values) {
   return {.threads = config_value(values, keys, kRecoveryThreadsKey),
           .fetchers = config_value(values, keys, kReplicaFetchersKey),
           .segment_bytes = config_value(values, keys, kSegmentBytesKey),
-          .receive_buffer = config_value(values, keys, kReceiveBufferKey)};
+          .receive_buffer = config_value(values, keys, kReceiveBufferKey),
+          .send_buffer = config_value(values, keys, kSendBufferKey)};
 }
 
 std::int64_t bytes_to_recover(const RecoverySpec& spec, const RecoveryConfig& config, std::int64_t size) {
@@ -65,10 +69,18 @@ LogLoading plan_loading(const RecoverySpec& spec, const RecoveryConfig& config, 
   return work;
 }
 
-std::int64_t window_rate(const RecoveryConfig& config, Duration round_trip) {
+std::int64_t RecoveryConfig::receive_window() const {
+  constexpr std::int64_t kAutotuned = std::int64_t{3} << 20;  // half of Linux's default net.ipv4.tcp_rmem maximum
+  return receive_buffer > 0 ? receive_buffer : kAutotuned;
+}
+
+std::int64_t RecoveryConfig::send_window() const {
+  constexpr std::int64_t kAutotuned = std::int64_t{4} << 20;  // Linux's default net.ipv4.tcp_wmem maximum
+  return send_buffer > 0 ? 2 * send_buffer : kAutotuned;
+}
+
+std::int64_t window_rate(std::int64_t window, Duration round_trip) {
   if (round_trip == Duration{}) return kSaturated;
-  constexpr std::int64_t kAutotunedWindow = std::int64_t{3} << 20;  // half of Linux's default net.ipv4.tcp_rmem maximum
-  const std::int64_t window = config.receive_buffer > 0 ? config.receive_buffer : kAutotunedWindow;
   return std::max<std::int64_t>(1, scaled(window, kNanosPerSecond, round_trip.count()));
 }
 

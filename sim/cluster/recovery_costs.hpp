@@ -13,6 +13,7 @@ namespace kraftsim::cluster {
 inline constexpr const char* kRecoveryThreadsKey = "num.recovery.threads.per.data.dir";
 inline constexpr const char* kReplicaFetchersKey = "num.replica.fetchers";
 inline constexpr const char* kSegmentBytesKey = "log.segment.bytes";
+inline constexpr const char* kSendBufferKey = "socket.send.buffer.bytes";
 inline constexpr const char* kReceiveBufferKey = "replica.socket.receive.buffer.bytes";
 
 inline constexpr std::int64_t kNanosPerSecond = 1'000'000'000;
@@ -27,6 +28,11 @@ struct RecoveryConfig {
   std::int64_t fetchers = 0;
   std::int64_t segment_bytes = 0;
   std::int64_t receive_buffer = 0;  // not positive: the operating system sizes it
+  std::int64_t send_buffer = 0;     // likewise
+
+  /// The unacknowledged bytes that each buffer allows.
+  [[nodiscard]] std::int64_t receive_window() const;
+  [[nodiscard]] std::int64_t send_window() const;
 };
 [[nodiscard]] std::vector<ConfigKey> recovery_config_keys();
 [[nodiscard]] RecoveryConfig recovery_config(const ConfigValues& values);
@@ -47,6 +53,6 @@ struct LoadingConditions {
                                       const LoadingConditions& conditions, LogLoading work);
 
 /// The bytes per second that one fetcher thread can receive over a connection with this round-trip time.
-[[nodiscard]] std::int64_t window_rate(const RecoveryConfig& config, Duration round_trip);
+[[nodiscard]] std::int64_t window_rate(std::int64_t window, Duration round_trip);
 
 }  // namespace kraftsim::cluster

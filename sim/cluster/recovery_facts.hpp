@@ -37,6 +37,7 @@ struct Bottleneck {
   enum class Kind : std::uint8_t {
     kFetchers,       // num.replica.fetchers
     kReceiveBuffer,  // replica.socket.receive.buffer.bytes per round trip
+    kSendBuffer,     // the leader's socket.send.buffer.bytes per round trip
     kPacketLoss,
     kLink,
     kFollowerNetwork,

@@ -54,7 +54,8 @@ std::int64_t least_copy_rate(const ClusterSpec& spec, const NodeSpec& broker) {
   const RecoveryConfig config = recovery_config(broker.config);
   std::int64_t per_leader = recovery.fetcher_rate;
   const auto consider = [&](const world::LinkProfile& link) {
-    per_leader = std::min(per_leader, window_rate(config, recovery.round_trip(2 * link.latency.quantile(500'000))));
+    const std::int64_t window = std::min(config.receive_window(), config.send_window());
+    per_leader = std::min(per_leader, window_rate(window, recovery.round_trip(2 * link.latency.quantile(500'000))));
     if (link.bandwidth_bytes_per_s > 0) per_leader = std::min(per_leader, link.bandwidth_bytes_per_s);
   };
   consider(spec.link);

@@ -33,6 +33,7 @@ struct RecoverySpec {
   std::int64_t partitions = 0;                   // of all initial topics
   std::int64_t produce_rate = 0;                 // in total, spread evenly over those partitions
   bool produce_rate_stated = false;
+  std::int64_t rate_without_min_isr = 0;  // the part of `produce_rate` that is written with acks=0 or acks=1
 
   // ---- machines ----
   Duration process_start = std::chrono::seconds(3);   // from the start of the JVM until Kafka's first request

@@ -128,6 +128,12 @@ std::optional<NodeId> partner_of(const ClusterSpec& spec, NodeId node) {
   return others[static_cast<std::size_t>(number)].id;
 }
 
+std::vector<NodeId> ids_of(const std::vector<NodeSpec>& nodes) {
+  std::vector<NodeId> result;
+  for (const auto& node : nodes) result.push_back(node.id);
+  return result;
+}
+
 std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::int32_t number) {
   if (const std::string& name = spec.topics[kind].name; !name.empty()) return name;
   return "t" + std::to_string(kind) + "-" + std::to_string(number);

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,9 +63,12 @@ struct ConfigKey {
   std::int64_t min;
   std::int64_t max;
   std::string_view what;  // one sentence
+  std::span<const std::string_view> choices{};  // of a key whose value is a word; the number is its index
 
   /// Kafka spells the value true or false. A feature level is a number even if it has only two values.
-  [[nodiscard]] constexpr bool is_boolean() const { return min == 0 && max == 1 && !name.ends_with(".version"); }
+  [[nodiscard]] constexpr bool is_boolean() const {
+    return min == 0 && max == 1 && choices.empty() && !name.ends_with(".version");
+  }
 };
 
 /// Values by key, in the key's own unit (milliseconds for `.ms`). Only what a scenario set.
@@ -130,6 +134,8 @@ struct NodeSpec {
   bool new_address = false;                              // its IP address changes when it is started again
 };
 
+[[nodiscard]] std::vector<NodeId> ids_of(const std::vector<NodeSpec>& nodes);
+
 struct TopicSpec {
   std::int32_t count = 1;
   std::int32_t partitions = 1;
@@ -159,7 +165,7 @@ struct LinkSpec {
   friend bool operator==(const LinkSpec&, const LinkSpec&) = default;
 };
 
-/// What clients ask for. Operations go to a live broker drawn by the stream "workload", which sees to the rest.
+/// What clients ask for. The admin client chooses the broker.
 struct CreateTopicsLoad {
   Duration every{};
   std::int32_t partitions = 1;
@@ -175,6 +181,8 @@ struct CreateTopicsLoad {
 struct AdministrationLoad {
   Duration every{};
   std::int32_t throttle_bytes = 0;  // of each topic's list of throttled replicas; 0: the calls are drawn
+  /// kAll: in ZooKeeper mode, configurations and ACLs.
+  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls } requests = Requests::kAll;
   friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
 /// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and
@@ -224,7 +232,7 @@ struct Workload {
   std::vector<ZookeeperClients> zookeeper_clients;
   std::vector<CreateTopicsLoad> create_topics;
   std::vector<QuorumChange> quorum_changes;        // KRaft only
-  std::vector<AdministrationLoad> administration;  // KRaft only
+  std::vector<AdministrationLoad> administration;
   friend bool operator==(const Workload&, const Workload&) = default;
 };
 
@@ -285,6 +293,7 @@ struct ClusterSpec {
   bool availability = false;  // the availability of every partition is computed
   std::string release{};  // the scenario's "kafka"; empty if it names none
   std::string metadata_version{};  // KRaft: finalized at the start; empty: the newest that all nodes support
+  Duration uptime{};               // before the warm-up; it ages idle connections and cached DNS lookups
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
 
   /// Whether the cluster emits PartitionsChanged.

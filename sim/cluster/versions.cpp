@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/connections.hpp"
 
 namespace kraftsim::cluster {
 
@@ -18,9 +19,11 @@ constexpr std::string_view kMoves = "3.9";  // what a cluster moves to KRaft wit
 constexpr std::pair<std::string_view, std::string_view> kFirstReleaseOfKey[] = {
     {"delivery.timeout.ms", "2.1"},
     {"socket.connection.setup.timeout.ms", "2.7"},
+    {"socket.connection.setup.timeout.max.ms", "2.7"},
     {"metadata.log.max.snapshot.interval.ms", "3.4"},
     {"retry.backoff.max.ms", "3.7"},
     {"log.dir.failure.timeout.ms", "3.8"},
+    {"metadata.recovery.strategy", "3.8"},
     {"unclean.leader.election.interval.ms", "3.9"},
     {"eligible.leader.replicas.version", "4.0"},
     {"controller.quorum.auto.join.enable", "4.2"},
@@ -96,6 +99,13 @@ const std::vector<VersionChange>& version_changes() {
   constexpr std::string_view kDiscovery =
       "Clients learn of a new leader from the error response and retry at once. Before, they backed off and refreshed "
       "their metadata.";
+  constexpr std::string_view kRebootstrap =
+      "A client that can reach none of the brokers in its metadata returns to its bootstrap servers. Before, it waited "
+      "for one of those brokers, unless metadata.recovery.strategy was set (KIP-899, from 3.8).";
+  constexpr std::int64_t kKernelTimeoutMs = std::chrono::milliseconds(kKernelConnectTimeout).count();
+  constexpr std::string_view kSetupTimeout =
+      "Brokers and clients abandon a connection attempt after 10 to 30 s. Before, only the operating system or a "
+      "request timeout ended it.";
   constexpr std::int64_t kFixedFetchSize = std::int64_t{8} << 20;  // KafkaRaftClient.MAX_FETCH_SIZE_BYTES
   constexpr std::string_view kFetchSize =
       "A Fetch or FetchSnapshot response carries at most 1 MiB of metadata, which is configurable. Before, the limit "
@@ -105,12 +115,22 @@ const std::vector<VersionChange>& version_changes() {
       {"KAFKA-5642", "1.1", kZookeeper, kBroker, "controller.sequential", 1,
        "A new controller pipelines its ZooKeeper reads, and moves the partitions of a stopping broker in a batch. "
        "Before, it did both one at a time."},
+      {"KIP-91", "2.1", kZookeeper, kClient, "retries", 0,
+       "A producer retries until delivery.timeout.ms. Before, its records failed at the first error."},
+      {"KIP-91", "2.1", kZookeeper, kClient, "delivery.timeout.ms", 30'000,
+       "Records that cannot be sent fail after 120 s. Before, they failed after request.timeout.ms."},
       {"KIP-537", "2.5", kZookeeper, kBroker, "zookeeper.session.timeout.ms", 6000,
        "The session timeout is 18 s instead of 6 s. A broker survives a 10 s pause, and a failed controller is "
        "replaced 12 s later."},
       {"KIP-537", "2.5", kZookeeper, kBroker, "replica.lag.time.max.ms", 10'000,
        "A follower can lag for 30 s instead of 10 s before it leaves the ISR, so producers with acks=all wait longer "
        "for a failed follower."},
+      {"KIP-601", "2.7", kZookeeper, kBroker, "socket.connection.setup.timeout.ms", kKernelTimeoutMs, kSetupTimeout},
+      {"KIP-601", "2.7", kZookeeper, kBroker, "socket.connection.setup.timeout.max.ms", kKernelTimeoutMs,
+       kSetupTimeout},
+      {"KAFKA-9189", "3.0", kZookeeper, kBroker, "controlled.shutdown.reads.zookeeper", 1,
+       "A stopping broker finds the controller in its metadata cache. Before, it read the controller's id from "
+       "ZooKeeper, and without a connection it waited until it was killed."},
       {"KAFKA-14392",
        "3.4",
        kKraft,
@@ -141,6 +161,8 @@ const std::vector<VersionChange>& version_changes() {
        "vote, which added a second to the failover (14 of 14 trials on Kafka 3.9.1)."},
       {"KIP-1030", "4.0", kKraft, kBroker, "num.recovery.threads.per.data.dir", 1, kRecoveryThreads},
       {"KIP-1030", "4.0", kZookeeper, kBroker, "num.recovery.threads.per.data.dir", 1, kRecoveryThreads},
+      {"KIP-1102", "4.0", kKraft, kClient, "metadata.recovery.strategy", 0, kRebootstrap},
+      {"KIP-1102", "4.0", kZookeeper, kClient, "metadata.recovery.strategy", 0, kRebootstrap},
       {"KAFKA-17793", "4.0", kKraft, kController, "controller.sessions.outlive.fencing", 0,
        "A broker's session outlives its clean shutdown: if it restarts within 9 s, it cannot register until the "
        "session expires. Before, it registered immediately."},
@@ -205,6 +227,10 @@ ConfigValues settings_of(std::string_view version, Coordination coordination, Ke
     if (!includes(version, change)) values.emplace(change.key, change.before);
   }
   return values;
+}
+
+bool has_gap(std::string_view version, ReleaseGap gap) {
+  return !version.empty() && version_number(version) < version_number(describe(gap).since);
 }
 
 bool tracks_releases(const ClusterSpec& spec) {

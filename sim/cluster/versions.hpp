@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/cluster/release_gap.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
@@ -51,6 +52,8 @@ struct VersionChange {
 /// The configuration of a node with that role in that release, as far as it is other than the default. A cluster that
 /// moves to KRaft has that of 3.9, unless a patch release of 3.9 is given.
 [[nodiscard]] ConfigValues settings_of(std::string_view version, Coordination coordination, KeyRole role);
+/// Whether the release predates that change. An empty one is the newest.
+[[nodiscard]] bool has_gap(std::string_view version, ReleaseGap gap);
 /// Whether feature levels follow the nodes' releases: in KRaft mode on the native engine, if a release is named.
 /// Other clusters have fixed levels.
 [[nodiscard]] bool tracks_releases(const ClusterSpec& spec);

@@ -12,8 +12,8 @@
 
 namespace kraftsim::data {
 
-/// Why a client's connection to a broker ended.
-enum class Disconnect : std::uint8_t { kReset, kRequestTimeout };
+/// Why a client's connection to a broker ended, or could not be established.
+enum class Disconnect : std::uint8_t { kReset, kRequestTimeout, kRefused, kSetupTimeout };
 
 struct ClientEffects {
   struct Acknowledged {

@@ -14,21 +14,25 @@ bool ClientMetadata::hear(PartitionIndex partition, const Leadership& leadership
 
 bool ClientMetadata::take_hint(PartitionIndex partition, Error error, const Leadership& leadership) {
   const bool carried = error == Error::kNotLeaderOrFollower || error == Error::kFencedLeaderEpoch;
-  return config_.leader_discovery && carried && hear(partition, leadership);
+  if (!config_.leader_discovery || !carried || !hear(partition, leadership)) return false;
+  if (leadership.leader != kNobody) brokers_.add(leadership.leader);
+  return true;
 }
 
 std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>& busy) {
   if (!is_due(now)) return std::nullopt;
+  brokers_.before_request(now);
+  const std::vector<NodeId>& known = brokers_.all();
   const auto load = [&](std::size_t i) {
-    const auto found = busy.find(brokers_[i]);
-    return std::pair(gone_.contains(brokers_[i]), found == busy.end() ? 0 : found->second);
+    const auto found = busy.find(known[i]);
+    return std::pair(gone_.contains(known[i]), found == busy.end() ? 0 : found->second);
   };
-  std::size_t best = ++turn_ % brokers_.size();
-  for (std::size_t i = 0; i < brokers_.size(); ++i) {
-    const std::size_t next = (turn_ + i) % brokers_.size();
+  std::size_t best = ++turn_ % known.size();
+  for (std::size_t i = 0; i < known.size(); ++i) {
+    const std::size_t next = (turn_ + i) % known.size();
     if (load(next) < load(best)) best = next;
   }
-  asked_ = brokers_[best];
+  asked_ = known[best];
   due_ = now + config_.request_timeout;
   return asked_;
 }
@@ -36,6 +40,10 @@ std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>&
 void ClientMetadata::answered(Time now, const MetadataResponse& response, ClientEffects& fx) {
   if (!asked_) return;
   const bool periodic = !wanted_;
+  if (response.brokers.empty()) {  // a broker that is starting would have refused the connection
+    return failed(now, *asked_, Disconnect::kRefused, fx);
+  }
+  brokers_.update(response.brokers);
   bool news = false;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {  // the response also lists the partitions of other clients
     const PartitionIndex index(static_cast<std::int32_t>(i));
@@ -58,6 +66,13 @@ void ClientMetadata::answered(Time now, const MetadataResponse& response, Client
 
 void ClientMetadata::failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
   gone_.insert(broker);
+  if (brokers_.failed(broker, why == Disconnect::kRequestTimeout || why == Disconnect::kSetupTimeout)) {
+    fx.facts.emplace_back(cluster::Reason{.kind = cluster::Reason::Kind::kUnreachable,
+                                          .request = "Metadata",
+                                          .key = kRecoveryStrategyKey,
+                                          .peer = broker,
+                                          .client = client_});
+  }
   wanted_ = true;
   if (asked_ != broker) return;
   if (why == Disconnect::kRequestTimeout) {

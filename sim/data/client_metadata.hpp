@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "sim/cluster/known_brokers.hpp"
 #include "sim/data/client_effects.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
@@ -20,8 +21,9 @@ using kraft::Time;
 
 class ClientMetadata {
  public:
-  ClientMetadata(std::int32_t client, const ClientConfig& config, std::vector<NodeId> brokers, std::size_t partitions)
-      : client_(client), config_(config), brokers_(std::move(brokers)), partitions_(partitions) {}
+  ClientMetadata(std::int32_t client, const ClientConfig& config, const std::vector<NodeId>& bootstrap,
+                 std::size_t partitions)
+      : client_(client), config_(config), brokers_(bootstrap, config.rebootstraps), partitions_(partitions) {}
 
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const {
     return partitions_.at(static_cast<std::size_t>(partition.value()));
@@ -32,7 +34,7 @@ class ClientMetadata {
   /// Something is wrong with what it knows: it asks as soon as it may.
   void want() { wanted_ = true; }
   /// A Metadata request may be sent now.
-  [[nodiscard]] bool is_due(Time now) const { return !asked_ && now >= wake_at() && !brokers_.empty(); }
+  [[nodiscard]] bool is_due(Time now) const { return !asked_ && now >= wake_at() && !brokers_.all().empty(); }
   /// Whom to ask now, if anybody: of the brokers that it is connected to, the one with the fewest requests under way
   /// (`busy`).
   [[nodiscard]] std::optional<NodeId> ask(Time now, const std::map<NodeId, int>& busy);
@@ -41,7 +43,10 @@ class ClientMetadata {
   [[nodiscard]] std::optional<NodeId> silent(Time now) const { return now < due_ ? std::nullopt : asked_; }
   /// The connection to that broker is gone, and with it whatever was asked there. Any disconnect triggers a refresh.
   void failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
-  void heard_from(NodeId broker) { gone_.erase(broker); }
+  void heard_from(NodeId broker) {
+    gone_.erase(broker);
+    brokers_.heard_from(broker);
+  }
   [[nodiscard]] Time wake_at() const;
 
  private:
@@ -49,7 +54,7 @@ class ClientMetadata {
 
   std::int32_t client_;
   ClientConfig config_;
-  std::vector<NodeId> brokers_;
+  cluster::KnownBrokers brokers_;
   std::set<NodeId> gone_;               // whose connection was lost, and who has said nothing since
   std::vector<Leadership> partitions_;  // by index
   bool wanted_ = true;

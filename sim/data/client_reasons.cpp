@@ -67,6 +67,11 @@ void ClientReasons::under_min_isr(PartitionIndex partition, NodeId broker, Clien
   if (is_new(partition, cause)) report(partition, cause, fx).key = cluster::kMinInsync;
 }
 
+void ClientReasons::retries_exhausted(PartitionIndex partition, ClientEffects& fx) {
+  const Cause cause{.kind = Reason::Kind::kRejection};
+  if (is_new(partition, cause)) report(partition, cause, fx).key = kRetriesKey;
+}
+
 void ClientReasons::delivery_timed_out(PartitionIndex partition, ClientEffects& fx) {
   const Cause cause{.kind = Reason::Kind::kTimeout};
   if (!is_new(partition, cause)) return;

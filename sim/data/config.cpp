@@ -2,10 +2,12 @@
 #include "sim/data/config.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <iterator>
 
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/cluster/versions.hpp"
 
 namespace kraftsim::data {
 namespace {
@@ -13,6 +15,7 @@ namespace {
 constexpr std::int64_t kJavaIntMax = 2'147'483'647;
 constexpr const char* kStrictMinIsrKey = "replica.strict.min.isr";
 constexpr const char* kRetryBackoffMaxKey = "retry.backoff.max.ms";
+constexpr std::array<std::string_view, 2> kRecoveryStrategies{"none", "rebootstrap"};
 constexpr const char* kLeaderDiscoveryKey = "client.leader.discovery";
 
 }  // namespace
@@ -31,7 +34,7 @@ std::vector<cluster::ConfigKey> config_keys() {
       {kReplicaSocketTimeoutKey, kBroker, 30'000, 1, kJavaIntMax,
        "How long a follower waits for the connection when it reconnects to a leader."},
       {kRequestTimeoutKey, kBroker, 30'000, 1, kJavaIntMax,
-       "How long a follower waits for a Fetch response. Kafka's other uses of this broker key are not modelled."},
+       "How long a follower waits for a Fetch response, and a ZooKeeper-mode controller for a broker's response."},
       {kStrictMinIsrKey, kBroker, 1, 0, 1,
        "The high watermark stops below min.insync.replicas, which is capped at the replication factor (KAFKA-15583, "
        "Kafka 3.7). Not a Kafka key: it selects the behaviour of a release."},
@@ -67,6 +70,12 @@ std::vector<cluster::ConfigKey> client_keys() {
       {kFetchMaxWaitKey, kClient, 500, 0, kJavaIntMax, "How long a consumer's fetch waits at the leader for records."},
       {kRetryBackoffMaxKey, kClient, 1000, 1, kJavaIntMax,
        "Upper limit of the retry backoff, which starts at 100 ms and doubles (KIP-580, Kafka 3.7)."},
+      {kRetriesKey, kClient, kJavaIntMax, 0, kJavaIntMax,
+       "How often a producer sends records again after an error or a lost response, before it fails them."},
+      {kRecoveryStrategyKey, kClient, 1, 0, 1,
+       "rebootstrap: a client that can reach none of the brokers in its last Metadata response returns to its "
+       "bootstrap servers, which are all brokers. none: it waits for one of the brokers that it knows.",
+       kRecoveryStrategies},
       {kLeaderDiscoveryKey, kClient, 1, 0, 1,
        "A client learns of a new leader from an error response and retries there at once (KIP-951, Kafka 3.7). Not a "
        "Kafka key: it selects the behaviour of a release."},
@@ -83,14 +92,16 @@ ClientConfig client_config(const cluster::ConfigValues& values) {
           .delivery_timeout = values.contains(kDeliveryTimeoutKey) ? delivery : std::max(delivery, request),
           .metadata_max_age = ms(kMetadataMaxAgeKey),
           .fetch_max_wait = ms(kFetchMaxWaitKey),
-          .retry_backoff_max = ms(kRetryBackoffMaxKey),
-          .leader_discovery = number(kLeaderDiscoveryKey) != 0};
+          .retry_backoff = {.initial = std::chrono::milliseconds(100), .max = ms(kRetryBackoffMaxKey)},
+          .retries = number(kRetriesKey),
+          .leader_discovery = number(kLeaderDiscoveryKey) != 0,
+          .rebootstraps = number(kRecoveryStrategyKey) != 0};
 }
 
-kraft::Duration ClientConfig::backoff(int failures) const {
-  constexpr kraft::Duration kInitial = std::chrono::milliseconds(100);  // retry.backoff.ms
-  constexpr int kMostDoublings = 25;                                    // exceeds any retry.backoff.max.ms
-  return std::min(retry_backoff_max, kInitial * (1 << std::min(failures, kMostDoublings)));
+cluster::AdminClient::Settings admin_settings(const cluster::ClusterSpec& spec) {
+  const ClientConfig config =
+      client_config(cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kClient));
+  return {.retry_backoff = config.retry_backoff, .rebootstraps = config.rebootstraps};
 }
 
 }  // namespace kraftsim::data

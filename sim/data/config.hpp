@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/cluster/admin_client.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::data {
@@ -14,6 +15,8 @@ namespace kraftsim::data {
 inline constexpr const char* kRequestTimeoutKey = "request.timeout.ms";
 inline constexpr const char* kDeliveryTimeoutKey = "delivery.timeout.ms";
 inline constexpr const char* kMetadataMaxAgeKey = "metadata.max.age.ms";
+inline constexpr const char* kRetriesKey = "retries";
+inline constexpr const char* kRecoveryStrategyKey = "metadata.recovery.strategy";
 inline constexpr const char* kFetchMaxWaitKey = "fetch.max.wait.ms";
 inline constexpr const char* kReplicaLagKey = "replica.lag.time.max.ms";
 inline constexpr const char* kReplicaFetchWaitKey = "replica.fetch.wait.max.ms";
@@ -42,11 +45,15 @@ struct ClientConfig {
   kraft::Duration delivery_timeout{};
   kraft::Duration metadata_max_age{};
   kraft::Duration fetch_max_wait{};
-  kraft::Duration retry_backoff_max{};
+  world::Backoff retry_backoff{};
+  std::int64_t retries = 0;
   bool leader_discovery = false;
+  bool rebootstraps = false;
 
   /// The delay before a retry that follows this many earlier failures (KIP-580, without jitter).
-  [[nodiscard]] kraft::Duration backoff(int failures) const;
+  [[nodiscard]] kraft::Duration backoff(int failures) const {
+    return retry_backoff.nominal(static_cast<std::uint32_t>(failures));
+  }
 };
 
 /// The keys of brokers.
@@ -55,5 +62,7 @@ struct ClientConfig {
 
 [[nodiscard]] std::vector<cluster::ConfigKey> client_keys();
 [[nodiscard]] ClientConfig client_config(const cluster::ConfigValues& values);
+/// The admin client has the defaults of the scenario's release.
+[[nodiscard]] cluster::AdminClient::Settings admin_settings(const cluster::ClusterSpec& spec);
 
 }  // namespace kraftsim::data

@@ -13,10 +13,10 @@ constexpr Duration kLook = std::chrono::milliseconds(100);  // how often it is s
 
 }  // namespace
 
-Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, std::vector<NodeId> brokers)
+Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers)
     : client_(client),
       config_(client_config(these.config)),
-      metadata_(client, config_, std::move(brokers), static_cast<std::size_t>(these.partitions)),
+      metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
       partitions_(static_cast<std::size_t>(these.partitions)) {}
 

@@ -17,7 +17,7 @@ namespace kraftsim::data {
 
 class Consumers {
  public:
-  Consumers(std::int32_t client, const cluster::DataClients& these, std::vector<NodeId> brokers);
+  Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers);
 
   /// The partition has its first leader.
   void created(Time now, PartitionIndex index);

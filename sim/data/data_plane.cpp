@@ -5,6 +5,8 @@
 #include <tuple>
 
 #include "core/base/overloaded.hpp"
+#include "sim/cluster/channels.hpp"
+#include "sim/cluster/control_plane.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 #include "sim/data/recovery_model.hpp"
@@ -33,14 +35,13 @@ std::vector<DataPlane::Place> places(const cluster::ClusterSpec& spec) {
 /// A client that closes its connection must not interrupt clients with another timeout, so each kind of client has its
 /// own channel, as far as there are enough.
 std::vector<world::Channel> client_channels(const std::vector<cluster::DataClients>& clients) {
-  constexpr std::size_t kAvailable = 1 + world::kChannels - DataPlane::kMoreClients;
+  constexpr std::size_t kAvailable = world::kChannels - cluster::channel::kFirstClient;
   std::map<std::tuple<bool, Acks, Duration>, std::size_t> kinds;
   std::vector<world::Channel> channels;
   for (const cluster::DataClients& each : clients) {
     const std::tuple kind(each.reads, each.reads ? Acks::kAll : each.acks, client_config(each.config).request_timeout);
     const std::size_t number = kinds.try_emplace(kind, kinds.size()).first->second % kAvailable;
-    channels.push_back(number == 0 ? DataPlane::kClients
-                                   : static_cast<world::Channel>(DataPlane::kMoreClients + number - 1));
+    channels.push_back(static_cast<world::Channel>(cluster::channel::kFirstClient + number));
   }
   return channels;
 }
@@ -49,7 +50,7 @@ std::vector<world::Channel> client_channels(const std::vector<cluster::DataClien
 
 void DataPlane::route(world::WorldOptions& options) {
   for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
-    if (speaks_on(channel)) options.served_by[channel] = kThread;
+    if (cluster::channel::is_data(channel)) options.served_by[channel] = kThread;
   }
 }
 
@@ -169,8 +170,9 @@ void DataPlane::confirm_appends(world::World& world, const Message& request,
   carry_out(world, client, std::move(fx));
 }
 
-bool DataPlane::handle(world::World& world, const world::Happening& happening) {
+bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
   if (!exists()) return false;
+  world::World& world = plane.world();
   const auto at_broker = [&](NodeId node, auto act) {
     ReplicaManager::Effects fx;
     act(brokers_.at(node).replicas, world.local_now(node), fx);
@@ -179,7 +181,7 @@ bool DataPlane::handle(world::World& world, const world::Happening& happening) {
   return visit(
       overloaded{
           [&](const world::Arrived& a) {
-            if (!speaks_on(a.channel)) return false;
+            if (!cluster::channel::is_data(a.channel)) return false;
             const Message& message = static_cast<const Payload&>(*a.payload).message();
             if (a.node == cluster::kClientNode) {
               at_client(world, static_cast<std::size_t>(message.client),
@@ -187,6 +189,9 @@ bool DataPlane::handle(world::World& world, const world::Happening& happening) {
             } else {
               const Caller from{.node = a.from, .channel = a.channel, .generation = a.generation};
               at_broker(a.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
+                if (holds_alternative<MetadataRequest>(message.body)) {
+                  return replicas.answer_metadata(from, message, plane.metadata_at(a.node).brokers, fx);
+                }
                 replicas.receive(now, from, message, fx);
                 confirm_appends(world, message, fx.appended);
               });
@@ -209,10 +214,11 @@ bool DataPlane::handle(world::World& world, const world::Happening& happening) {
             return true;
           },
           [&](const world::ConnectionLost& c) {
-            if (!speaks_on(c.channel)) return false;
+            if (!cluster::channel::is_data(c.channel)) return false;
             if (!c.as_client) return true;
             if (c.node == cluster::kClientNode) {
-              lose_connection(world, c.peer, c.channel, Disconnect::kReset);
+              const Disconnect unsent = c.timed_out ? Disconnect::kSetupTimeout : Disconnect::kRefused;
+              lose_connection(world, c.peer, c.channel, c.was_established ? Disconnect::kReset : unsent);
             } else {
               at_broker(c.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
                 replicas.connection_lost(now, c.peer, fx);
@@ -257,13 +263,13 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
       for (Client& client : clients_) visit([&](auto& each) { each.created(world.now(), partition); }, client);
     }
     latest = begun;
-    lost(acknowledged_.begins(partition, replicas.log(partition)), partition, /*read=*/false);
-    lost(read_.begins(partition, replicas.log(partition)), partition, /*read=*/true);
+    lost(acknowledged_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/false);
+    lost(read_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/true);
   }
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));
-  for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, kReplicas);
+  for (const NodeId silent : fx.hang_ups) world.disconnect(node, silent, cluster::channel::kReplicaFetch);
   for (auto& [to, message] : fx.requests) {
-    world.request(node, to, world::PayloadRef(new Payload(std::move(message))), kReplicas);
+    world.request(node, to, world::PayloadRef(new Payload(std::move(message))), cluster::channel::kReplicaFetch);
   }
   for (auto& [to, message] : fx.answers) {
     world.respond(node, to.node, world::PayloadRef(new Payload(std::move(message))), to.channel, to.generation);
@@ -287,8 +293,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
 
 void DataPlane::carry_out(world::World& world, std::size_t client, ClientEffects&& fx) {
   const auto note = [&](Ledger& ledger, const ClientEffects::Acknowledged& records, bool read) {
-    const NodeId leader = latest_[static_cast<std::size_t>(records.partition.value())].leader;
-    lost(ledger.acknowledged(records, brokers_.at(leader).replicas.log(records.partition)), records.partition, read);
+    lost(ledger.acknowledged(records), records.partition, read);
   };
   for (const ClientEffects::Acknowledged& records : fx.acknowledged) note(acknowledged_, records, /*read=*/false);
   for (const ClientEffects::Acknowledged& records : fx.read) note(read_, records, /*read=*/true);

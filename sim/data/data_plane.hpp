@@ -38,13 +38,7 @@ struct RecoveryStep;
 class DataPlane {
  public:
   static constexpr world::ThreadNumber kThread = 3;
-  static constexpr world::Channel kClients = 6;    // on which clients ask brokers
-  static constexpr world::Channel kReplicas = 7;   // on which followers ask leaders
-  static constexpr world::Channel kMoreClients = 10;  // this and all above: for clients that differ from the first
 
-  [[nodiscard]] static constexpr bool speaks_on(world::Channel channel) {
-    return channel == kClients || channel == kReplicas || channel >= kMoreClients;
-  }
   /// Says which thread its channels are for.
   static void route(world::WorldOptions& options);
 
@@ -91,7 +85,7 @@ class DataPlane {
   [[nodiscard]] RecoveryStep advance_recovery(cluster::ControlPlane& plane);
 
   /// Deals with what is its own affair; false: this is not.
-  bool handle(world::World& world, const world::Happening& happening);
+  bool handle(cluster::ControlPlane& plane, const world::Happening& happening);
 
   struct WantedIsr {
     NodeId leader;

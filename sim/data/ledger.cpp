@@ -14,11 +14,15 @@ std::int64_t Ledger::lose(Entry& entry, const PartitionLog& log) {
   return lost;
 }
 
-Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records, const PartitionLog& log) {
+Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records) {
   Lost lost;
   if (records.acks == Acks::kNone) return lost;  // nobody promised anything
   Entry entry{.epoch = records.epoch, .from = records.from, .to = records.from + records.records, .acks = records.acks};
-  if (const std::int64_t gone = lose(entry, log); gone > 0) lost[records.acks] += gone;
+  // Only an election can lose records. One that has overtaken the acknowledgement is judged by the log that it found.
+  const auto election = elections_.find(records.partition);
+  if (election != elections_.end() && election->second.epoch > records.epoch) {
+    if (const std::int64_t gone = lose(entry, election->second.log); gone > 0) lost[records.acks] += gone;
+  }
   if (entry.from == entry.to) return lost;
   std::vector<Entry>& entries = partitions_[records.partition];
   // Several consumers read the same records.
@@ -32,7 +36,8 @@ Ledger::Lost Ledger::acknowledged(const ClientEffects::Acknowledged& records, co
   return lost;
 }
 
-Ledger::Lost Ledger::begins(PartitionIndex partition, const PartitionLog& log) {
+Ledger::Lost Ledger::begins(PartitionIndex partition, LeaderEpoch epoch, const PartitionLog& log) {
+  elections_.insert_or_assign(partition, Election{epoch, log});
   Lost lost;
   std::vector<Entry>& entries = partitions_[partition];
   for (Entry& entry : entries) {

@@ -17,9 +17,9 @@ class Ledger {
   /// Records that were acknowledged and are gone, by what the producer had waited for.
   using Lost = std::map<Acks, std::int64_t>;
 
-  /// `log`: of the partition's latest leader.
-  [[nodiscard]] Lost acknowledged(const ClientEffects::Acknowledged& records, const PartitionLog& log);
-  [[nodiscard]] Lost begins(PartitionIndex partition, const PartitionLog& log);
+  [[nodiscard]] Lost acknowledged(const ClientEffects::Acknowledged& records);
+  /// A broker with this log begins to lead the partition in its latest epoch.
+  [[nodiscard]] Lost begins(PartitionIndex partition, LeaderEpoch epoch, const PartitionLog& log);
 
  private:
   struct Entry {
@@ -28,9 +28,14 @@ class Ledger {
     Offset to;
     Acks acks{};
   };
+  struct Election {
+    LeaderEpoch epoch;
+    PartitionLog log;  // of the leader at that time
+  };
   [[nodiscard]] static std::int64_t lose(Entry& entry, const PartitionLog& log);
 
   std::map<PartitionIndex, std::vector<Entry>> partitions_;  // what is still there
+  std::map<PartitionIndex, Election> elections_;              // the latest of each
 };
 
 }  // namespace kraftsim::data

@@ -44,6 +44,7 @@ struct ApiVersionsResponse {};
 struct MetadataRequest {};
 struct MetadataResponse {
   std::vector<Leadership> partitions{};  // by their index
+  std::vector<NodeId> brokers{};         // the live ones; empty while the broker is starting
 };
 
 struct ProduceRequest {

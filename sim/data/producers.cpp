@@ -12,11 +12,11 @@ constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 
 }  // namespace
 
-Producers::Producers(std::int32_t client, const cluster::DataClients& these, std::vector<NodeId> brokers)
+Producers::Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers)
     : client_(client),
       these_(these),
       config_(client_config(these.config)),
-      metadata_(client, config_, std::move(brokers), static_cast<std::size_t>(these.partitions)),
+      metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
       partitions_(static_cast<std::size_t>(these.partitions)) {}
 
@@ -159,14 +159,12 @@ void Producers::produced(Time now, NodeId broker, const Produced& result, Client
   if (result.error != Error::kNone) {
     reasons_.rejected(result.partition, broker, result.error, fx);
     metadata_.take_hint(result.partition, result.error, result.now);
-    return retry(now, result.partition);
+    return retry(now, result.partition, /*was_sent=*/true, fx);
   }
-  std::int64_t records = 0;
-  for (std::size_t i = 0; i < partition.sent; ++i) records += partition.queue[i].records;
   fx.acknowledged.push_back({.partition = result.partition,
                              .epoch = result.now.epoch,
                              .from = result.from,
-                             .records = records,
+                             .records = sent_records(partition),
                              .acks = these_.acks});
   dequeue_sent(partition);
   succeeded(now, result.partition, fx);
@@ -178,10 +176,17 @@ void Producers::appended(Time now, std::int64_t request, PartitionIndex index, C
   succeeded(now, index, fx);
 }
 
+std::int64_t Producers::sent_records(const Partition& partition) {
+  std::int64_t records = 0;
+  for (std::size_t i = 0; i < partition.sent; ++i) records += partition.queue[i].records;
+  return records;
+}
+
 void Producers::dequeue_sent(Partition& partition) {
   partition.queue.erase(partition.queue.begin(), partition.queue.begin() + static_cast<std::ptrdiff_t>(partition.sent));
   partition.in_flight = false;
   partition.failures = 0;
+  partition.retries = 0;
 }
 
 void Producers::succeeded(Time now, PartitionIndex index, ClientEffects& fx) {
@@ -198,8 +203,15 @@ void Producers::succeeded(Time now, PartitionIndex index, ClientEffects& fx) {
   }
 }
 
-void Producers::retry(Time now, PartitionIndex index) {
+void Producers::retry(Time now, PartitionIndex index, bool was_sent, ClientEffects& fx) {
   Partition& partition = at(index);
+  if (was_sent && these_.acks != Acks::kNone && partition.retries++ >= config_.retries) {
+    if (const std::int64_t records = sent_records(partition); records > 0) {
+      reasons_.retries_exhausted(index, fx);
+      fx.facts.emplace_back(cluster::RecordsFailed{records});
+    }
+    dequeue_sent(partition);
+  }
   partition.in_flight = false;
   partition.retry_at = now + config_.backoff(partition.failures++);
   if (sends_at(index) > now) metadata_.want();
@@ -227,7 +239,8 @@ void Producers::fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx)
       continue;
     }
     reasons_.disconnected(it->second.partitions, broker, why, fx);
-    for (const PartitionIndex partition : it->second.partitions) retry(now, partition);
+    const bool was_sent = why == Disconnect::kReset || why == Disconnect::kRequestTimeout;
+    for (const PartitionIndex partition : it->second.partitions) retry(now, partition, was_sent, fx);
     it = requests_.erase(it);
   }
 }

@@ -21,7 +21,7 @@ namespace kraftsim::data {
 
 class Producers {
  public:
-  Producers(std::int32_t client, const cluster::DataClients& these, std::vector<NodeId> brokers);
+  Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers);
 
   /// The partition has its first leader.
   void created(Time now, PartitionIndex index);
@@ -44,6 +44,7 @@ class Producers {
     Time retry_at{};
     LeaderEpoch tried{-1};  // with the leader of that epoch; a newer one is tried at once (KIP-951)
     int failures = 0;
+    std::int64_t retries = 0;  // of the records that were sent last; a failure to connect is none
     // ---- measurement ----
     Time expected_at = kraft::kNever;     // from then on records are written even if no leader was ever known
     std::optional<Time> waiting_since{};  // the first write that no success has followed
@@ -64,10 +65,11 @@ class Producers {
   void send_to(Time now, NodeId leader, ProduceRequest request, ClientEffects& fx);
   void send(Time now, ClientEffects& fx);
   void produced(Time now, NodeId broker, const Produced& result, ClientEffects& fx);
-  void retry(Time now, PartitionIndex index);
+  void retry(Time now, PartitionIndex index, bool was_sent, ClientEffects& fx);
   [[nodiscard]] Time sends_at(PartitionIndex index) const;
   [[nodiscard]] std::optional<NodeId> silent(Time now) const;
   void fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
+  [[nodiscard]] static std::int64_t sent_records(const Partition& partition);
   static void dequeue_sent(Partition& partition);
   void succeeded(Time now, PartitionIndex index, ClientEffects& fx);
 

@@ -244,6 +244,7 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
   for (const NodeId broker : status.replicas) {
     ReplicaState& state = states.emplace_back(state_of(broker));
     state.in_isr = std::ranges::count(status.isr, broker) > 0;
+    state.under_min_isr = std::ssize(status.isr) < status.min_isr;
     if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
       state.add_lag(-state_of(leader).lag);  // what the new leader lacks is truncated everywhere
       state.knows_leader = !at(broker).is_fenced;

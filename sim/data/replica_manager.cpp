@@ -348,14 +348,15 @@ void ReplicaManager::serve_fetches(Time now, Effects& fx) {
   });
 }
 
+void ReplicaManager::answer_metadata(const Caller& from, const Message& request, std::vector<NodeId> live_brokers,
+                                     Effects& fx) const {
+  MetadataResponse response{.brokers = std::move(live_brokers)};
+  for (const Partition& partition : partitions_) response.partitions.push_back(partition.state.now);
+  fx.answers.emplace_back(from, Message{.id = request.id, .client = request.client, .body = std::move(response)});
+}
+
 void ReplicaManager::receive(Time now, const Caller& from, const Message& message, Effects& fx) {
   visit(kraft::overloaded{
-                 [&](const MetadataRequest&) {
-                   MetadataResponse response;
-                   for (const Partition& partition : partitions_) response.partitions.push_back(partition.state.now);
-                   fx.answers.emplace_back(
-                       from, Message{.id = message.id, .client = message.client, .body = std::move(response)});
-                 },
                  [&](const ProduceRequest& request) { produce(now, from, message, request, fx); },
                  [&](const ApiVersionsRequest&) {
                    fx.answers.emplace_back(
@@ -372,6 +373,7 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                                        .interim_at = request.interim_every > Duration{} ? now : kraft::kNever});
                  },
                  [&](const FetchResponse& response) { fetched(now, from.node, message, response, fx); },
+                 [](const MetadataRequest&) {},  // see answer_metadata
                  [](const MetadataResponse&) {},
                  [](const ProduceResponse&) {},
              },

@@ -72,6 +72,7 @@ class ReplicaManager {
   /// The broker has applied metadata that say this.
   void learn(Time now, PartitionIndex partition, const PartitionState& state, Effects& fx);
   void receive(Time now, const Caller& from, const Message& message, Effects& fx);
+  void answer_metadata(const Caller& from, const Message& request, std::vector<NodeId> live_brokers, Effects& fx) const;
   /// Its own connection to a leader.
   void connection_lost(Time now, NodeId leader, Effects& fx);
   void tick(Time now, Effects& fx);

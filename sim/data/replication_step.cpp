@@ -47,7 +47,9 @@ class RecoveryModel::Replication {
     ReplicaFlow* flow = nullptr;
     bool is_produced_to = false;
     std::int64_t in_sync = 0;  // replicas
+    std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
     std::int64_t behind = 0;
+    std::int64_t behind_rate = 0;
     std::int64_t deepest = 0;  // backlog of one replica, in bytes
     std::vector<std::size_t> resources{};
   };
@@ -70,8 +72,14 @@ class RecoveryModel::Replication {
   static std::size_t resource_of(const Broker& broker, BrokerResource which) {
     return index_of(broker) * kPerBroker + which;
   }
-  [[nodiscard]] std::int64_t rate_of(std::int64_t replicas) const {
-    return cluster::scaled(model_.spec_->produce_rate, replicas, model_.spec_->partitions);
+  /// The part of `produced` that the leader appends. Below min.insync.replicas it rejects acks=all writes.
+  [[nodiscard]] std::int64_t accepted(const Cohort& cohort, std::int64_t produced) const {
+    const cluster::RecoverySpec& spec = *model_.spec_;
+    if (!cohort.state.under_min_isr || produced == 0) return produced;
+    return cluster::scaled(produced, spec.rate_without_min_isr, spec.produce_rate);
+  }
+  [[nodiscard]] std::int64_t rate_of(const Cohort& cohort) const {
+    return accepted(cohort, cluster::scaled(model_.spec_->produce_rate, cohort.count(), model_.spec_->partitions));
   }
 
   std::optional<Kind> obstacle(const Broker& follower, const Broker* leader, ReplicaFlow& flow) const {
@@ -102,13 +110,15 @@ class RecoveryModel::Replication {
       const bool fetches = !blocked && state.knows_leader;
       if (fetches && (!state.must_catch_up() || leader == &follower)) {
         transfer.in_sync += cohort.count();
+        transfer.in_sync_rate += rate_of(cohort);
         catch_up(cohort, follower);
         continue;
       }
-      if (transfer.is_produced_to) state.add_lag(produced_);
+      if (transfer.is_produced_to) state.add_lag(accepted(cohort, produced_));
       fall_behind(cohort, serves ? leader : nullptr);
       if (fetches) {
         transfer.behind += cohort.count();
+        transfer.behind_rate += rate_of(cohort);
         transfer.deepest = std::max(transfer.deepest, state.lag / kMillibytesPerByte);
       } else if (state.must_catch_up()) {
         Progress& progress = count_backlog(follower, cohort);
@@ -177,7 +187,7 @@ class RecoveryModel::Replication {
         transfer.resources.push_back(resources_.size());
         resources_.push_back({.broker = transfer.follower->id, .what = connection_limit(transfer)});
       }
-      const std::int64_t load = transfer.is_produced_to ? rate_of(transfer.in_sync) : 0;
+      const std::int64_t load = transfer.is_produced_to ? transfer.in_sync_rate : 0;
       for (const std::size_t resource : transfer.resources) resources_[resource].load += load;
       // Older records than the leader's page cache holds are read from its disk.
       if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
@@ -206,8 +216,12 @@ class RecoveryModel::Replication {
       if (bandwidth < limit.bandwidth)
         limit = {.kind = kind, .leader = leader, .bandwidth = bandwidth, .setting = setting};
     };
-    consider(Kind::kReceiveBuffer, cluster::scaled(cluster::window_rate(config, round_trip), threads),
-             config.receive_buffer);
+    const auto consider_buffer = [&](Kind kind, std::int64_t setting, std::int64_t window) {
+      consider(kind, cluster::scaled(cluster::window_rate(window, round_trip), threads), setting);
+    };
+    consider_buffer(Kind::kReceiveBuffer, config.receive_buffer, config.receive_window());
+    const cluster::RecoveryConfig& sender = transfer.leader->config;
+    consider_buffer(Kind::kSendBuffer, sender.send_buffer, sender.send_window());
     if (link.bandwidth_bytes_per_s > 0) consider(Kind::kLink, link.bandwidth_bytes_per_s, 0);
     if (link.loss_millionths > 0 && round_trip > kraft::Duration{}) {
       consider(Kind::kPacketLoss,
@@ -271,7 +285,7 @@ class RecoveryModel::Replication {
       count_backlog(*transfer.follower, cohort);
       backlog = std::min(backlog + cluster::scaled(state.lag, cohort.count(), kMillibytesPerByte), cluster::kSaturated);
     }
-    const std::int64_t inflow = transfer.is_produced_to ? rate_of(transfer.behind) : 0;
+    const std::int64_t inflow = transfer.is_produced_to ? transfer.behind_rate : 0;
     progress.state.copy_rate += share.rate;
     progress.state.produce_rate += inflow;
     const std::int64_t needs = share.rate > inflow

@@ -39,7 +39,7 @@ class Administrator {
  public:
   Administrator(const Image& image, Rng& rng) : image_(image), rng_(rng) {
     for (const auto& [name, id] : image.topics_by_name) {
-      if (name.starts_with('w')) topics_.push_back(name);  // scenario::ClientLoad names them so
+      (name.starts_with('w') ? topics_ : initial_topics_).push_back(name);  // scenario::ClientLoad names them so
     }
   }
 
@@ -59,6 +59,23 @@ class Administrator {
       case 6: return AllocateProducerIdsRequest{};  // the broker that is asked puts its name to it
       default: return feature();
     }
+  }
+
+  /// Sets a value that has no effect on the simulation, and that differs from the previous one.
+  Body change_config() {
+    const std::string value = std::to_string(1'000'000 + rng_.below(1'000'000'000));
+    if (initial_topics_.empty()) {
+      return IncrementalAlterConfigsRequest{{change_of({ResourceType::kBroker, ""}, "log.retention.ms", value)}};
+    }
+    const std::string& topic = initial_topics_[static_cast<std::size_t>(rng_.below(initial_topics_.size()))];
+    return IncrementalAlterConfigsRequest{{change_of({ResourceType::kTopic, topic}, "retention.ms", value)}};
+  }
+
+  /// One that does not exist yet.
+  Body add_acl() {
+    CreateAclsRequest::AclCreation acl = rule();
+    acl.principal = "User:" + std::to_string(rng_.next());
+    return CreateAclsRequest{{std::move(acl)}};
   }
 
  private:
@@ -174,11 +191,8 @@ class Administrator {
   const Image& image_;
   Rng& rng_;
   std::vector<std::string> topics_;
+  std::vector<std::string> initial_topics_;
 };
-
-}  // namespace
-
-Body draw_call(const Image& image, Rng& rng) { return Administrator(image, rng).draw(); }
 
 IncrementalAlterConfigsRequest throttle_all(const Image& image, std::int32_t bytes) {
   const std::string name = "leader.replication.throttled.replicas";
@@ -191,6 +205,18 @@ IncrementalAlterConfigsRequest throttle_all(const Image& image, std::int32_t byt
     request.resources.push_back(change_of({ResourceType::kTopic, topic}, name, replicas));
   }
   return request;
+}
+
+}  // namespace
+
+Body draw_call(const Image& image, const cluster::AdministrationLoad& load, Rng& rng) {
+  if (load.throttle_bytes > 0) return throttle_all(image, load.throttle_bytes);
+  switch (load.requests) {
+    case cluster::AdministrationLoad::Requests::kConfigs: return Administrator(image, rng).change_config();
+    case cluster::AdministrationLoad::Requests::kAcls: return Administrator(image, rng).add_acl();
+    case cluster::AdministrationLoad::Requests::kAll: break;
+  }
+  return Administrator(image, rng).draw();
 }
 
 }  // namespace kraftsim::kraft_host

@@ -7,14 +7,13 @@
 #include "core/base/rng.hpp"
 #include "core/metadata/image.hpp"
 #include "core/node/message.hpp"
+#include "sim/cluster/spec.hpp"
 
 namespace kraftsim::kraft_host {
 
-[[nodiscard]] kraft::node::Body draw_call(const kraft::metadata::Image& image, kraft::Rng& rng);
-
-/// Throttles a reassignment of all topics (kafka-reassign-partitions --throttle): one request sets each topic's list of
-/// throttled replicas, which has about so many bytes.
-[[nodiscard]] kraft::metadata::IncrementalAlterConfigsRequest throttle_all(const kraft::metadata::Image& image,
-                                                                           std::int32_t bytes);
+/// With `throttle_bytes`, the call throttles a reassignment of all topics (kafka-reassign-partitions --throttle): one
+/// request sets each topic's list of throttled replicas, which has about so many bytes.
+[[nodiscard]] kraft::node::Body draw_call(const kraft::metadata::Image& image, const cluster::AdministrationLoad& load,
+                                          kraft::Rng& rng);
 
 }  // namespace kraftsim::kraft_host

@@ -7,6 +7,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/metadata/feature_control.hpp"
 #include "core/metadata/topic_control.hpp"
+#include "sim/data/config.hpp"
 #include "sim/kraft/administrator.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 #include "sim/kraft/reasons.hpp"
@@ -23,12 +24,6 @@ namespace {
 
 constexpr std::uint64_t kFirstInitialTopics = std::uint64_t{1} << 40;  // operation ids of the initial topics
 constexpr std::int64_t kInitialRecordsPerRequest = 5000;               // well below Kafka's 10,000 per operation
-
-std::vector<NodeId> ids(const std::vector<cluster::NodeSpec>& nodes) {
-  std::vector<NodeId> result;
-  for (const auto& each : nodes) result.push_back(each.id);
-  return result;
-}
 
 node::NewTopic new_topic(std::string name, std::int32_t partitions, std::int32_t replication) {
   return {.name = std::move(name),
@@ -73,17 +68,25 @@ node::Body controller_request(const cluster::QuorumChange& change) {
                            .max_version_level = metadata::metadata_version_level(change.metadata_version)}}};
 }
 
-/// Kafka's client asks again by itself after these (RetriableException).
-bool is_retriable(Error error) {
-  return error == Error::kRequestTimedOut || error == Error::kNotController || error == Error::kNotLeaderOrFollower;
+/// The node provider of each request in KafkaAdminClient.
+cluster::AdminClient::Route route_of(const node::Body& request) {
+  const bool to_controller = holds_alternative<node::CreateTopicsRequest>(request) ||
+                             holds_alternative<node::DeleteTopicsRequest>(request) ||
+                             holds_alternative<metadata::CreatePartitionsRequest>(request) ||
+                             holds_alternative<metadata::ElectLeadersRequest>(request) ||
+                             holds_alternative<metadata::AlterPartitionReassignmentsRequest>(request) ||
+                             holds_alternative<metadata::AlterUserScramCredentialsRequest>(request) ||
+                             holds_alternative<metadata::UpdateFeaturesRequest>(request);
+  return to_controller ? cluster::AdminClient::Route::kController : cluster::AdminClient::Route::kLeastLoaded;
 }
 
 /// The error with which the call has ended, empty for success; none if it is to be tried again.
 std::optional<std::string> outcome_of(const node::Rpc& answer, int attempts) {
   const Error error = node::error_of(answer.body);
-  if (is_retriable(error)) return std::nullopt;
-  const bool was_done = attempts > 1 && error == Error::kBrokerIdNotRegistered &&
-                        holds_alternative<metadata::UnregisterBrokerResponse>(answer.body);
+  // KafkaAdminClient reports any other error in a response, even a retriable one; only unregisterBroker does not.
+  const bool unregisters = holds_alternative<metadata::UnregisterBrokerResponse>(answer.body);
+  if (error == Error::kNotController || (unregisters && error == Error::kRequestTimedOut)) return std::nullopt;
+  const bool was_done = attempts > 1 && error == Error::kBrokerIdNotRegistered && unregisters;
   return error == Error::kNone || was_done ? std::string() : line(error);
 }
 std::optional<std::string> outcome_of(const raft::Message& answer, int attempts) {
@@ -92,8 +95,7 @@ std::optional<std::string> outcome_of(const raft::Message& answer, int attempts)
                                                          [](const raft::UpdateFeaturesResponse& r) { return r.error; },
                                                          [](const auto&) { return Error::kInvalidRequest; }},
                                        answer.body);
-  // The last passes when every voter has told this leader what it can run.
-  if (is_retriable(error) || error == Error::kInvalidUpdateVersion) return std::nullopt;
+  if (error == Error::kNotController || error == Error::kNotLeaderOrFollower) return std::nullopt;
   // What was asked before may have been done though its answer said otherwise.
   const bool was_done = attempts > 1 && (error == Error::kDuplicateVoter || error == Error::kVoterNotFound);
   return error == Error::kNone || was_done ? std::string() : line(error);
@@ -101,7 +103,8 @@ std::optional<std::string> outcome_of(const raft::Message& answer, int attempts)
 
 }  // namespace
 
-Clients::Clients(const cluster::ClusterSpec& spec) : admin_(ids(spec.brokers)) {
+Clients::Clients(const cluster::ClusterSpec& spec, std::uint64_t seed)
+    : admin_(spec, cluster::channel::kKraftAdmin, data::admin_settings(spec), seed) {
   if (spec.coordination == cluster::Coordination::kKraft) initial_ = initial_topics(spec);  // or they are there already
 }
 
@@ -117,42 +120,36 @@ std::string_view Clients::Open::api() const {
   return raft::UpdateFeaturesRequest::kName;
 }
 
-void Clients::submit(Time now, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
+void Clients::submit(world::World& world, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
   Open& open = open_.try_emplace(operation.id, operation).first->second;
-  NodeId via = operation.via;
-  if (changes_quorum(operation) && !operation.change.is_for_raft()) {
-    open.request = controller_request(operation.change);
-    const auto serving = std::ranges::find_if(hosts, [](const Host& host) { return runs(host); });
-    via = serving == hosts.end() ? hosts.back().id : serving->id;
+  auto route = cluster::AdminClient::Route::kQuorumLeader;
+  if (!changes_quorum(operation) || !operation.change.is_for_raft()) {
+    open.request = request_for(operation, hosts);
+    route = route_of(*open.request);
   }
-  admin_.submit(now, operation.id, via);
-  timer(now, hosts, effects);
+  admin_.submit(world.now(), operation.id, route);
+  timer(world, hosts, effects);
 }
 
-void Clients::timer(Time now, const std::vector<Host>& hosts, Effects& effects) {
-  const cluster::AdminClient::Due due = admin_.due(now);
-  for (const auto& [id, reason] : due.timeouts) effects.reasons.emplace_back(reason).request = open_.at(id).api();
-  for (const NodeId silent : due.silent) {
-    const bool is_broker = cluster::is_broker(silent);
-    effects.give_ups.emplace_back(silent, is_broker ? kClientChannel : kRaftChannel);
-  }
+void Clients::timer(world::World& world, const std::vector<Host>& hosts, Effects& effects) {
+  const cluster::AdminClient::Due due = admin_.poll(world);
+  for (const auto& [id, reason] : due.reasons) effects.reasons.emplace_back(reason).request = open_.at(id).api();
   for (const std::uint64_t id : due.failed) finish(id, line(Error::kRequestTimedOut), effects);
-  if (!due.failed.empty()) create_initial_topics(now, hosts, effects);
-  for (const auto& [id, broker] : due.ask) ask(now, id, broker, hosts, effects);
+  for (const auto& [id, broker] : due.send) ask(world.now(), id, broker, hosts, effects);
+  if (!due.failed.empty()) create_initial_topics(world, hosts, effects);
 }
 
 void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<Host>& hosts, Effects& effects) {
   Open& open = open_.at(id);
   const kraft::CorrelationId correlation_id(static_cast<std::int64_t>(id));
-  if (!changes_quorum(open.operation) || !open.operation.change.is_for_raft()) {
+  if (open.request) {
     ++open.attempts;
-    if (!open.request) open.request = request_for(open.operation, hosts);
     auto payload = kraft::share<KraftPayload>(node::Rpc{.from = cluster::kClientNode,
                                                         .to = broker,
                                                         .correlation_id = correlation_id,
                                                         .body = *open.request,
                                                         .controller_id = std::nullopt});
-    effects.requests.push_back({.to = broker, .channel = kClientChannel, .payload = std::move(payload)});
+    effects.requests.push_back({.to = broker, .channel = cluster::channel::kKraftAdmin, .payload = std::move(payload)});
     return;
   }
   // The tool looks for the leader first, which any controller names; then it asks, with the voters' keys as the leader
@@ -160,26 +157,28 @@ void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<H
   const HostedReplica* leader = leader_of(hosts);
   if (leader == nullptr) {
     effects.reasons.push_back({.kind = cluster::Reason::Kind::kUnreachable, .request = std::string(open.api())});
-    return admin_.retry(now, id, std::nullopt);
+    return admin_.retry(now, id);
   }
   ++open.attempts;
   const NodeId to = leader->self().id;
-  admin_.asked(id, to);
+  admin_.sent_to(id, to);
   auto payload = kraft::share<KraftPayload>(
       raft::Message(cluster::kClientNode, to, correlation_id, quorum_request(open.operation.change, hosts)));
-  effects.requests.push_back({.to = to, .channel = kRaftChannel, .payload = std::move(payload)});
+  effects.requests.push_back({.to = to, .channel = cluster::channel::kRaft, .payload = std::move(payload)});
 }
 
 node::Body Clients::request_for(const Operation& operation, const std::vector<Host>& hosts) const {
   if (operation.id >= kFirstInitialTopics) return initial_[operation.id - kFirstInitialTopics];
+  if (changes_quorum(operation)) return controller_request(operation.change);
   if (operation.kind == Operation::Kind::kAdminister) {
-    // Who administers looks first at what there is, as the broker that is asked knows it.
-    const auto host = std::ranges::find(hosts, operation.via, &Host::id);
-    const metadata::Image* image = host == hosts.end() ? nullptr : host->image();
+    // Who administers looks first at what there is, as some broker knows it.
     kraft::Rng rng(operation.draw);
-    if (image == nullptr) return metadata::AllocateProducerIdsRequest{};
-    if (operation.throttle_bytes > 0) return throttle_all(*image, operation.throttle_bytes);
-    return draw_call(*image, rng);
+    std::vector<const metadata::Image*> images;
+    for (const Host& host : hosts) {
+      if (host.broker() != nullptr) images.push_back(host.image());
+    }
+    const metadata::Image nothing;
+    return draw_call(images.empty() ? nothing : *images[rng.below(images.size())], operation.load, rng);
   }
   if (operation.kind == Operation::Kind::kDeleteTopic) {
     node::DeleteTopicsRequest request;
@@ -206,7 +205,7 @@ raft::Body Clients::quorum_request(const cluster::QuorumChange& change, const st
   return raft::UpdateFeaturesRequest{.kraft_version = change.kraft_version};
 }
 
-void Clients::receive(Time now, const node::Message& answer, const std::vector<Host>& hosts, Effects& effects) {
+void Clients::receive(world::World& world, const node::Message& answer, const std::vector<Host>& hosts, Effects& effects) {
   const auto correlation = visit([](const auto& message) { return message.correlation_id; }, answer);
   const auto id = static_cast<std::uint64_t>(correlation.value());
   const auto open = open_.find(id);
@@ -217,22 +216,22 @@ void Clients::receive(Time now, const node::Message& answer, const std::vector<H
                  answer);
   if (outcome) {
     finish(id, *outcome, effects);
-    create_initial_topics(now, hosts, effects);
+    create_initial_topics(world, hosts, effects);
   } else {
-    admin_.retry(now, id, std::nullopt);
+    admin_.retry(world.now(), id);
   }
 }
 
-void Clients::connection_lost(Time now, const world::ConnectionLost& lost, const std::vector<Host>& hosts,
+void Clients::connection_lost(world::World& world, const world::ConnectionLost& lost, const std::vector<Host>& hosts,
                               Effects& effects) {
   std::vector<std::string_view> apis;  // calls of the same API have the same reason, which is reported once
-  for (const std::uint64_t id : admin_.connection_lost(now, lost.peer)) {
+  for (const std::uint64_t id : admin_.connection_lost(world.now(), lost)) {
     const std::string_view api = open_.at(id).api();
     if (metadata::contains(apis, api)) continue;
     apis.push_back(api);
     effects.reasons.push_back(reason_for(lost, api));
   }
-  timer(now, hosts, effects);
+  timer(world, hosts, effects);
 }
 
 void Clients::finish(std::uint64_t id, const std::string& error, Effects& effects) {
@@ -248,20 +247,14 @@ void Clients::finish(std::uint64_t id, const std::string& error, Effects& effect
   }
 }
 
-void Clients::create_initial_topics(Time now, const std::vector<Host>& hosts, Effects& effects) {
+void Clients::create_initial_topics(world::World& world, const std::vector<Host>& hosts, Effects& effects) {
   if (initial_sent_ >= initial_.size() || initial_sent_ > initial_done_) return;
-  std::optional<NodeId> via;
-  for (const Host& host : hosts) {
-    if (!cluster::is_broker(host.id)) continue;
-    if (!runs(host)) return;
-    if (!via) via = host.id;
-  }
-  if (!via) return;
+  const auto is_waited_for = [](const Host& host) { return cluster::is_broker(host.id) && !runs(host); };
+  if (!cluster::is_broker(hosts.back().id) || std::ranges::any_of(hosts, is_waited_for)) return;
   Operation operation;
   operation.id = kFirstInitialTopics + initial_sent_;
-  operation.via = *via;
   ++initial_sent_;
-  submit(now, operation, hosts, effects);
+  submit(world, operation, hosts, effects);
 }
 
 void Clients::give_up_quorum_changes(Effects& effects) {

@@ -1,8 +1,8 @@
 // Clients: who asks a KRaft cluster for something: people who create and delete topics, an administrator who changes
 // the quorum, and the maker of the initial topics, which make the cluster ready.
 //
-// They are all on one node. What they want of the world comes out as plain data. They must not know what nodes do with
-// what they are asked.
+// They are all on one node. Their requests come out as plain data. They must not know what nodes do with what they are
+// asked.
 #pragma once
 
 #include <boost/container/small_vector.hpp>
@@ -33,21 +33,23 @@ class Clients {
   };
   struct Effects {
     boost::container::small_vector<Request, 2> requests;
-    std::vector<std::pair<NodeId, world::Channel>> give_ups;  // connections on which nobody answers
     boost::container::small_vector<cluster::OperationDone, 1> done;
     std::vector<cluster::Reason> reasons;
   };
 
-  explicit Clients(const cluster::ClusterSpec& spec);
+  Clients(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
-  void submit(Time now, const cluster::Operation& operation, const std::vector<Host>& hosts, Effects& effects);
-  void receive(Time now, const kraft::node::Message& answer, const std::vector<Host>& hosts, Effects& effects);
-  void connection_lost(Time now, const world::ConnectionLost& lost, const std::vector<Host>& hosts, Effects& effects);
-  void timer(Time now, const std::vector<Host>& hosts, Effects& effects);
+  void submit(world::World& world, const cluster::Operation& operation, const std::vector<Host>& hosts, Effects& effects);
+  void receive(world::World& world, const kraft::node::Message& answer, const std::vector<Host>& hosts, Effects& effects);
+  void receive(world::World& world, NodeId from, const cluster::ClusterMetadata& metadata) {
+    admin_.receive(world, from, metadata);
+  }
+  void connection_lost(world::World& world, const world::ConnectionLost& lost, const std::vector<Host>& hosts, Effects& effects);
+  void timer(world::World& world, const std::vector<Host>& hosts, Effects& effects);
   [[nodiscard]] Time wake_at() const { return admin_.wake_at(); }
 
   /// Goes on with the initial topics, once every broker serves.
-  void create_initial_topics(Time now, const std::vector<Host>& hosts, Effects& effects);
+  void create_initial_topics(world::World& world, const std::vector<Host>& hosts, Effects& effects);
   /// The client no longer waits for an answer.
   void forget(std::uint64_t operation) {
     static_cast<void>(admin_.end(operation));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/cluster/connections.hpp"
 #include "sim/data/config.hpp"
 #include "sim/kraft/metadata_files.hpp"
 
@@ -57,9 +58,6 @@ std::vector<ConfigKey> quorum_keys(KeyRole role) {
        "Age at which a metadata log segment is rolled. Only affects the space used on a disk with a size."},
       {"metadata.log.clean.interval.ms", role, 60'000, 1, kDay,
        "Interval between retention checks (not configurable in Kafka)."},
-      {"socket.connection.setup.timeout.ms", role, 10'000, 1, kDay,
-       "Timeout of a connection attempt; replaces the network's setup_timeout for this node. Kafka's jitter and its "
-       "growth after repeated failures are not modelled."},
       {"controller.quorum.fetch.high.watermark", role, 1, 0, 1,
        "1: a Fetch includes the known high watermark and completes immediately if the leader has a newer one "
        "(KIP-1166, Kafka 4.1). Not a Kafka key: it selects the behaviour of a release."},
@@ -154,6 +152,9 @@ std::vector<ConfigKey> all_keys() {
   keys.push_back({"controlled.shutdown.enable", KeyRole::kBroker, 1, 0, 1,
                   "true: a stopping broker waits up to 5 minutes for the controller to move its leaders; false: it "
                   "exits at once, and they move when its session expires."});
+  for (const KeyRole role : {KeyRole::kController, KeyRole::kBroker}) {
+    for (const ConfigKey& key : cluster::connection_keys(role)) keys.push_back(key);
+  }
   for (const ConfigKey& key : data::config_keys()) keys.push_back(key);
   for (const ConfigKey& key : version_keys()) keys.push_back(key);
   return keys;
@@ -321,11 +322,6 @@ RetentionConfig retention_config(const cluster::NodeSpec& node) {
           .clean_interval = read.ms("metadata.log.clean.interval.ms"),
           .bytes_between_snapshots = snapshots.max_bytes_between,
           .snapshot_interval = snapshots.max_interval};
-}
-
-Duration connection_setup_timeout(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node) {
-  const auto own = node.config.find("socket.connection.setup.timeout.ms");
-  return own == node.config.end() ? spec.connection.setup_timeout : std::chrono::milliseconds(own->second);
 }
 
 }  // namespace kraftsim::kraft_host

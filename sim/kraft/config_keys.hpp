@@ -19,7 +19,5 @@ struct RetentionConfig;
                                                               const cluster::NodeSpec& node);
 [[nodiscard]] kraft::node::BrokerConfig broker_config(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node);
 [[nodiscard]] RetentionConfig retention_config(const cluster::NodeSpec& node);
-/// The node's socket.connection.setup.timeout.ms, or that of the scenario's network if the node sets none.
-[[nodiscard]] kraft::Duration connection_setup_timeout(const cluster::ClusterSpec& spec, const cluster::NodeSpec& node);
 
 }  // namespace kraftsim::kraft_host

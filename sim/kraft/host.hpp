@@ -19,6 +19,7 @@
 #include "core/base/variant.hpp"
 #include "core/node/broker.hpp"
 #include "core/node/metadata_loader.hpp"
+#include "sim/cluster/channels.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/kraft/hosted_controller.hpp"
@@ -39,12 +40,10 @@ inline constexpr world::ThreadNumber kMainThread = 1;    // the controller's que
 inline constexpr world::ThreadNumber kLoaderThread = 2;  // a broker's metadata loader
 inline constexpr world::ThreadNumber kAccumulator = 2;   // a controller's: like a thread that is never at work
 
-/// Kafka's Raft client knows a voter's bootstrap address and its node id as two servers.
-inline constexpr world::Channel kRaftChannel = 0;
-inline constexpr world::Channel kRaftBootstrapChannel = 1;
-inline constexpr world::Channel kClientChannel = 4;  // on which clients ask brokers
-/// A broker's to the controller, by `kraft::node::Channel`. Numbers once given stay: they name random streams.
-inline constexpr std::array<world::Channel, 4> kNodeChannels{2, 3, 5, 8};
+/// A broker's to the controller, by `kraft::node::Channel`.
+inline constexpr std::array<world::Channel, 4> kNodeChannels{cluster::channel::kHeartbeat, cluster::channel::kForwarding,
+                                                             cluster::channel::kAlterPartition,
+                                                             cluster::channel::kDirectories};
 [[nodiscard]] constexpr world::Channel on(kraft::node::Channel channel) {
   return kNodeChannels[static_cast<std::size_t>(channel)];
 }
@@ -111,7 +110,7 @@ struct Host {
   /// it may be a voter as well.
   [[nodiscard]] world::Channel raft_channel(NodeId peer) const {
     const auto& servers = process.asked_as_bootstrap;
-    return std::ranges::find(servers, peer) != servers.end() ? kRaftBootstrapChannel : kRaftChannel;
+    return std::ranges::find(servers, peer) != servers.end() ? cluster::channel::kRaftBootstrap : cluster::channel::kRaft;
   }
   /// The Raft replica of the live process; nullptr while it is down.
   [[nodiscard]] const HostedReplica* replica() const {

@@ -6,6 +6,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/metadata/partition_change.hpp"
+#include "sim/cluster/connections.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/recovery_step.hpp"
@@ -23,11 +24,8 @@ using kraft::Rng;
 
 namespace {
 
-/// Back-off of connections, fixed in KafkaRaftManager and NodeToControllerChannelManager; only Raft's grows.
-constexpr Duration kReconnectBackoff = std::chrono::milliseconds(50);
 constexpr Duration kForEver = std::chrono::hours(24 * 365 * 100);
 constexpr Duration kZookeepersPatience = std::chrono::seconds(30);  // request.timeout.ms, as KafkaServer waits
-constexpr Duration kRaftReconnectBackoffMax = std::chrono::milliseconds(500);
 
 std::vector<raft::ReplicaKey> first_voters(const ClusterSpec& spec) {
   std::vector<raft::ReplicaKey> keys;
@@ -55,16 +53,9 @@ raft::Durable initial_disk(const ClusterSpec& spec, std::size_t index) {
 }  // namespace
 
 world::WorldOptions KraftCluster::prepare(const ClusterSpec& spec, world::WorldOptions options) {
-  options.link = spec.link;
-  options.connection = spec.connection;
-  options.connection.reconnect_backoff = kReconnectBackoff;
-  options.connection.reconnect_backoff_max.fill(kReconnectBackoff);
-  for (const world::Channel channel : {kRaftChannel, kRaftBootstrapChannel}) {
-    options.connection.reconnect_backoff_max[channel] = kRaftReconnectBackoffMax;
-    options.connection.fails_in_backoff[channel] = true;  // InterBrokerSendThread.checkDisconnects
-  }
+  options = cluster::with_network(options, spec);
   for (const world::Channel channel : kNodeChannels) options.served_by[channel] = kMainThread;
-  options.served_by[kClientChannel] = kMainThread;
+  options.served_by[cluster::channel::kKraftAdmin] = kMainThread;
   data::DataPlane::route(options);
   return options;
 }
@@ -86,7 +77,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
     : spec_(std::make_shared<const ClusterSpec>(spec)),
       world_(std::move(world)),
       seed_(seed),
-      clients_(*spec_),
+      clients_(*spec_, seed),
       data_(std::move(data)),
       in_use_(*spec_, *data_) {
   // Kafka's controller rejects a registration without a log directory.
@@ -173,7 +164,7 @@ void KraftCluster::forget_last_event() {
 
 void KraftCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->exists() && data_->handle(*world_, happening)) return settle_data();
+  if (data_->exists() && data_->handle(*this, happening)) return settle_data();
   const auto at = [&](NodeId id, auto&& act) {
     if (id == cluster::kClientNode) return client_handle(happening);
     touched_ = index_of(id);
@@ -182,6 +173,9 @@ void KraftCluster::handle(const world::Happening& happening) {
   visit(
       kraft::overloaded{
           [&](const world::Arrived& a) {
+            if (a.node != cluster::kClientNode && cluster::metadata_message(a) != nullptr) {
+              return cluster::answer_metadata_request(*world_, a, metadata_at(a.node));
+            }
             at(a.node, [&](Host& host) { arrived(host, a); });
           },
           [&](const world::TimerFired& t) {
@@ -221,7 +215,7 @@ void KraftCluster::on_connection_lost(Host& host, const world::ConnectionLost& l
   if (!api.empty()) report(host.id, reason_for(lost, api));
   const auto ours = std::ranges::find(kNodeChannels, lost.channel);
   if (ours == kNodeChannels.end() && host.replica()->external_client() != nullptr) {
-    lose_external_connection(host, {.peer = lost.peer, .bootstrap = lost.channel == kRaftBootstrapChannel});
+    lose_external_connection(host, {.peer = lost.peer, .bootstrap = lost.channel == cluster::channel::kRaftBootstrap});
   } else if (ours == kNodeChannels.end()) {
     if (lost.channel != host.raft_channel(lost.peer)) return;  // nothing is in flight there
     world_->occupy({host.id, kRaftThread}, host.service.sample(Service::kTimer));
@@ -288,7 +282,7 @@ void KraftCluster::start_process(Host& host) {
   // After a pause, KafkaRaftClient.poll finds its wait over and its queue empty, because the network threads were
   // paused too. It checks its timers before it takes the next message.
   world_->check_timer_first({host.id, kRaftThread});
-  world_->set_setup_timeout(host.id, connection_setup_timeout(*spec_, *host.spec));
+  world_->set_limits(host.id, cluster::connection_limits(*spec_, host.spec->config));
   const auto start_raft = [&](const raft::Config& config) {
     host.process.raft.emplace(
         node::RaftClient(config, key, configured_voters(*host.spec), host.disk.contents(), Rng(raft_seed), now));
@@ -302,6 +296,7 @@ void KraftCluster::start_process(Host& host) {
       host.disk = {};  // KafkaServer deletes the metadata log as it starts
       host.space_is_replaced = true;
     }
+    propagation_.set_running(host.id, true, world_->now());
     config.supported = stated_levels(host);
     config.log_dirs = host.log_dirs();
     config.lacks_log_dirs = !host.failed_log_dirs.empty();
@@ -350,6 +345,8 @@ void KraftCluster::end_process(Host& host) {
   if (!host.beside_zookeeper) data_->ended(*world_, host.id);
   host.process = {};
   if (active_ == host.id) set_active(std::nullopt);
+  if (cluster::is_broker(host.id)) propagation_.set_running(host.id, false, world_->now());
+  report_propagation();
   note_served();
   if (last_word) ask_to_stop(*find(*cluster::partner_of(*spec_, host.id)), Duration{});
 }
@@ -450,29 +447,39 @@ std::int64_t KraftCluster::unreadable_on(NodeId broker, const kraft::metadata::I
 
 void KraftCluster::submit(const Operation& operation) {
   Clients::Effects effects;
-  clients_.submit(world_->now(), operation, hosts_, effects);
+  clients_.submit(*world_, operation, hosts_, effects);
   carry_out(std::move(effects));
+}
+
+cluster::ClusterMetadata KraftCluster::metadata_at(NodeId broker) const {
+  const Host& host = hosts_[index_of(broker)];
+  cluster::ClusterMetadata metadata;
+  if (host.broker() == nullptr || host.broker()->state() == node::BrokerState::kStarting) return metadata;
+  for (const auto& [id, registration] : host.image()->brokers) {
+    if (!registration.fenced) metadata.brokers.push_back(id);
+  }
+  return metadata;
 }
 
 void KraftCluster::client_handle(const world::Happening& happening) {
   Clients::Effects effects;
-  if (const auto* arrived = get_if<world::Arrived>(&happening.what)) {
+  const auto* const arrived = get_if<world::Arrived>(&happening.what);
+  if (const auto* metadata = arrived == nullptr ? nullptr : cluster::metadata_message(*arrived)) {
+    clients_.receive(*world_, arrived->from, *metadata->response());
+  } else if (arrived != nullptr) {
     const auto& message = static_cast<const KraftPayload&>(*arrived->payload).message();
     const auto rejection = visit([](const auto& held) { return rejection_in(held); }, message);
     if (rejection) report_rejection(cluster::kClientNode, *rejection);
-    clients_.receive(happening.at, message, hosts_, effects);
+    clients_.receive(*world_, message, hosts_, effects);
   } else if (const auto* lost = get_if<world::ConnectionLost>(&happening.what)) {
-    clients_.connection_lost(happening.at, *lost, hosts_, effects);
+    clients_.connection_lost(*world_, *lost, hosts_, effects);
   } else if (holds_alternative<world::TimerFired>(happening.what)) {
-    clients_.timer(happening.at, hosts_, effects);
+    clients_.timer(*world_, hosts_, effects);
   }
   carry_out(std::move(effects));
 }
 
 void KraftCluster::carry_out(Clients::Effects&& effects) {
-  for (const auto& [peer, channel] : effects.give_ups) {
-    world_->give_up(cluster::kClientNode, peer, channel, cluster::AdminClient::kRequestTimeout);
-  }
   for (Clients::Request& request : effects.requests) {
     world_->request(cluster::kClientNode, request.to, std::move(request.payload), request.channel);
   }
@@ -516,6 +523,7 @@ void KraftCluster::end(NodeId broker) {
 void KraftCluster::format(NodeId controller) {
   active_epoch_ = writable_epoch_ = served_epoch_ = kraft::Epoch(-1);  // of the quorum that was
   partition_events_ = {};
+  propagation_.restart_positions();
   touched_ = index_of(controller);
   hosts_[touched_].disk = StoredReplica(initial_disk(*spec_, touched_));
   hosts_[touched_].space_is_replaced = true;

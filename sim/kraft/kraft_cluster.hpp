@@ -18,6 +18,7 @@
 #include "core/node/migration_driver.hpp"
 #include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/propagation.hpp"
 #include "sim/cluster/reason_throttle.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/data/data_plane.hpp"
@@ -52,10 +53,6 @@ class KraftCluster final : public cluster::ControlPlane {
   /// As a part of a larger cluster, which owns the world and whatever else is in it.
   KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
                cluster::Common<data::DataPlane> data);
-  /// Whether these are messages of this coordination, and neither clients' data nor ZooKeeper's.
-  [[nodiscard]] static bool speaks_on(world::Channel channel) {
-    return !data::DataPlane::speaks_on(channel) && channel <= kNodeChannels.back();
-  }
   /// What a world must be like for this coordination.
   [[nodiscard]] static world::WorldOptions prepare(const ClusterSpec& spec, world::WorldOptions options);
 
@@ -82,6 +79,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
+  [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   void configure(NodeId id, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId id, const cluster::NodeChange& change) override;
   void give_up_quorum_changes() override;
@@ -266,6 +264,8 @@ class KraftCluster final : public cluster::ControlPlane {
   void observe_transition(Host& host, const kraft::raft::Transitioned& transition);
   void note_established(const kraft::raft::Transitioned& transition);
   void note_served();
+  void note_commits(const kraft::node::RaftNews& news);
+  void report_propagation();
   void set_active(std::optional<NodeId> controller);
   void note_leaderships(bool directory_failed = false);
   void emit(NodeId node, cluster::Fact&& fact);
@@ -313,6 +313,7 @@ class KraftCluster final : public cluster::ControlPlane {
   Leaderships leaderships_;
   PartitionEvents partition_events_;
   FenceChanges fence_changes_;
+  cluster::Propagation propagation_;
   cluster::ReasonThrottle throttle_;
   cluster::Throttle<Rejection> rejection_throttle_;  // drops what `throttle_` would, before a Reason is built
   std::optional<Time> disk_growth_since_;

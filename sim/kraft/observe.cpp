@@ -133,11 +133,26 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
           [&](const node::LifecycleTimedOut& expired) { report(host.id, reason_for(expired)); },
           [&](const node::BrokerStateChanged&) {
             Clients::Effects effects;
-            clients_.create_initial_topics(world_->now(), hosts_, effects);
+            clients_.create_initial_topics(*world_, hosts_, effects);
             carry_out(std::move(effects));
           },
       },
       notice);
+}
+
+/// The batches that a leader has committed.
+void KraftCluster::note_commits(const node::RaftNews& news) {
+  const auto is_no_op = [](const auto& record) { return holds_alternative<kraft::records::NoOpRecord>(record); };
+  for (const kraft::records::BatchRef& batch : news.committed) {
+    const auto* const records = get_if<kraft::records::MetadataRecords>(&batch->records);
+    if (records != nullptr && !std::ranges::all_of(*records, is_no_op)) {
+      propagation_.committed(world_->now(), batch->end_offset().value());
+    }
+  }
+}
+
+void KraftCluster::report_propagation() {
+  while (const auto propagated = propagation_.take()) emit(cluster::kClientNode, *propagated);
 }
 
 void KraftCluster::observe_transition(Host& host, const raft::Transitioned& transition) {
@@ -235,6 +250,8 @@ void KraftCluster::note_leaderships(bool directory_failed) {
   if (is_known && fence_changes_.empty() && !directory_failed) return;
   for (const FenceChanges::Change& change : fence_changes_.take_committed(image, active_epoch_)) {
     emit(change.broker, cluster::BrokerFenceChanged{change.fenced});
+    propagation_.set_fenced(change.broker, change.fenced, world_->now());
+    report_propagation();
   }
   if (spec_->tracks_partitions()) {
     cluster::PartitionsChanged changed = changed_partitions(*partition_events_.committed_image(), image, *spec_);

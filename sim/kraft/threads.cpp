@@ -174,6 +174,7 @@ void KraftCluster::settle_raft(Host& host) {
   world_->note_digest(position ^ (committed << 20U) ^ role);
   world_->set_timer({host.id, kRaftThread}, effects.wake_at);
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
+  if (news && news->leads) note_commits(*news);
   if (effects.persist) perform(host, std::move(*effects.persist));
   if (upgrades_.active && !is_gone(host)) check_leader(host);
   if (!news && !ended) return;
@@ -248,7 +249,7 @@ void KraftCluster::send(Host& host, raft::Message&& said) {
   }
   const NodeId to = message.to;
   if (!raft::is_request(message)) return answer(host, kRaftThread, to, message.correlation_id, std::move(payload));
-  const world::Channel channel = message.as_bootstrap ? kRaftBootstrapChannel : kRaftChannel;
+  const world::Channel channel = message.as_bootstrap ? cluster::channel::kRaftBootstrap : cluster::channel::kRaft;
   if (host.raft_channel(to) != channel) {
     if (message.as_bootstrap) {
       host.process.asked_as_bootstrap.push_back(to);
@@ -389,6 +390,9 @@ void KraftCluster::step_loader(Host& host, const node::RaftNews& news) {
   settle(host, kLoaderThread);
   if (upgrades_.active && !is_gone(host)) check_levels(host);
   if (is_gone(host)) return;  // Raft's answer ended the process, or its disk did
+  // The metadata cache has it now; the replicas follow.
+  propagation_.applied(host.id, host.image()->end_offset.value(), world_->done_at({host.id, kLoaderThread}));
+  report_propagation();
   if (host.broker()->state() != node::BrokerState::kStarting) {
     world_->occupy({host.id, kLoaderThread}, host.service.sample(Service::kLead, begins_to_lead(host.id, news)));
   }

@@ -151,6 +151,10 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
                              "such as removed configuration keys and client APIs, ") +
                  (kraft ? "and the record formats of each metadata.version." : "and inter.broker.protocol.version.")});
   }
+  for (const cluster::ReleaseGap gap : seen.release_gaps) {
+    const cluster::ReleaseGapDescription description = describe(gap);
+    gaps.push_back({.mechanism = std::string(description.mechanism), .text = std::string(description.text)});
+  }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
                         const std::string& consequence, bool hides_client_outages) {

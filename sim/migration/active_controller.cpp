@@ -116,7 +116,8 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::PartitionsLed> || std::is_same_v<What, cluster::BatchCommitted> ||
                    std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
                    std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
-                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::PartitionsChanged>;
+                   std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::PartitionsChanged> ||
+                   std::is_same_v<What, cluster::MetadataPropagated>;
           },
           observation.fact);
       if (auto* done = get_if<cluster::OperationDone>(&observation.fact)) {

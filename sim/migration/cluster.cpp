@@ -32,8 +32,9 @@ cluster::ClusterSpec part_of(const cluster::ClusterSpec& spec, bool ensemble) {
 
 world::WorldOptions prepare(const cluster::ClusterSpec& spec, const world::WorldOptions& options) {
   world::WorldOptions prepared = kraft_host::KraftCluster::prepare(spec, options);
-  prepared.connection.reconnect_backoff_max[kAbove.channel] = {};  // ZooKeeper's clients wait by themselves
-  prepared.served_by[kAbove.channel] = kAbove.first_thread;
+  for (world::Channel channel = 0; channel < world::kChannels; ++channel) {
+    if (cluster::channel::is_zookeeper(channel)) prepared.served_by[channel] = kAbove.first_thread;
+  }
   return prepared;
 }
 
@@ -145,12 +146,12 @@ void MigrationCluster::handle(const world::Happening& happening) {
   kraft_.forget_last_event();
   zookeeper_.forget_last_event();
   noticed_.clear();
-  if (!data_.handle(world_, happening)) {
+  if (!data_.handle(*this, happening)) {
     const auto by_thread = [&](NodeId id, world::ThreadNumber thread) {
       thread >= kAbove.first_thread ? above(happening, id) : kraft_.handle(happening);
     };
     const auto by_channel = [&](NodeId id, world::Channel channel) {
-      channel == kAbove.channel ? above(happening, id) : kraft_.handle(happening);
+      cluster::channel::is_zookeeper(channel) ? above(happening, id) : kraft_.handle(happening);
     };
     visit(overloaded{
               [&](const world::Arrived& h) { by_channel(h.node, h.channel); },
@@ -201,7 +202,7 @@ void MigrationCluster::above(const world::Happening& happening, NodeId id) {
               }
             },
             [&](const world::ConnectionLost& h) {
-              if (h.as_client) driver.connection_lost(now, h.peer, out, names_);
+              if (h.as_client) driver.connection_lost(now, h, out, names_);
             },
             [&](const world::TimerFired&) {
               timers_[id] = kNever;
@@ -405,6 +406,10 @@ std::vector<NodeId> MigrationCluster::resolve(const cluster::Target& target, kra
     return up.empty() ? up : std::vector<NodeId>{up[rng.below(up.size())]};
   }
   return kraft_.resolve(target, rng);
+}
+
+cluster::ClusterMetadata MigrationCluster::metadata_at(NodeId broker) const {
+  return obeys_kraft(broker) ? kraft_.metadata_at(broker) : zookeeper_.metadata_at(broker);
 }
 
 void MigrationCluster::stop_cleanly(NodeId id) {

@@ -93,6 +93,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
+  [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   [[nodiscard]] bool administers() const override { return kraft_commands_ && active_; }
   [[nodiscard]] bool ready() const override { return zookeeper_.ready(); }
   void take_observations(std::vector<cluster::Observation>& out) override;

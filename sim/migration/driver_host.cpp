@@ -17,6 +17,7 @@ void DriverHost::start(Time now, const node::MigrationConfig& config, Duration p
   connection_timeout_ = patience;
   connect_by_ = now + patience;
   worked_in_.clear();
+  channels_.configure(zookeeper::broker_config({}).controller.request_timeout);
   session_.start(now, out.fx);
   driver_.emplace(config, self_, kraft::Rng::stream(seed_, self_.value() * 1'000LL + starts_, "migration.ids"), now);
   step(now, node::MigrationTick{}, out, names);
@@ -54,6 +55,7 @@ void DriverHost::step(Time now, node::MigrationInput&& input, Output& out, Names
   }
   if (effects.write) out.writes.push_back(*std::move(effects.write));
   for (const node::TellBrokers& what : effects.tell) tell(what, out, names);
+  channels_.flush(now, self_, out.fx);
   if (!effects.fault.empty()) {
     out.fx.observe(self_, cluster::Reason{.kind = cluster::Reason::Kind::kExit});
     out.fault = effects.fault;
@@ -96,31 +98,29 @@ void DriverHost::settle(Time now, Output& out, Names& names) {
 void DriverHost::receive(Time now, NodeId from, const zookeeper::Packet& packet, Output& out, Names& names) {
   if (!driver_) return;
   if (const auto* reply = get_if<zookeeper::ControllerReply>(&packet)) {
-    zookeeper::Channels::Sends sends;
-    channels_.answered(from, reply->number, sends);
-    for (auto& [broker, request] : sends) out.fx.request(broker, std::move(request));
-  } else if (const auto* asked = get_if<zookeeper::AdminRequest>(&packet)) {
-    out.fx.respond(from, zookeeper::AdminReply{asked->operation, kraft::Error::kNotController, NodeId(-1)});
+    channels_.answered(from, reply->number);
+    channels_.flush(now, self_, out.fx);
   } else if (holds_alternative<zookeeper::ControlledShutdown>(packet)) {
-    out.fx.request(from, zookeeper::ControlledShutdownReply{.error = kraft::Error::kNotController});
+    out.fx.respond(from, zookeeper::ControlledShutdownReply{.error = kraft::Error::kNotController});
   } else {
     session_.receive(now, packet, out.fx);
     settle(now, out, names);
   }
 }
 
-void DriverHost::connection_lost(Time now, NodeId peer, Output& out, Names& names) {
+void DriverHost::connection_lost(Time now, const world::ConnectionLost& lost, Output& out, Names& names) {
   if (!driver_) return;
-  if (auto reason = channels_.connection_lost(now, peer)) out.fx.observe(self_, *std::move(reason));
-  session_.connection_lost(now, peer, out.fx);
+  if (lost.channel == cluster::channel::kSession) {
+    session_.connection_lost(now, lost.peer, out.fx);
+  } else if (auto reason = channels_.connection_lost(now, lost.peer)) {
+    out.fx.observe(self_, *std::move(reason));
+  }
   settle(now, out, names);
 }
 
 void DriverHost::timer(Time now, Output& out, Names& names) {
   if (!driver_) return;
-  zookeeper::Channels::Sends sends;
-  channels_.timer(now, sends);
-  for (auto& [broker, request] : sends) out.fx.request(broker, std::move(request));
+  channels_.flush(now, self_, out.fx);
   session_.timer(now, out.fx);
   if (connect_by_ <= now) {
     out.fx.observe(self_, zookeeper::reasons::exit_without_connection(connection_timeout_));
@@ -148,12 +148,6 @@ std::set<NodeId> DriverHost::listeners(const metadata::Image& image) {
     if (broker.is_migrating && !broker.fenced) brokers.insert(id);
   }
   return brokers;
-}
-
-void DriverHost::send(NodeId broker, zookeeper::Channels::Body body, std::int32_t epoch, Output& out) {
-  zookeeper::Channels::Sends sends;
-  channels_.send(broker, self_, epoch, std::move(body), sends);
-  for (auto& [to, request] : sends) out.fx.request(to, std::move(request));
 }
 
 namespace {
@@ -295,16 +289,16 @@ void DriverHost::send_batch(const node::TellBrokers& what, RequestBatch&& batch,
     // All get what one needs who has returned: they share a request (ControllerBrokerRequestBatch).
     const bool everything = !batch.fresh.empty();
     if (everything || batch.some.partitions > 0 || !what.touched.brokers.empty()) {
-      send(broker, everything ? batch.all : batch.some, what.controller_epoch, out);
+      channels_.send(broker, self_, what.controller_epoch, everything ? batch.all : batch.some);
     }
     for (const Scope scope : {Scope::kSome, Scope::kNew, Scope::kAll}) {
       const auto found = batch.leaders.find({broker, scope});
       if (found == batch.leaders.end()) continue;
       out.compute += costs_.take(zookeeper::Service::kControllerReplica, found->second.partitions);
-      send(broker, std::move(found->second), what.controller_epoch, out);
+      channels_.send(broker, self_, what.controller_epoch, std::move(found->second));
     }
     if (const auto found = batch.stops.find(broker); found != batch.stops.end() && !batch.fresh.contains(broker)) {
-      send(broker, found->second, what.controller_epoch, out);
+      channels_.send(broker, self_, what.controller_epoch, found->second);
     }
   }
 }

@@ -43,7 +43,7 @@ class DriverHost {
   void end();
   void hear(Time now, kraft::node::MigrationInput&& input, Output& out, Names& names);
   void receive(Time now, NodeId from, const zookeeper::Packet& packet, Output& out, Names& names);
-  void connection_lost(Time now, NodeId peer, Output& out, Names& names);
+  void connection_lost(Time now, const world::ConnectionLost& lost, Output& out, Names& names);
   void timer(Time now, Output& out, Names& names);
   [[nodiscard]] Time wake_at() const;
 
@@ -72,7 +72,6 @@ class DriverHost {
   void send_batch(const kraft::node::TellBrokers& what, RequestBatch&& batch, Output& out);
   /// Those that are told, as the image has them: they run with ZooKeeper and live.
   [[nodiscard]] static std::set<NodeId> listeners(const kraft::metadata::Image& image);
-  void send(NodeId broker, zookeeper::Channels::Body body, std::int32_t epoch, Output& out);
 
   NodeId self_;
   std::vector<zookeeper::PartitionKey> in_use_;

@@ -1,4 +1,4 @@
-// Where the parts of a migrating cluster run: the threads and channel of the ZooKeeper clients, the node of the
+// Where the parts of a migrating cluster run: the threads of the ZooKeeper clients, the node of the
 // operator's shell, and which coordinators are KRaft controllers. Internal to this folder.
 #pragma once
 
@@ -8,8 +8,8 @@
 
 namespace kraftsim::migration {
 
-/// Above KRaft's threads and the data plane's, and on the first channel that is free.
-inline constexpr zookeeper::Berth kAbove{.first_thread = data::DataPlane::kThread + 1, .channel = 9};
+/// Above KRaft's threads and the data plane's.
+inline constexpr zookeeper::Berth kAbove{.first_thread = data::DataPlane::kThread + 1};
 inline constexpr NodeId kShell{0};  // where the operator's zookeeper-shell runs
 
 inline bool is_controller(NodeId node) { return cluster::is_coordinator(node) && !cluster::is_of_ensemble(node); }

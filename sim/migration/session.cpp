@@ -61,7 +61,7 @@ void Session::timer(Time now, Effects& fx) {
 
 void Session::absorb(Time now, ClientEffects& client, Effects& fx) {
   for (auto& [server, message] : client.sends) fx.request(server, std::move(message));
-  for (const auto& [server, socket] : client.closed) fx.disconnect(server);
+  for (const auto& [server, socket] : client.closed) fx.disconnect(server, cluster::channel::kSession);
   for (cluster::Reason& reason : client.reasons) fx.observe(node_, std::move(reason));
   for (const zookeeper::ClientEvent& event : client.events) {
     if (holds_alternative<zookeeper::ClientConnected>(event)) {

@@ -12,8 +12,7 @@ using cluster::Operation;
 ClientLoad::ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed)
     : spec_(&spec),
       rng_(kraft::Rng::stream(seed, 0, "workload")),
-      topics_(spec.workload.create_topics.size()),
-      asked_(spec.workload.create_topics.size()) {}
+      topics_(spec.workload.create_topics.size()) {}
 
 void ClientLoad::begin(world::World& world, Time start) {
   start_ = start;
@@ -38,38 +37,34 @@ std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::Contr
     const auto busy = std::ranges::count(open_, load, [](const auto& open) { return open.second; });
     if (busy >= what.clients) return {};
   }
-  // Who has asked a broker before goes on with it as long as its process lives.
-  std::vector<cluster::NodeId>& asked = asked_[load];
-  const auto is_down = [&](cluster::NodeId node) { return world.process(node) == world::ProcessState::kDown; };
-  if (what.clients == 0 || std::ranges::any_of(asked, is_down)) asked.clear();
-  while (asked.size() <= static_cast<std::size_t>(what.rivals)) {
-    const auto brokers = plane.resolve({cluster::Target::Kind::kAnyBroker, 0}, rng_);
-    if (brokers.empty()) return {};  // nobody to ask
-    asked.push_back(brokers.front());
-  }
-  std::vector<Operation> operations;
-  const auto send = [&](Operation::Kind kind, const std::string& topic) {
-    for (const cluster::NodeId via : asked) {
-      operations.push_back({.id = ++operations_,
-                            .kind = kind,
-                            .topic = topic,
-                            .partitions = what.partitions,
-                            .replication = what.replication,
-                            .via = via});
-    }
-  };
+  if (spec_->brokers.empty()) return {};
   std::deque<std::string>& topics = topics_[load];
   const bool enough = topics.size() >= static_cast<std::size_t>(what.keep);
   // Of clients that wait for their answers, one call is one client's turn.
-  if (what.clients == 0 || !enough) {
-    topics.push_back("w" + std::to_string(load) + "-" + std::to_string(operations_ + 1));
-    send(Operation::Kind::kCreateTopic, topics.back());
+  if (enough && what.clients > 0) return delete_topic(load);
+  // A deletion at the same instant would queue behind the creation in some runs, and double its latency there.
+  if (enough) schedule(world, world.now() + what.every / 2, Due::kDeleteTopic, load);
+  topics.push_back("w" + std::to_string(load) + "-" + std::to_string(operations_ + 1));
+  return calls(load, Operation::Kind::kCreateTopic, topics.back());
+}
+
+std::vector<Operation> ClientLoad::delete_topic(std::size_t load) {
+  const std::string oldest = std::move(topics_[load].front());
+  topics_[load].pop_front();
+  return calls(load, Operation::Kind::kDeleteTopic, oldest);
+}
+
+std::vector<Operation> ClientLoad::calls(std::size_t load, Operation::Kind kind, const std::string& topic) {
+  const cluster::CreateTopicsLoad& what = spec_->workload.create_topics[load];
+  std::vector<Operation> operations;
+  for (std::int32_t client = 0; client <= what.rivals; ++client) {
+    operations.push_back({.id = ++operations_,
+                          .kind = kind,
+                          .topic = topic,
+                          .partitions = what.partitions,
+                          .replication = what.replication});
   }
-  if (enough) {
-    send(Operation::Kind::kDeleteTopic, topics.front());
-    topics.pop_front();
-  }
-  if (what.clients > 0 && !operations.empty()) open_[operations.front().id] = load;
+  if (what.clients > 0) open_[operations.front().id] = load;
   return operations;
 }
 
@@ -85,14 +80,9 @@ std::optional<Operation> ClientLoad::administer(std::size_t load, cluster::Contr
   world::World& world = plane.world();
   const cluster::AdministrationLoad& what = spec_->workload.administration[load];
   schedule(world, world.now() + what.every, Due::kAdminister, load);
-  const auto brokers = plane.resolve({cluster::Target::Kind::kAnyBroker, 0}, rng_);
-  if (brokers.empty()) return std::nullopt;
-  return Operation{.id = ++operations_,
-                   .kind = Operation::Kind::kAdminister,
-                   .topic = {},
-                   .via = brokers.front(),
-                   .draw = rng_.next(),
-                   .throttle_bytes = what.throttle_bytes};
+  if (spec_->brokers.empty()) return std::nullopt;
+  return Operation{
+      .id = ++operations_, .kind = Operation::Kind::kAdminister, .topic = {}, .draw = rng_.next(), .load = what};
 }
 
 }  // namespace kraftsim::scenario

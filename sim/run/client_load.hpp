@@ -22,9 +22,10 @@ class ClientLoad {
 
   /// `start` is the scenario's time 0.
   void begin(world::World& world, Time start);
-  /// The operations that are due: a topic created, and with it the oldest deleted where there are enough. They are the
-  /// caller's to submit.
+  /// The operations that are due. They are the caller's to submit.
   [[nodiscard]] std::vector<cluster::Operation> create_topic(std::size_t load, cluster::ControlPlane& plane);
+  /// Deletes the load's oldest topic.
+  [[nodiscard]] std::vector<cluster::Operation> delete_topic(std::size_t load);
   [[nodiscard]] cluster::Operation change_quorum(std::size_t change);
   [[nodiscard]] cluster::Operation change_quorum(const cluster::QuorumChange& change);
   /// None if there is nobody to ask.
@@ -33,12 +34,14 @@ class ClientLoad {
   void answered(std::uint64_t operation) { open_.erase(operation); }
 
  private:
+  /// The call of one client, and those of its rivals.
+  std::vector<cluster::Operation> calls(std::size_t load, cluster::Operation::Kind kind, const std::string& topic);
+
   const cluster::ClusterSpec* spec_;
   kraft::Rng rng_;
   Time start_{};
   std::uint64_t operations_ = 0;
   std::vector<std::deque<std::string>> topics_;      // per create_topics load, the oldest first
-  std::vector<std::vector<cluster::NodeId>> asked_;  // the brokers that each load's clients talk to
   std::map<std::uint64_t, std::size_t> open_;        // operations that a client of that load waits for
 };
 

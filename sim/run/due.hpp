@@ -21,6 +21,7 @@ enum class Due : std::uint32_t {
   kPageCache = 9,
   kSupervisor = 10,
   kWatch = 11,  // conditions and rolling restarts
+  kDeleteTopic = 12,
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

@@ -39,6 +39,11 @@ void Recovery::committed(const cluster::ControlPlane& plane, bool quiet) {
   if (short_of(first_->committed, plane).empty()) live_at_ = now;
 }
 
+void Recovery::look_without_commit(const cluster::ControlPlane& plane) {
+  if (live_at_ || !plane.could_commit()) return;
+  if (short_of(plane.progress().committed, plane).empty()) live_at_ = plane.world().now();
+}
+
 std::optional<kraft::Time> Recovery::live_at(const cluster::ControlPlane& plane) const {
   // Where that was the only commit, nobody has looked since.
   if (!live_at_ && first_ && short_of(first_->committed, plane).empty()) return first_->at;

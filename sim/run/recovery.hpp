@@ -1,5 +1,6 @@
 // Recovery: when a cluster lives again after the last fault. It does once something is committed and every voter that
-// could (it runs, and the leader and it reach each other) has what was committed then.
+// could (it runs, and the leader and it reach each other) has what was committed then. ZooKeeper commits nothing
+// while it is idle, so there it is enough that a change could be committed.
 #pragma once
 
 #include <optional>
@@ -18,6 +19,8 @@ class Recovery {
   }
   /// Something was committed. `quiet`: no fault lasts or will strike.
   void committed(const cluster::ControlPlane& plane, bool quiet);
+  /// After any event in ZooKeeper mode, while no fault lasts or will strike.
+  void look_without_commit(const cluster::ControlPlane& plane);
 
   /// When it lived again; none: not yet.
   [[nodiscard]] std::optional<kraft::Time> live_at(const cluster::ControlPlane& plane) const;

@@ -131,7 +131,9 @@ void Run::begin() {
   began_ = start;
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
-  world.expire_lookups_before(start);
+  world.age_lookups(start, spec_->uptime);
+  // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
+  world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
   recorder_.planned(scenario_->faults);
   // An election from a cold start has no fault to count from: the start is what it counts from.
   if (spec_->raft_paper && start == world.now()) {
@@ -198,6 +200,9 @@ bool Run::go_on(Time until) {
   if (world.has_process_changes()) note_processes();
   plane_->take_observations(observations_);
   if (!observations_.empty()) observe();
+  if (spec_->coordination == Coordination::kZookeeper && began_ && strokes_.over()) {
+    recovery_.look_without_commit(*plane_);
+  }
   if (!began_ && !healing_.has_begun() && plane_->ready()) begin();
   if (scenario_->stop_at_first_failover && began_ && strokes_.over() && recorder_.settled() &&
       !recorder_.failovers().empty()) {
@@ -258,6 +263,10 @@ void Run::due(Due what, std::size_t value) {
     for (const cluster::Operation& operation : load_.create_topic(value, *plane_)) submit(operation);
     return;
   }
+  if (what == Due::kDeleteTopic) {
+    for (const cluster::Operation& operation : load_.delete_topic(value)) submit(operation);
+    return;
+  }
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
     case Due::kFault:
@@ -276,6 +285,7 @@ void Run::due(Due what, std::size_t value) {
       }
       return;
     case Due::kLook:
+    case Due::kDeleteTopic:
     case Due::kCreateTopic: return;  // dealt with above
   }
   recovery_.begin_again();
@@ -373,14 +383,13 @@ RunResult Run::result() const {
   if (const auto live_at = recovery_.live_at(*plane_); live_at && strokes_.last_end()) {
     recovery = *live_at - *strokes_.last_end();
   }
-  // A KRaft leader commits even if nobody asks for anything.
-  const bool would_commit = recovery_.commits() || spec_->coordination == Coordination::kKraft;
+  // A KRaft leader commits even if nobody asks for anything, and an idle ensemble is judged by its state.
+  const bool would_commit = recovery_.commits() || spec_->coordination != Coordination::kMigration;
   const Duration watched = would_commit && strokes_.over() ? world.now() - *strokes_.last_end() : Duration{};
   const Verdict verdict = result.verdict;
   judge_expectations(*scenario_, recovery, watched, result);
   if (result.verdict != verdict) result.violated_at = world.now();  // by an expectation, which sees the whole run
-  if (result.invariant == "Expectation" && !recovery && recovery_.commits() &&
-      spec_->coordination == Coordination::kZookeeper) {
+  if (result.invariant == "Expectation" && !recovery && spec_->coordination == Coordination::kZookeeper) {
     result.epoch_lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
     if (result.epoch_lockout) result.detail += "; " + *result.epoch_lockout;
   }

@@ -35,7 +35,14 @@ void overlay(const ObjectView& view, world::LinkProfile& link) {
 void overlay(const ObjectView& view, world::ConnectionProfile& connection) {
   if (view.has("handshake")) connection.handshake = view.boolean("handshake");
   if (const auto wait = view.latency("negotiation")) connection.negotiation = *wait;
-  if (const auto wait = view.maybe_duration("setup_timeout")) connection.setup_timeout = *wait;
+  if (const auto wait = view.maybe_duration("setup_timeout")) {
+    world::Backoff& timeout = connection.limits.setup_timeout;
+    timeout = {.initial = *wait, .max = std::max(*wait, timeout.max)};
+  }
+  if (const auto wait = view.maybe_duration("setup_timeout_max")) connection.limits.setup_timeout.max = *wait;
+  if (view.has("syn_linear_timeouts")) {
+    connection.syn_linear_timeouts = static_cast<std::uint32_t>(view.count("syn_linear_timeouts"));
+  }
   if (const auto wait = view.maybe_duration("retransmission_timeout")) connection.retransmission_timeout = *wait;
   if (const auto wait = view.maybe_duration("retransmission_timeout_max")) {
     connection.retransmission_timeout_max = *wait;
@@ -139,6 +146,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.link = surroundings_.link;
   spec.connection = surroundings_.connection;
   spec.pauses = surroundings_.pauses;
+  spec.uptime = cluster_.duration("uptime");
   spec.availability = scenario_.boolean("availability");
   if (spec.availability && coordination == Coordination::kMigration) {
     scenario_.wrong(problems, "availability", "\"availability\" requires coordination \"kraft\" or \"zookeeper\"");
@@ -176,9 +184,12 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   }
   links(spec, problems);
   spec.workload = workload(coordination);
+  spec.workload.administration = administration();
+  if (coordination == Coordination::kZookeeper) {
+    std::erase_if(spec.workload.administration, [](const auto& load) { return load.throttle_bytes > 0; });
+  }
   if (moves) {
     spec.migration = migration(problems);
-    spec.workload.administration = administration();
     return spec;
   }
   if (kraft) {
@@ -187,7 +198,6 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     spec.observers = controllers.count("observers");
     spec.kraft_version = static_cast<std::int16_t>(controllers.count("kraft_version"));
     spec.workload.quorum_changes = quorum_changes();
-    spec.workload.administration = administration();
   }
   return spec;
 }
@@ -371,7 +381,13 @@ std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const 
   for (const ObjectView& item : scenario_.objects("workload")) {
     if (!item.has("administration")) continue;
     const ObjectView load = item.object("administration");
-    loads.push_back({.every = load.duration("every"), .throttle_bytes = load.count("throttle_bytes")});
+    using Requests = cluster::AdministrationLoad::Requests;
+    const std::string requests = load.text("requests");
+    loads.push_back({.every = load.duration("every"),
+                     .throttle_bytes = load.count("throttle_bytes"),
+                     .requests = requests == "configs" ? Requests::kConfigs
+                                 : requests == "acls"  ? Requests::kAcls
+                                                       : Requests::kAll});
   }
   return loads;
 }

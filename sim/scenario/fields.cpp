@@ -198,6 +198,10 @@ ObjectType cluster_object() {
           {.name = "checkpoint",
            .what = "Path of a metadata snapshot, relative to this file. Its topics also exist at the start of the run, "
                    "and keep their replica assignments. `kraftsim import` writes such a snapshot."},
+          {.name = "uptime", .kind = Kind::kDuration, .fallback = "24h",
+           .what = "How long the cluster has been running before the warm-up. Connections from its start-up that are "
+                   "idle for connections.max.idle.ms have closed, and cached DNS lookups have expired. \"0s\" is a "
+                   "newly started cluster. Periodic tasks always count from the simulated start."},
           {.name = "combined", .kind = Kind::kBoolean, .fallback = "false",
            .what = "Runs controller N and broker N in one process (process.roles=broker,controller), so a pause or "
                    "crash affects both. Has no effect in ZooKeeper mode."},
@@ -402,7 +406,14 @@ ObjectType connection() {
           {.name = "negotiation", .kind = Kind::kLatency,
            .what = "Time that a client spends on ApiVersions and SASL after the handshake."},
           {.name = "setup_timeout", .kind = Kind::kDuration, .min = 1,
-           .what = "Timeout of a connection attempt (socket.connection.setup.timeout.ms). Defaults to 10s."},
+           .what = "Timeout of a first connection attempt (socket.connection.setup.timeout.ms). It doubles after each "
+                   "failed attempt. Defaults to 10s."},
+          {.name = "setup_timeout_max", .kind = Kind::kDuration, .min = 1,
+           .what = "Upper limit of that timeout (socket.connection.setup.timeout.max.ms). Defaults to 30s, or to "
+                   "`setup_timeout` if that is longer."},
+          {.name = "syn_linear_timeouts", .kind = Kind::kInteger, .max = 127,
+           .what = "Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1, 2, 3, 4, 5, "
+                   "7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s."},
           {.name = "retransmission_timeout", .kind = Kind::kDuration, .min = 1,
            .what = "Initial retransmission timeout, which doubles with each retry. Defaults to 240ms."},
           {.name = "retransmission_timeout_max", .kind = Kind::kDuration, .min = 1,
@@ -503,7 +514,7 @@ std::vector<ObjectType> workload_objects() {
            {.name = "create_topics", .kind = Kind::kObject, .of = "create_topics",
             .what = "Creates topics at a constant rate."},
            {.name = "administration", .kind = Kind::kObject, .of = "administration",
-            .what = "Random administrative operations (KRaft only)."},
+            .what = "Changes configurations, ACLs and other metadata at a constant rate."},
            {.name = "add_voter", .kind = Kind::kObject, .of = "add_voter",
             .what = "Adds a controller to the voters (KIP-853)."},
            {.name = "remove_voter", .kind = Kind::kObject, .of = "remove_voter",
@@ -516,17 +527,23 @@ std::vector<ObjectType> workload_objects() {
        .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize",
                    "unregister"}}},
       {.name = "administration",
-       .what = "Random administrative operations, one at a time, on all metadata that a KRaft controller manages: "
-               "configurations, quotas, ACLs, credentials, delegation tokens, features and the replica assignments of "
-               "created topics.",
+       .what = "Administrative operations at a constant rate. In a migration they begin once a KRaft controller is "
+               "active.",
        .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
                    .what = "Interval between operations. The seed determines each operation."},
+                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls"}, .fallback = "all",
+                   .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
+                           "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in KRaft "
+                           "mode, also quotas, credentials, delegation tokens, features, and the partitions and replica "
+                           "assignments of created topics."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
-                   .what = "If not 0, each operation instead throttles a reassignment of all topics in one request, as "
-                           "kafka-reassign-partitions does. The value is the size in bytes of each topic's "
+                   .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
+                           "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "
                            "leader.replication.throttled.replicas (about eight per replica)."}}},
       {.name = "add_voter",
-       .what = "Adds a controller to the voters, with its current directory id. The request is retried for up to 30 s.",
+       .what = "Adds a controller to the voters, with its current directory id. As with Kafka's admin client, the "
+               "request is retried for 60 s only while no leader answers. It fails at once if the controller is "
+               "unreachable or behind, or if another change is pending.",
        .fields = {quorum_change_at(), controller_number()}},
       {.name = "remove_voter",
        .what = "Removes a controller from the voters, using the directory id in the voter set.",
@@ -582,7 +599,8 @@ std::vector<ObjectType> workload_objects() {
            {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
             .what = "Replication factor."},
            {.name = "keep", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = kMost,
-            .what = "Number of topics to keep. When more exist, the oldest is deleted instead of creating another."},
+            .what = "Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. "
+                    "With `clients`, deletions and creations alternate."},
            {.name = "clients", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of clients that share the load, each with one request in flight. 0 uses as many as are "
                     "needed to sustain the rate."},
@@ -623,7 +641,8 @@ std::vector<ObjectType> expectation_objects() {
                                 .what = "An alert rule that must not fire."});
   expectation.fields.push_back({.name = "verdict", .kind = Kind::kChoice, .choices = {"live"},
                                 .what = "\"live\": a record is committed, and every running voter that can reach the "
-                                        "leader has caught up."});
+                                        "leader has caught up. An idle ZooKeeper-mode cluster commits nothing; it is "
+                                        "live once its controller could commit a change."});
   expectation.fields.push_back({.name = "within", .kind = Kind::kDuration, .fallback = "30s", .min = 1,
                                 .what = "Deadline for the verdict."});
   expectation.fields.push_back({.name = "after", .kind = Kind::kChoice, .choices = {"last_fault"},

@@ -95,6 +95,7 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
     return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
   }
   if (spec.recovery && key == data::kReplicaLagKey) return {};
+  if (spec.coordination != Coordination::kKraft && key == data::kRequestTimeoutKey) return {};
   if (spec.workload.data_clients.empty() &&
       std::ranges::count(data::config_keys(), key, &cluster::ConfigKey::name) > 0) {
     return "replication is simulated only when the workload has producers or consumers";
@@ -111,7 +112,9 @@ std::string why_not_on_clients(const Configured& clients, std::string_view key) 
   if (clients.spec->workload.data_clients.empty() || (!clients.has_producers && !clients.has_consumers)) {
     return "it applies to producers and consumers of the initial topics, and there are none";
   }
-  if (key == data::kDeliveryTimeoutKey && !clients.has_producers) return "these clients include no producers";
+  if (is_any_key(key, {data::kDeliveryTimeoutKey, data::kRetriesKey}) && !clients.has_producers) {
+    return "these clients include no producers";
+  }
   if (key == data::kFetchMaxWaitKey && !clients.has_consumers) return "these clients include no consumers";
   return {};
 }

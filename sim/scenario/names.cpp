@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/cluster/connections.hpp"
 #include "sim/data/config.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/support/suggest.hpp"
@@ -27,6 +28,7 @@ const std::vector<KnownKey>& known_keys() {
                        "The node takes part in a ZooKeeper to KRaft migration. The migration steps set it; a restart "
                        "fault can set another value to simulate a misconfiguration."}});
     }
+    for (const auto& key : cluster::connection_keys(KeyRole::kBroker)) keys.push_back({Coordination::kZookeeper, key});
     for (const auto& key : data::config_keys()) keys.push_back({Coordination::kZookeeper, key});
     for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper}) {
       for (const auto& key : data::client_keys()) keys.push_back({mode, key});

@@ -126,6 +126,21 @@ std::optional<std::int64_t> stated_produce_rate(const ObjectView& scenario, Prob
   return total ? total : fallback;
 }
 
+/// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
+std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total) {
+  const std::vector<ObjectView> loads = scenario.objects("workload");
+  const bool has_rates = std::ranges::any_of(loads, [](const auto& load) { return load.object("clients").has("rate"); });
+  std::int64_t all = 0;
+  std::int64_t unchecked = 0;
+  for (const ObjectView& load : loads) {
+    const ObjectView clients = load.object("clients");
+    const std::int64_t weight = has_rates ? clients.rate("rate").value_or(0) : clients.count("producers");
+    all += weight;
+    if (clients.text("acks") == "0" || clients.text("acks") == "1") unchecked += weight;
+  }
+  return all == 0 ? 0 : cluster::scaled(total, unchecked, all);
+}
+
 }  // namespace
 
 Field topic_size_field() {
@@ -178,6 +193,7 @@ void read_recovery(const Value& root, const Value* profile, Scenario& scenario, 
   cluster::RecoverySpec spec{
       .produce_rate = produce_rate.value_or(std::ssize(first.brokers) * cluster::kDefaultProduceRatePerBroker),
       .produce_rate_stated = produce_rate.has_value()};
+  spec.rate_without_min_isr = rate_without_min_isr(view, spec.produce_rate);
   read_hardware(ObjectView(object_type("profile"), profile, {}, root.place).object("recovery"), spec, problems);
   read_hardware(view.object("recovery"), spec, problems);
   read_sizes(view, first.topics, spec, problems);

@@ -20,6 +20,11 @@ using Json = nlohmann::ordered_json;
 Json ref(std::string_view name) { return {{"$ref", fmt::format("#/$defs/{}", name)}}; }
 
 Json config_schema(const cluster::ConfigKey& key) {
+  if (!key.choices.empty()) {
+    return {{"enum", std::vector<std::string>(key.choices.begin(), key.choices.end())},
+            {"default", key.choices[static_cast<std::size_t>(key.default_value)]},
+            {"description", key.what}};
+  }
   const Json number{{"type", "integer"},
                     {"minimum", key.min},
                     {"maximum", key.max},

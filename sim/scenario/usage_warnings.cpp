@@ -69,6 +69,16 @@ void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
   }
 }
 
+void warn_of_zookeeper_administration(const ObjectView& load, bool also_kraft, Problems& problems) {
+  if (load.count("throttle_bytes") > 0) {
+    load.wrong(problems, "throttle_bytes", "reassignments are not modelled in ZooKeeper mode, which sends no request");
+  } else if (also_kraft && load.text("requests") == "all") {
+    load.wrong(problems, "every",
+               "KRaft mode sends more kinds of request than ZooKeeper mode, which changes only configurations and "
+               "ACLs. For the same load in both, set \"requests\" to \"configs\" or \"acls\"");
+  }
+}
+
 void find_retired_services(const Value& object, const std::string& pointer, Problems& problems) {
   for (const Member& member : object.members) {
     if (std::ranges::count(kRetiredServices, member.name) > 0) {
@@ -87,6 +97,13 @@ void find_retired_services(const Value& object, const std::string& pointer, Prob
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
   warn_of_unreplicated_topics(root, scenario, problems);
   for (const ObjectView& expected : root.objects("expect")) warn_of_expectation(root, expected, problems);
+  const auto runs_in = [&](cluster::Coordination mode) {
+    return std::ranges::count(scenario.clusters, mode, &cluster::ClusterSpec::coordination) > 0;
+  };
+  for (const ObjectView& load : root.objects("workload")) {
+    if (!load.has("administration") || !runs_in(cluster::Coordination::kZookeeper)) continue;
+    warn_of_zookeeper_administration(load.object("administration"), runs_in(cluster::Coordination::kKraft), problems);
+  }
   if (std::ranges::none_of(scenario.clusters, [](const auto& spec) { return spec.recovery != nullptr; })) {
     for (const ObjectView& fault : root.objects("faults")) warn_of_broker_disks(fault, problems);
   }

@@ -240,6 +240,12 @@ std::optional<std::string> ValueReader::choice(const Value& value, Pointer point
 
 std::optional<std::int64_t> ValueReader::config(const Value& value, Pointer pointer,
                                                 const cluster::ConfigKey& key) const {
+  if (!key.choices.empty()) {
+    const auto choice = std::ranges::find(key.choices, value.text);
+    if (value.kind == Value::Kind::kString && choice != key.choices.end()) return choice - key.choices.begin();
+    return bad(value, pointer,
+               fmt::format("expected \"{}\", got {}", fmt::join(key.choices, "\" or \""), describe(value)));
+  }
   const bool is_switch = key.min == 0 && key.max == 1;
   if (is_switch && value.kind == Value::Kind::kBoolean) return value.text == "true" ? 1 : 0;
   if (key.is_boolean() && value.kind != Value::Kind::kInteger) {

@@ -91,7 +91,7 @@ class Drawing : private Dice {
     document["network"]["connection"]["retransmission_timeout_max"] = "5s";
     document["workload"] = Document::array();
     if (chance(3, 4)) document["workload"].push_back(create_topics());
-    // Somebody always writes: an ensemble that nobody asks for anything cannot show that it lives.
+    // Somebody always writes, so that the ensemble has to commit and not merely be able to.
     document["workload"].push_back(
         {{"clients",
           {{"zookeeper_sessions", one_to(10)},

@@ -25,6 +25,11 @@ void draw_dns(Dice& dice, const GeneratedScenario& scenario) {
   if (dice.chance(1, 3)) dns["propagation"] = up_to(timeout);
 
   Document& cluster = scenario.document["cluster"];
+  // A server that starts while its name does not resolve exits, and only a supervisor would restart it.
+  const bool is_supervised = cluster.contains("supervision") && cluster["supervision"].value("manager", "none") != "none";
+  if (scenario.coordination == cluster::Coordination::kZookeeper && !is_supervised) {
+    cluster["zookeeper"]["config"]["electionPortBindRetry"] = 0;
+  }
   if (dice.chance(2, 3)) {
     if (!cluster.contains("supervision")) cluster["supervision"]["manager"] = "none";
     cluster["supervision"]["new_address"] = true;

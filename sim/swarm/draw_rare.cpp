@@ -225,15 +225,22 @@ class RareDrawing {
     if (dice.chance(1, 4)) config[key] = values[dice.chance(1, 2) ? 0 : 1];
   }
 
+  static void connections(Dice& dice, Document& config) {
+    sometimes(dice, config, "socket.connection.setup.timeout.ms", {2000, 5000});
+    sometimes(dice, config, "socket.connection.setup.timeout.max.ms", {5000, 10'000});
+    sometimes(dice, config, "connections.max.idle.ms", {300, -1});
+  }
+
   void timeouts(Dice dice) {
+    if (dice.chance(1, 2)) document_["cluster"]["uptime"] = "0s";
     if (!dice.chance(1, 2)) return;
     Document& controllers = document_["cluster"]["controllers"]["config"];
     sometimes(dice, controllers, "unclean.leader.election.interval.ms", {200, 3000});
-    sometimes(dice, controllers, "socket.connection.setup.timeout.ms", {2000, 5000});
+    connections(dice, controllers);
     if (dice.chance(1, 4)) controllers["controller.periodic.tasks"] = 0;
     if (dice.chance(1, 4)) controllers["controller.quorum.begin.epoch.silent.only"] = 0;
     Document& brokers = document_["cluster"]["brokers"]["config"];
-    sometimes(dice, brokers, "socket.connection.setup.timeout.ms", {2000, 5000});
+    connections(dice, brokers);
     sometimes(dice, brokers, "controller.socket.timeout.ms", {3000, 10'000});
     if (dice.chance(1, 4)) brokers["controlled.shutdown.enable"] = false;
   }

@@ -32,6 +32,7 @@ void draw_recovery(Dice& dice, const GeneratedScenario& scenario) {
   if (dice.chance(1, 3)) config["num.replica.fetchers"] = dice.one_to(4);
   if (dice.chance(1, 3)) config["log.segment.bytes"] = dice.one_to(8) << 20;
   if (dice.chance(1, 4)) config["replica.socket.receive.buffer.bytes"] = dice.one_to(4) << 20;
+  if (dice.chance(1, 4)) config["socket.send.buffer.bytes"] = dice.one_to(4) << 20;
   DrawnFaults faults(scenario.document, scenario.horizon);
   for (std::int64_t left = dice.one_to(3); left > 0; --left) draw_broker_restart(dice, scenario, faults);
 }

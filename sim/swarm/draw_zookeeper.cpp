@@ -28,7 +28,11 @@ void draw_zookeeper_brokers(std::uint64_t seed, Document& document) {
     return load.contains("clients") && load["clients"].contains("producers");
   });
   if (!has_producers && dice.chance(1, 3)) config["unclean.leader.election.enable"] = true;
+  sometimes("request.timeout.ms", {2000, 10'000});
+  sometimes("connections.max.idle.ms", {300, -1});
+  if (dice.chance(1, 8)) config["controlled.shutdown.reads.zookeeper"] = 1;
   document["cluster"]["brokers"]["config"] = std::move(config);
+  if (dice.chance(1, 4)) document["workload"].push_back({{"administration", {{"every", "300ms"}}}});
 }
 
 }  // namespace kraftsim::scenario

@@ -2,8 +2,8 @@
 //
 // What is modelled: a handshake that costs a round trip and is tried again (RFC 6298), a refusal by a machine without
 // the process, silence from a machine that is gone, order, bandwidth, retransmission with back-off for loss and cuts,
-// FIN and RST after one latency, and an end that stays open because it was never told. Acknowledgements, windows and
-// the kernel's own giving up (minutes) are not: a request times out long before.
+// FIN and RST after one latency, an end that stays open because it was never told, and the closing of idle connections.
+// Acknowledgements, windows and the kernel's own giving up (minutes) are not: a request times out long before.
 //
 // A cut swallows what would arrive while it lasts.
 #include <algorithm>
@@ -20,6 +20,7 @@ void World::request(NodeId from, NodeId to, PayloadRef payload, Channel channel)
   Process& sender = running(from);
   const std::uint32_t index = network_.connection(from, to, channel);
   Connection& connection = network_[index];
+  close_if_idle(connection);
   switch (connection.state) {
     case Connection::Client::kClosed: open(index, std::move(payload)); break;
     case Connection::Client::kConnecting: connection.waiting.push_back(std::move(payload)); break;
@@ -28,6 +29,20 @@ void World::request(NodeId from, NodeId to, PayloadRef payload, Channel channel)
       break;
     case Connection::Client::kLost: break;  // written into a dead socket, as the process is about to hear
   }
+}
+
+/// Closing an idle connection has no effect until it is needed again, so it is done then and costs no event.
+bool World::is_idle(const Connection& connection) const {
+  const bool predates = connection.last_used <= aged_at_ && aged_at_ < now_;
+  const Duration idle = now_ - connection.last_used + (predates ? age_ : Duration::zero());
+  return idle >= connection.max_idle && connection.unanswered == 0 &&
+         connection.state == Connection::Client::kEstablished;
+}
+
+void World::close_if_idle(Connection& connection) {
+  if (!is_idle(connection)) return;
+  connection.close_client(Connection::Client::kClosed);
+  connection.close_server();
 }
 
 void World::open(std::uint32_t index, PayloadRef&& payload) {
@@ -43,7 +58,7 @@ void World::open(std::uint32_t index, PayloadRef&& payload) {
     connection.dialled = {.address = server.address};
     connected(ref);
   } else if (const Time sent = can_say_at(connection, Direction::kToServer);
-             sent < connection.retry_at && network_.profile().fails_in_backoff[connection.channel]) {
+             sent < connection.retry_at && network_.policy(connection).fails_in_backoff) {
     push(connection.retry_at, BackoffEnd{ref});
   } else {
     connect(ref, std::max(sent, connection.retry_at));
@@ -63,15 +78,26 @@ void World::disconnect(NodeId node, NodeId peer, Channel channel) {
   if (const auto index = network_.find_connection(node, peer, channel)) disconnect(*index);
 }
 
-bool World::disconnect_if_moved(NodeId node, NodeId peer, Channel channel) {
+bool World::disconnect_if_stale(NodeId node, NodeId peer, Channel channel) {
   const auto index = network_.find_connection(node, peer, channel);
   if (!index) return false;
   const Connection& connection = network_[*index];
-  if (connection.state != Connection::Client::kEstablished || connection.dialled.address == at(peer).address) {
-    return false;
-  }
+  if (connection.state != Connection::Client::kEstablished || connection.both_open(connection.generation)) return false;
   disconnect(*index);
   return true;
+}
+
+ConnectionStatus World::connection_status(NodeId node, NodeId peer, Channel channel) const {
+  const auto index = network_.find_connection(node, peer, channel);
+  if (!index || is_idle(network_[*index])) return {};
+  const Connection& connection = network_[*index];
+  return {.is_ready = connection.state == Connection::Client::kEstablished,
+          .is_connecting = connection.state == Connection::Client::kConnecting,
+          .retry_at = connection.retry_at};
+}
+
+void World::withdraw_unsent(NodeId node, NodeId peer, Channel channel) {
+  if (const auto index = network_.find_connection(node, peer, channel)) network_[*index].waiting.clear();
 }
 
 void World::give_up(NodeId node, NodeId peer, Channel channel, Duration waited) {
@@ -103,18 +129,23 @@ void World::disconnect(std::uint32_t index) {
 
 // ---- making a connection --------------------------------------------------------------------------------------------
 
-Duration World::setup_timeout(ConnectionRef ref) const {
-  return at(network_[ref.index].client).setup_timeout.value_or(network_.profile().setup_timeout);
-}
-
 void World::connect(ConnectionRef ref, Time departs) {
-  const ConnectionProfile& profile = network_.profile();
   Connection& connection = network_[ref.index];
+  const ChannelPolicy& policy = network_.policy(connection);
+  const Backoff& limit = at(connection.client).limits.setup_timeout;
+  if (!policy.is_kafka) {
+    connection.setup_timeout = policy.connect_timeout;
+  } else if (policy.setup_timeout_grows) {
+    connection.setup_timeout = limit.draw(connection.failed_handshakes, connection.rng);
+  } else {
+    connection.setup_timeout = limit.nominal(0);
+  }
+  ++connection.failed_handshakes;  // until it succeeds
   connection.dialled = names_.look_up(resolver(connection.client), connection.server, departs);
   attempt_handshake({.connection = ref,
                      .sent = departs,
-                     .retry_after = profile.syn_retransmission_timeout,
-                     .deadline = departs + setup_timeout(ref)});
+                     .retry_after = network_.profile().syn_retransmission_timeout,
+                     .deadline = departs + connection.setup_timeout});
 }
 
 void World::attempt_handshake(Handshake attempt) {
@@ -157,7 +188,7 @@ bool World::handle(Handshake& attempt) {
       !server.machine_up || network_.loses_handshake(connection)) {
     remark("no answer");
     attempt.sent = std::max(now_, attempt.sent + attempt.retry_after);
-    attempt.retry_after *= 2;
+    if (++attempt.retransmissions > network_.profile().syn_linear_timeouts) attempt.retry_after *= 2;
     attempt_handshake(attempt);
     return false;
   }
@@ -166,9 +197,12 @@ bool World::handle(Handshake& attempt) {
     return lose_client(attempt.connection);
   }
   // The kernel of a paused process accepts; what comes after that is the process's own work.
+  connection.failed_handshakes = 0;
   connection.close_server();
   connection.server_generation = attempt.connection.generation;
   connection.flow(Direction::kToClient) = Flow{};
+  const ChannelPolicy& policy = network_.policy(connection);
+  if (!policy.is_kafka || !policy.negotiates) return connected(attempt.connection);
   const Time ready = server.state == ProcessState::kPaused ? server.paused_until : now_;
   const Duration negotiation = network_.profile().negotiation.sample(connection.rng);
   if (ready + negotiation == now_) return connected(attempt.connection);
@@ -183,7 +217,7 @@ bool World::handle(ConnectDone& done) {
   if (connection.server_generation != done.connection.generation) {
     // The server died meanwhile. If it left a kernel behind, a reset is under way; otherwise nobody will ever answer.
     remark("no answer");
-    push(now_ + setup_timeout(done.connection), ConnectTimedOut{done.connection});
+    push(now_ + connection.setup_timeout, ConnectTimedOut{done.connection});
     return false;
   }
   if (server.state == ProcessState::kPaused) {
@@ -195,7 +229,8 @@ bool World::handle(ConnectDone& done) {
 }
 
 bool World::handle(ConnectTimedOut& attempt) {
-  return is_connecting(attempt.connection) && lose_client(attempt.connection, setup_timeout(attempt.connection));
+  return is_connecting(attempt.connection) &&
+         lose_client(attempt.connection, network_[attempt.connection.index].setup_timeout);
 }
 
 bool World::handle(BackoffEnd& end) { return is_connecting(end.connection) && tell_lost(end.connection); }
@@ -203,9 +238,12 @@ bool World::handle(BackoffEnd& end) { return is_connecting(end.connection) && te
 bool World::connected(ConnectionRef ref) {
   Connection& connection = network_[ref.index];
   connection.state = Connection::Client::kEstablished;
-  connection.stands_since = now_;
-  connection.failures = 0;
+  connection.stands_since = connection.last_used = now_;
+  connection.failures = connection.unanswered = 0;
   Process& client = at(connection.client);
+  if (const ChannelPolicy& policy = network_.policy(connection); policy.is_kafka && network_.profile().handshake) {
+    connection.max_idle = std::min({policy.max_idle, client.limits.max_idle, at(connection.server).limits.max_idle});
+  }
   for (PayloadRef& payload : connection.waiting) send(client, ref, Direction::kToServer, std::move(payload));
   connection.waiting.clear();
   return false;
@@ -215,6 +253,7 @@ bool World::connected(ConnectionRef ref) {
 
 void World::send(Process& sender, ConnectionRef ref, Direction direction, PayloadRef&& payload) {
   Connection& connection = network_[ref.index];
+  if (direction == Direction::kToServer) ++connection.unanswered;
   Deliver message{.connection = ref,
                   .direction = direction,
                   .boot = sender.boot(),
@@ -293,6 +332,8 @@ bool World::handle(Deliver& message) {
   if (is_routine || connection.sender_open(message.direction, message.connection.generation)) {
     flow.rto = Duration::zero();
   }
+  connection.last_used = now_;
+  if (message.direction == Direction::kToClient && connection.unanswered > 0) --connection.unanswered;
   Thread& thread = serving(receiver, connection.channel);
   Arrived arrived{receiver.node, from, std::move(message.payload), connection.channel, message.connection.generation,
                   now_};
@@ -366,26 +407,29 @@ bool World::lose_client(ConnectionRef ref, std::optional<Duration> timed_out) {
 
 bool World::tell_lost(ConnectionRef ref, std::optional<Duration> timed_out) {
   Connection& connection = network_[ref.index];
+  const bool was_established = connection.state == Connection::Client::kEstablished;
   connection.close_client(Connection::Client::kLost);
   Process& client = at(connection.client);
   return offer(client, serving(client, connection.channel),
                {.event = current_,
                 .what = ConnectionLost{connection.client, connection.server, /*as_client=*/true, connection.channel,
-                                       timed_out},
+                                       timed_out, was_established},
                 .connection = ref});
 }
 
 void World::close_connections(NodeId node, bool silently, Time departs) {
   for (std::uint32_t index = 0; index < network_.connection_count(); ++index) {
     Connection& connection = network_[index];
+    if (connection.client != node && connection.server != node) continue;
+    close_if_idle(connection);
     const ConnectionRef client_end{index, connection.generation};
     const ConnectionRef server_end{index, connection.server_generation};
-    if (connection.client == node && connection.state != Connection::Client::kClosed) {
+    if (connection.client == node) {
       const bool server_knows = connection.client_open() && connection.server_generation == connection.generation;
       if (server_knows && !silently) send_reset(client_end, Direction::kToServer, departs);
       connection.abandoned = connection.generation;
       connection.close_client(Connection::Client::kClosed);
-      connection.failures = 0;
+      connection.failures = connection.failed_handshakes = 0;
       connection.retry_at = Time{};
     }
     if (connection.server == node && server_end.generation != 0) {

@@ -49,6 +49,7 @@ struct Handshake {
   Time sent{};
   Duration retry_after{};
   Time deadline{};
+  std::uint32_t retransmissions = 0;
 };
 /// The client has negotiated what it needs; requests can go.
 struct ConnectDone {

@@ -24,7 +24,7 @@ using kraft::Time;
 
 /// A process may keep several connections to one peer; each is a channel of its own.
 using Channel = std::uint8_t;
-inline constexpr Channel kChannels = 16;
+inline constexpr Channel kChannels = 23;
 
 /// The threads of a process, by number. What each is for, its host knows. Each takes one thing at a time.
 using ThreadNumber = std::uint8_t;
@@ -65,6 +65,7 @@ struct ConnectionLost {
   bool as_client = true;
   Channel channel = 0;
   std::optional<Duration> timed_out{};  // the connection setup timeout, if it expired
+  bool was_established = true;          // false: no request has been sent on it
 };
 /// Another thread of the process has left something for this one (`World::take_over`); the host knows what.
 struct HandedOver {

@@ -52,8 +52,11 @@ class NameService {
   };
 
   void configure(const DnsProfile& profile) { profile_ = profile; }
-  /// Lookups before this time expire by then, as if the cluster had been running for a long time.
-  void expire_earlier_lookups(kraft::Time at) { settled_ = at; }
+  /// From `at` on, the lookups before that time are older by `age`.
+  void age_lookups(kraft::Time at, kraft::Duration age) {
+    settled_ = at;
+    age_ = age;
+  }
   /// From now on, `replace` gives the node a new address.
   void use_new_addresses(kraft::NodeId node) { records_[node].changes = true; }
   /// The node's pod or host is replaced. Returns its address.
@@ -87,6 +90,7 @@ class NameService {
 
   DnsProfile profile_;
   kraft::Time settled_{};
+  kraft::Duration age_{};
   std::map<kraft::NodeId, Record> records_;                           // of names that are not constant
   std::map<std::pair<kraft::NodeId, kraft::NodeId>, Cached> caches_;  // by process and name
 };

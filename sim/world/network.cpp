@@ -3,6 +3,7 @@
 #include "sim/world/network.hpp"
 
 #include <algorithm>
+#include <string>
 
 #include "core/base/check.hpp"
 
@@ -118,27 +119,17 @@ void Network::clear_wires(NodeId from, Time now) {
 std::uint32_t Network::add_connection(NodeId client, NodeId server, Channel channel) {
   const std::uint32_t to_server = link(client, server);
   const std::uint32_t to_client = link(server, client);
-  static constexpr std::array<const char*, kChannels> kStreams{
-      "net.connect", "net.connect.1", "net.connect.2", "net.connect.3", "net.connect.4", "net.connect.5",
-      "net.connect.6", "net.connect.7", "net.connect.8", "net.connect.9", "net.connect.10", "net.connect.11",
-      "net.connect.12", "net.connect.13", "net.connect.14", "net.connect.15"};
+  const std::string stream = "net.connect." + std::to_string(channel);
   return connections_.add(client, column(server, channel),
                           Connection{.client = client,
                                      .server = server,
                                      .channel = channel,
                                      .links = {to_server, to_client},
-                                     .rng = kraft::Rng::stream(seed_, pair_number(client, server), kStreams[channel])});
+                                     .rng = kraft::Rng::stream(seed_, pair_number(client, server), stream)});
 }
 
-/// Kafka's ExponentialBackoff: doubled, then drawn within 20 %, then capped; what cannot grow is not drawn.
 void Network::back_off(Connection& connection, Time now) const {
-  const Duration first = connection_profile_.reconnect_backoff;
-  if (first == Duration{}) return;
-  const Duration most = connection_profile_.reconnect_backoff_max[connection.channel];
-  const Duration doubled = std::min(first * (std::int64_t{1} << std::min(connection.failures, 20U)), most);
-  ++connection.failures;
-  connection.retry_at =
-      now + (first == most ? first : std::min(connection.rng.between(doubled * 4 / 5, doubled * 6 / 5), most));
+  connection.retry_at = now + policy(connection).reconnect.draw(connection.failures++, connection.rng);
 }
 
 // ---- times ----------------------------------------------------------------------------------------------------------

@@ -85,6 +85,11 @@ struct Connection {
   std::uint32_t generation = 0;         // the client's end
   std::uint32_t server_generation = 0;  // the server's end; 0: closed
   std::uint32_t failures = 0;           // attempts and losses since it last stood
+  std::uint32_t failed_handshakes = 0;  // since one succeeded
+  Duration setup_timeout{};             // of the latest attempt
+  Duration max_idle = Duration::max();  // the lowest limit of both ends
+  Time last_used{};                     // when the last message arrived
+  std::uint32_t unanswered = 0;         // requests; a connection with any is not idle
   Time retry_at{};                      // no new attempt before: the client's reconnect back-off
   Time stands_since{};                  // if it is established
   std::uint32_t abandoned = 0;          // up to this generation, the client wants to hear nothing more
@@ -139,6 +144,9 @@ class Network {
 
   // ---- connections ----
   [[nodiscard]] const ConnectionProfile& profile() const { return connection_profile_; }
+  [[nodiscard]] const ChannelPolicy& policy(const Connection& connection) const {
+    return connection_profile_.channels[connection.channel];
+  }
   /// Made at first use; closed to begin with.
   std::uint32_t connection(NodeId client, NodeId server, Channel channel) {
     const std::optional<std::uint32_t> found = find_connection(client, server, channel);

@@ -19,6 +19,7 @@
 #include "sim/world/event.hpp"
 #include "sim/world/fifo.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/profile.hpp"
 
 namespace kraftsim::world {
 
@@ -123,7 +124,7 @@ struct Process {
   Time start_paused_until{};
   bool lacks_disk = false;  // down because its disk refused it
   bool crash_untold = false;  // a start waits until the host has been told
-  std::optional<Duration> setup_timeout{};  // of its connections; none: that of the connection profile
+  ConnectionLimits limits{};
   std::optional<ThreadNumber> blocked_thread{};  // see World::block_appends
 
   Process(NodeId id, const Disk& its_disk) : node(id), together{id}, disk(its_disk) {

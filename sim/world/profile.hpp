@@ -7,6 +7,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/engine/quantiles.hpp"
+#include "sim/world/backoff.hpp"
 #include "sim/world/happening.hpp"
 #include "sim/world/name_service.hpp"
 
@@ -50,18 +51,36 @@ struct LinkCondition {
   bool unreachable = false;
 };
 
+/// What each Kafka process can configure for its connections.
+struct ConnectionLimits {
+  Backoff setup_timeout{std::chrono::seconds(10), std::chrono::seconds(30)};  // socket.connection.setup.timeout.*
+  Duration max_idle = std::chrono::minutes(10);                               // connections.max.idle.ms
+  friend bool operator==(const ConnectionLimits&, const ConnectionLimits&) = default;
+};
+
+/// How the client of one channel treats its connections.
+struct ChannelPolicy {
+  bool is_kafka = true;    // false: no negotiation, and no ConnectionLimits apply
+  bool negotiates = true;  // with ApiVersions, before the first request
+  Backoff reconnect{};     // before an attempt after a failure
+  bool fails_in_backoff = false;     // a request during the backoff fails when that ends; otherwise it waits
+  bool setup_timeout_grows = false;  // with each failed attempt
+  Duration connect_timeout{};        // unless `is_kafka`
+  Duration max_idle = Duration::max();  // of the client, in addition to the limits of both processes
+  friend bool operator==(const ChannelPolicy&, const ChannelPolicy&) = default;
+};
+
 /// TCP and what Kafka does on top of a fresh connection.
 struct ConnectionProfile {
   bool handshake = true;  // false: connections stand ready, as the Raft papers' simulators have it
   Quantiles negotiation;         // after the handshake: ApiVersions, SASL; the client's wait
-  Duration reconnect_backoff{};  // before an attempt after a failure; doubles (reconnect.backoff.ms); 0: none
-  std::array<Duration, kChannels> reconnect_backoff_max{};           // reconnect.backoff.max.ms, of each channel
-  std::array<bool, kChannels> fails_in_backoff{};  // what is asked then fails as it ends; elsewhere it waits for that
-  Duration setup_timeout = std::chrono::seconds(10);                 // socket.connection.setup.timeout.ms
+  ConnectionLimits limits{};     // of the processes that have none of their own
+  std::array<ChannelPolicy, kChannels> channels{};
   // First RTO, which doubles: Linux's lowest, 200 ms, on top of a round trip, which a delayed ACK makes 40 ms.
   Duration retransmission_timeout = std::chrono::milliseconds(240);
   Duration retransmission_timeout_max = std::chrono::seconds(120);
-  Duration syn_retransmission_timeout = std::chrono::seconds(1);  // while connecting (RFC 6298 §2.1); doubles
+  Duration syn_retransmission_timeout = std::chrono::seconds(1);  // while connecting (RFC 6298 §2.1)
+  std::uint32_t syn_linear_timeouts = 4;  // further SYNs at that interval before it doubles (Linux 6.5)
   DnsProfile dns{};
   friend bool operator==(const ConnectionProfile&, const ConnectionProfile&) = default;
 };

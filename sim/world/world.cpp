@@ -23,6 +23,7 @@ World::World(const WorldOptions& options)
 
 void World::add_node(NodeId node, const DiskProfile& disk) {
   Process& process = processes_.add(Process(node, Disk(seed_, node.value(), disk)));
+  process.limits = network_.profile().limits;
   process.machine = static_cast<std::uint32_t>(machines_.size());
   machines_.push_back({.cores = 0, .nodes = {node}});
 }

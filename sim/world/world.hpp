@@ -51,6 +51,13 @@ struct WorldOptions {
   std::array<ThreadNumber, kChannels> served_by{};  // the thread that reads and writes each channel, at both ends
 };
 
+/// What a client knows of its connection to one peer.
+struct ConnectionStatus {
+  bool is_ready = false;
+  bool is_connecting = false;
+  Time retry_at{};  // the end of the reconnect backoff after the latest failure
+};
+
 class World {
  public:
   explicit World(const WorldOptions& options);
@@ -94,6 +101,10 @@ class World {
   [[nodiscard]] bool take_over(ThreadOf thread, ThreadNumber from);
   /// What the thread does next begins when `other` of the same process has done what it is at.
   void wait_for(ThreadOf thread, ThreadNumber other);
+  /// When the thread is done with the work that it has been given.
+  [[nodiscard]] Time done_at(ThreadOf thread) const {
+    return at(thread.node).ready_at(at(thread.node).threads[thread.thread], now_);
+  }
   /// Something waits for the thread to be done with what it is at.
   [[nodiscard]] bool is_waited_for(ThreadOf thread) const {
     return !at(thread.node).threads[thread.thread].inbox.empty();
@@ -105,8 +116,11 @@ class World {
   void respond(NodeId from, NodeId to, PayloadRef payload, Channel channel = 0, std::uint32_t generation = 0);
   /// Closes the node's own connection to `peer` on that channel; nothing more comes out of it.
   void disconnect(NodeId node, NodeId peer, Channel channel = 0);
-  /// Disconnects, and returns true, if that connection was established to an address that the peer no longer has.
-  bool disconnect_if_moved(NodeId node, NodeId peer, Channel channel);
+  /// Disconnects, and returns true, if that connection was established to an earlier process of the peer.
+  bool disconnect_if_stale(NodeId node, NodeId peer, Channel channel);
+  [[nodiscard]] ConnectionStatus connection_status(NodeId node, NodeId peer, Channel channel) const;
+  /// Drops the requests that wait for that connection to be established. The attempt continues.
+  void withdraw_unsent(NodeId node, NodeId peer, Channel channel);
   /// Nothing was answered there for `waited`. Closes the connection if it has stood for that long. A younger one stays,
   /// and one that is being made is finished, but requests that wait for it are dropped. Kafka's NetworkClient does the
   /// same.
@@ -119,8 +133,14 @@ class World {
   void check_timer_first(ThreadOf thread) { running(thread.node).threads[thread.thread].timer_first = true; }
   /// While a node does not listen, connections to it are refused. Every process listens at first.
   void set_listening(NodeId node, bool listening) { at(node).listening = listening; }
-  /// Replaces `ConnectionProfile::setup_timeout` for the connections that this node opens.
-  void set_setup_timeout(NodeId node, Duration timeout) { at(node).setup_timeout = timeout; }
+  /// Replaces `ConnectionProfile::limits` for the connections that this node opens or accepts from now on.
+  void set_limits(NodeId node, const ConnectionLimits& limits) { at(node).limits = limits; }
+  /// Treats the world as if `age` had passed at `at`, without events: the connections that were last used before then
+  /// have been idle for that much longer.
+  void age_connections(Time at, Duration age) {
+    aged_at_ = at;
+    age_ = age;
+  }
 
   // ---- faults: of a process, whichever of its nodes is named; of disks and links, of that node alone ----
   /// Starts a process that is down: `Started` is told now or as soon as it can be, for each of its nodes. For none of
@@ -192,8 +212,13 @@ class World {
   void mend_link(NodeId from, NodeId to, DamageId damage);
   /// Every start of the node gives it a new address, except the first and those by `restart`.
   void use_new_addresses(NodeId node) { names_.use_new_addresses(node); }
-  /// See NameService::expire_earlier_lookups.
-  void expire_lookups_before(Time at) { names_.expire_earlier_lookups(at); }
+  /// See NameService::age_lookups.
+  void age_lookups(Time at, Duration age) { names_.age_lookups(at, age); }
+  [[nodiscard]] Address address(NodeId node) const { return at(node).address; }
+  /// Whether the node's process can resolve its own name now.
+  [[nodiscard]] bool resolves_own_name(NodeId node) {
+    return names_.look_up(resolver(node), node, now_).address.has_value();
+  }
   /// Whether DNS lookups of the node's name fail.
   void fail_name(NodeId node, bool failing) { names_.set_failing(node, failing); }
   /// The connection attempts that DNS has made fail since the last call.
@@ -323,7 +348,8 @@ class World {
   bool connected(ConnectionRef ref);
   bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});
   bool tell_lost(ConnectionRef ref, std::optional<Duration> timed_out = {});
-  [[nodiscard]] Duration setup_timeout(ConnectionRef ref) const;
+  [[nodiscard]] bool is_idle(const Connection& connection) const;
+  void close_if_idle(Connection& connection);
   void disconnect(std::uint32_t connection);
   void send_reset(ConnectionRef ref, Direction direction, Time departs);
   void close_connections(NodeId node, bool silently, Time departs);
@@ -358,6 +384,8 @@ class World {
 
   Time now_{};
   Duration start_delay_{};
+  Time aged_at_{};  // see age_connections
+  Duration age_{};
   std::uint64_t events_ = 0;
   EventId current_ = 0;
   EventId cause_ = 0;  // of the present event, as the trace tells it

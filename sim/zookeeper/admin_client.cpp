@@ -1,52 +1,57 @@
-// Carries the calls' requests, and ends a call with the first answer that is the controller's.
+// Carries the calls' requests, and ends a call with the first answer other than NOT_CONTROLLER.
 #include "sim/zookeeper/admin_client.hpp"
 
+#include "sim/data/config.hpp"
 #include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
-void AdminClient::submit(Time now, NodeId via, const AdminRequest& request, Effects& fx) {
+using cluster::kClientNode;
+
+AdminClient::AdminClient(const cluster::ClusterSpec& spec, std::uint64_t seed)
+    : calls_(spec, cluster::channel::kZookeeperAdmin, data::admin_settings(spec), seed) {}
+
+void AdminClient::submit(world::World& world, const AdminRequest& request, Effects& fx) {
+  using Route = cluster::AdminClient::Route;
   requests_[request.operation] = request;
-  calls_.submit(now, request.operation, via);
-  timer(now, fx);
+  calls_.submit(world.now(), request.operation, request.needs_controller() ? Route::kController : Route::kLeastLoaded);
+  timer(world, fx);
 }
 
 void AdminClient::receive(Time now, NodeId from, const AdminReply& reply, Effects& fx) {
   if (!requests_.contains(reply.operation)) return;  // it has ended
   if (reply.error != kraft::Error::kNone) {
-    fx.observe(node_, reasons::rejected(reasons::api_name(requests_.at(reply.operation)), reply.error, from));
+    fx.observe(kClientNode, reasons::rejected(api_name(requests_.at(reply.operation)), reply.error, from));
   }
   if (reply.error == kraft::Error::kNotController) {
-    const bool named = reply.controller != NodeId(-1);
-    calls_.retry(now, reply.operation, named ? std::optional(reply.controller) : std::nullopt);
+    calls_.retry(now, reply.operation);
   } else {
     finish(reply.operation, reply.error == kraft::Error::kNone ? std::string() : line(reply.error), fx);
   }
 }
 
-void AdminClient::connection_lost(Time now, NodeId broker, Effects& fx) {
-  for (const std::uint64_t operation : calls_.connection_lost(now, broker)) {
-    fx.observe(node_, reasons::unreachable(reasons::api_name(requests_.at(operation)), broker));
+void AdminClient::connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx) {
+  for (const std::uint64_t operation : calls_.connection_lost(now, lost)) {
+    fx.observe(kClientNode, reasons::unreachable(api_name(requests_.at(operation)), lost.peer));
   }
 }
 
-void AdminClient::timer(Time now, Effects& fx) {
-  if (wake_at() > now) return;
-  const cluster::AdminClient::Due due = calls_.due(now);
-  for (auto [operation, reason] : due.timeouts) {
-    reason.request = reasons::api_name(requests_.at(operation));
-    fx.observe(node_, std::move(reason));
+void AdminClient::timer(world::World& world, Effects& fx) {
+  if (wake_at() > world.now()) return;
+  const cluster::AdminClient::Due due = calls_.poll(world);
+  for (auto [operation, reason] : due.reasons) {
+    reason.request = api_name(requests_.at(operation));
+    fx.observe(kClientNode, std::move(reason));
   }
-  for (const NodeId silent : due.silent) fx.disconnect(silent);
   for (const std::uint64_t operation : due.failed) finish(operation, line(kraft::Error::kRequestTimedOut), fx);
-  for (const auto& [operation, broker] : due.ask) fx.request(broker, requests_.at(operation));
+  for (const auto& [operation, broker] : due.send) fx.request(broker, requests_.at(operation));
 }
 
 void AdminClient::finish(std::uint64_t operation, const std::string& error, Effects& fx) {
   const auto submitted = calls_.end(operation);
   if (!submitted) return;
   requests_.erase(operation);
-  fx.observe(node_, cluster::OperationDone{operation, *submitted, error.empty(), error});
+  fx.observe(kClientNode, cluster::OperationDone{operation, *submitted, error.empty(), error});
 }
 
 }  // namespace kraftsim::zookeeper

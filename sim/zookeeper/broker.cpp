@@ -13,13 +13,11 @@
 
 namespace kraftsim::zookeeper {
 
-using namespace std::chrono_literals;
+namespace channel = cluster::channel;
 using kraft::kNever;
 using kraft::overloaded;
 
 namespace {
-
-constexpr Duration kRestartPause = 1s;  // of a supervisor
 
 ServiceCosts costs(const cluster::ServiceTimes& times, std::uint64_t seed, NodeId self, std::string_view purpose) {
   return {times, kraft::Rng::stream(seed, self.value(), purpose)};
@@ -36,7 +34,7 @@ Broker::Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> serv
       seed_(seed),
       requests_(config.max_in_flight),
       controller_(self, racks, costs(times, seed, self, "zookeeper.controller"), in_use) {
-  controller_.configure(config.controller);
+  configure(config);
 }
 
 // ---- life ----
@@ -45,6 +43,7 @@ void Broker::configure(const BrokerConfig& config) {
   config_ = config;
   requests_ = Requests(config.max_in_flight);
   controller_.configure(config.controller);
+  catch_ups_.configure({.retry_backoff = config.fetch_backoff, .request_timeout = config.controller.request_timeout});
 }
 
 void Broker::start(Time now, Effects& fx) {
@@ -60,12 +59,13 @@ void Broker::crash() {
   shutting_down_ = false;
   shutdown_attempts_ = 0;
   election_held_ = false;
-  restart_at_ = connect_deadline_ = shutdown_retry_at_ = exit_at_ = ask_again_at_ = kNever;
-  shutdown_deadline_ = isr_deadline_ = kNever;
+  connect_deadline_ = shutdown_retry_at_ = exit_at_ = ask_again_at_ = kNever;
+  shutdown_deadline_ = isr_deadline_ = isr_overdue_at_ = kNever;
+  catch_ups_.close_all();
   epoch_ = {};
   early_.clear();
   previous_session_ = kNoSession;
-  loopback_.clear();
+  live_brokers_.clear();
   known_controller_ = NodeId(-1);
   known_epoch_ = 0;
   obeys_kraft_ = false;
@@ -83,6 +83,7 @@ void Broker::forget_session() {
   purposes_.clear();
   controller_.session_expired();
   admin_.clear();
+  finds_controller_ = false;
 }
 
 void Broker::open_session(Time now, Effects& fx) {
@@ -102,20 +103,6 @@ void Broker::ask_to_register(Time now, Effects& fx) {
   ask(now, {Write{{Create{broker_path(self_), kraft::share<Data>(NoData{}), true}}}}, Registration{}, fx);
 }
 
-void Broker::exit(Time now, Effects& fx) {
-  if (shutting_down_ || supervised_) {
-    fx.stop = true;
-    return;
-  }
-  if (client_ && client_->server() != NodeId(-1)) fx.disconnect(client_->server());
-  const bool held = election_held_;
-  auto unanswered = std::move(early_);
-  crash();
-  early_ = std::move(unanswered);
-  election_held_ = held;
-  restart_at_ = now + kRestartPause + start_delay_;
-}
-
 void Broker::release_election(Time now, Effects& fx) {
   if (!election_held_) return;
   election_held_ = false;
@@ -126,7 +113,7 @@ void Broker::release_election(Time now, Effects& fx) {
 
 void Broker::absorb(Time now, ClientEffects& client, Effects& fx) {
   for (auto& [server, message] : client.sends) fx.request(server, std::move(message));
-  for (const auto& [server, socket] : client.closed) fx.disconnect(server);
+  for (const auto& [server, socket] : client.closed) fx.disconnect(server, channel::kSession);
   for (cluster::Reason& reason : client.reasons) fx.observe(self_, std::move(reason));
   for (const ClientEvent& event : client.events) handle(now, event, fx);
 }
@@ -142,18 +129,24 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                    if (life_ == Life::kClosing && exit_at_ == kNever) exit_at_ = now;
                  },
                  [&](const ClientExpired&) {
-                   abandon_admin(fx);
+                   abandon_admin(/*session_expired=*/true, fx);
+                   const bool shutdown_waited = finds_controller_;
                    forget_session();
+                   flush(now, fx);
                    if (is_closing()) {
-                     exit(now, fx);
+                     fx.stop = true;
                    } else if (!has_started()) {
                      fx.observe(self_, reasons::exit_with(Error::kSessionExpired));
-                     exit(now, fx);
+                     fx.stop = true;
                    } else {
                      open_session(now, fx);
+                     if (shutdown_waited) close_logs(fx);  // ZooKeeperClientExpiredException ends the attempts
                    }
                  },
-                 [&](const ClientClosed&) { exit_at_ = now + costs_.take(Service::kBrokerExit); },
+                 [&](const ClientClosed&) {
+                   exit_at_ = now + costs_.take(Service::kBrokerExit);
+                   if (!has_started() && !shutting_down_) exit_at_ += unmodelled_start_time_;
+                 },
                  [&](const ClientReplied& e) {
                    if (e.result->error == Error::kSessionExpired) {
                      requests_.lost(e.xid);  // the socket will be closed, and the reconnect say the same
@@ -174,6 +167,7 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
 }
 
 void Broker::ask(Time now, std::vector<Request> requests, Purpose purpose, Effects& fx) {
+  if (const Duration handover = costs_.take(Service::kBrokerZookeeperCall); handover > Duration{}) fx.compute(handover);
   purposes_[requests_.add(std::move(requests))] = purpose;
   pump(now, fx);
 }
@@ -194,7 +188,12 @@ void Broker::answered(Time now, Requests::Done&& done, Effects& fx) {
                    controller_.results(now, std::move(done.results), out);
                    absorb(now, out, fx);
                  },
-                 [&](const ForAdmin& a) { administration_answered(now, a.operation, done.results.front(), fx); },
+                 [&](const ForAdmin& a) { administration_answered(now, a.id, done.results.front(), fx); },
+                 [&](const ForShutdown&) {
+                   const DataRef& controller = done.results.front().data;
+                   finds_controller_ = false;
+                   request_shutdown(now, controller ? as<ControllerData>(controller).broker : NodeId(-1), fx);
+                 },
              },
              purpose.mapped());
 }
@@ -239,27 +238,16 @@ void Broker::registered(Time now, Zxid epoch, Effects& fx) {
 
 // ---- packets ----
 
-void Broker::send(NodeId to, MessageRef message, Effects& fx) {
-  if (to == self_) {
-    loopback_.push_back(std::move(message));
-    return;
-  }
-  const Packet& packet = message->packet;
-  const bool is_answer = holds_alternative<ControllerReply>(packet) ||
-                         holds_alternative<AlterPartitionReply>(packet) ||
-                         holds_alternative<ControlledShutdownReply>(packet) ||
-                         holds_alternative<AdminReply>(packet);
-  if (is_answer) {
-    fx.respond(to, std::move(message));
-  } else {
-    fx.request(to, std::move(message));
-  }
+void Broker::flush(Time now, Effects& fx) {
+  controller_.flush(now, fx);
+  fx.send(catch_ups_.flush(now), channel::kCatchUp);
 }
 
 void Broker::absorb(Time now, Controller::Output& out, Effects& fx) {
   for (auto& [node, fact] : out.facts) fx.observe(node, std::move(fact));
-  for (auto& [to, message] : out.sends) send(to, std::move(message), fx);
-  if (!controller_.is_active()) abandon_admin(fx);
+  controller_.flush(now, fx);
+  for (auto& [to, message] : out.replies) fx.respond(to, std::move(message));
+  if (!controller_.is_active()) abandon_admin(/*session_expired=*/false, fx);
   if (!out.group.empty()) ask(now, std::move(out.group), ForController{}, fx);
   if (out.compute) fx.compute_beside(kControllerThread, *out.compute);
 }
@@ -297,9 +285,15 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
           },
           [&](const CaughtUp& p) {
             for (const PartitionKey& key : p.partitions) joined_.emplace(key, from);
+            fx.respond(from, CaughtUpReply{});
             ask_for_isrs(now, fx);
           },
+          [&](const CaughtUpReply&) {
+            if (catch_ups_.front(from) != nullptr) catch_ups_.pop(from);
+            flush(now, fx);
+          },
           [&](const AlterPartitionReply& p) {
+            if (!is_asking() || p.number != asked_.number) return;
             if (!p.accepted) fx.observe(self_, reasons::rejected("AlterPartition", kraft::Error::kNotController, from));
             isrs_answered(now, p.accepted, fx);
           },
@@ -336,20 +330,22 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
       packet);
 }
 
-void Broker::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
-  if (!own) return;
-  if (client_) {
+void Broker::connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx) {
+  if (!lost.as_client) return;
+  const NodeId peer = lost.peer;
+  if (lost.channel == channel::kSession && client_) {
     ClientEffects client;
     client_->connection_lost(now, peer, client);
     absorb(now, client, fx);
-  }
-  if (auto reason = controller_.broker_connection_lost(now, peer)) fx.observe(self_, *std::move(reason));
-  if (peer != known_controller_) return;
-  if (is_asking()) {
+  } else if (lost.channel == channel::kControllerToBroker) {
+    if (auto reason = controller_.broker_connection_lost(now, peer)) fx.observe(self_, *std::move(reason));
+  } else if (lost.channel == channel::kCatchUp) {
+    catch_ups_.connection_lost(now, peer);
+  } else if (lost.channel == channel::kBrokerToController && peer == known_controller_ && is_asking()) {
     fx.observe(self_, reasons::unreachable("AlterPartition", peer));
     isrs_answered(now, false, fx);
-  }
-  if (shutdown_deadline_ != kNever) {
+  } else if (lost.channel == channel::kControlledShutdown && peer == shutdown_controller_ &&
+             shutdown_deadline_ != kNever) {
     fx.observe(self_, reasons::unreachable("ControlledShutdown", peer));
     shutdown_failed(now, fx);
   }
@@ -358,19 +354,9 @@ void Broker::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
 // ---- timers ----
 
 void Broker::timer(Time now, Effects& fx) {
-  if (restart_at_ <= now) {
-    restart_at_ = kNever;
-    start(now, fx);
-    return;
-  }
-  for (std::size_t i = loopback_.size(); i > 0; --i) {
-    const MessageRef message = std::move(loopback_.front());
-    loopback_.pop_front();
-    receive(now, self_, *message, fx);
-  }
   if (connect_deadline_ <= now) {
     fx.observe(self_, reasons::exit_without_connection(config_.connection_timeout));
-    exit(now, fx);
+    fx.stop = true;
     return;
   }
   if (client_ && client_->wake_at() <= now) {
@@ -384,21 +370,26 @@ void Broker::timer(Time now, Effects& fx) {
     absorb(now, out, fx);
   }
   if (isr_deadline_ <= now) {
-    controller_timed_out("AlterPartition", fx);
+    controller_timed_out("AlterPartition", known_controller_, channel::kBrokerToController, fx);
     isrs_answered(now, false, fx);
   }
   if (shutdown_deadline_ <= now) {
-    controller_timed_out("ControlledShutdown", fx);
+    controller_timed_out("ControlledShutdown", shutdown_controller_, channel::kControlledShutdown, fx);
     shutdown_failed(now, fx);
   }
   if (ask_again_at_ <= now) ask_for_isrs(now, fx);
   if (shutdown_retry_at_ <= now) ask_for_shutdown(now, fx);
-  if (exit_at_ <= now) exit(now, fx);
+  if (isr_overdue_at_ <= now) {
+    isr_overdue_at_ = kNever;
+    fx.observe(self_, cluster::UnmodelledRelease{cluster::ReleaseGap::kIsrWrittenByLeader});
+  }
+  if (catch_ups_.wake_at() <= now) flush(now, fx);
+  if (exit_at_ <= now) fx.stop = true;
 }
 
-void Broker::controller_timed_out(std::string_view api, Effects& fx) {
-  fx.observe(self_, reasons::controller_timeout(api, config_, known_controller_));
-  if (known_controller_ != self_) fx.disconnect(known_controller_);
+void Broker::controller_timed_out(std::string_view api, NodeId controller, world::Channel channel, Effects& fx) {
+  fx.observe(self_, reasons::controller_timeout(api, config_, controller));
+  fx.disconnect(controller, channel);
 }
 
 void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
@@ -406,7 +397,7 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
     if (life_ == Life::kClosingLogs) {
       close_session(now, fx);
     } else {
-      finish_request(fx);
+      finish_request(now, fx);
     }
     return;
   }
@@ -416,9 +407,8 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
 }
 
 Time Broker::wake_at() const {
-  if (!loopback_.empty()) return Time{};
-  return std::min({restart_at_, connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(),
-                   ask_again_at_, isr_deadline_, shutdown_retry_at_, shutdown_deadline_, exit_at_});
+  return std::min({connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(), catch_ups_.wake_at(),
+                   ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_, shutdown_deadline_, exit_at_});
 }
 
 // ---- the end ----
@@ -450,12 +440,19 @@ void Broker::end(Time now, Effects& fx) {
 void Broker::ask_for_shutdown(Time now, Effects& fx) {
   ++shutdown_attempts_;
   shutdown_retry_at_ = kNever;
-  if (known_controller_ == NodeId(-1)) {
+  if (!config_.shutdown_reads_zookeeper) return request_shutdown(now, known_controller_, fx);
+  finds_controller_ = true;
+  ask(now, {get(path(Path::Kind::kController))}, ForShutdown{}, fx);
+}
+
+void Broker::request_shutdown(Time now, NodeId controller, Effects& fx) {
+  if (controller == NodeId(-1)) {
     fx.observe(self_, reasons::unreachable("ControlledShutdown", std::nullopt));
     return shutdown_failed(now, fx);
   }
+  shutdown_controller_ = controller;
   shutdown_deadline_ = now + config_.controller_timeout;
-  send(known_controller_, ControlledShutdown{epoch_}, fx);
+  fx.request(controller, ControlledShutdown{epoch_});
 }
 
 /// KafkaServer.controlledShutdown: so many attempts with pauses between them, then without.
@@ -479,7 +476,10 @@ void Broker::close_logs(Effects& fx) {
 
 void Broker::close_session(Time now, Effects& fx) {
   life_ = Life::kClosing;
-  if (!client_ || !client_->is_connected()) return exit(now, fx);
+  if (!client_ || !client_->is_connected()) {
+    fx.stop = true;
+    return;
+  }
   ClientEffects client;
   client_->submit(now, CloseSession{}, client);
   absorb(now, client, fx);
@@ -492,6 +492,11 @@ std::uint64_t Broker::fingerprint() const {
   hash = hash * 31 + static_cast<std::uint64_t>(known_epoch_);
   hash = hash * 31 + (controller_.is_active() ? static_cast<std::uint64_t>(controller_.epoch()) : 0);
   return hash * 31 + (client_ ? static_cast<std::uint64_t>(client_->session().value()) : 0);
+}
+
+cluster::ClusterMetadata Broker::metadata() const {
+  if (is_closing()) return {};
+  return {.brokers = live_brokers_, .controller = known_controller_};
 }
 
 std::string Broker::life() const {

@@ -4,13 +4,10 @@
 // order (one request handler that computes beside everything else). A follower that is told of a leader whose ISR it is
 // not in catches up at once, where there are no data, and the leader has the controller add it (AlterPartition). Where
 // there are, the data plane says who has caught up and who has not.
-// Client operations are dealt with by the broker that is the controller.
 //
-// A process that Kafka would have exit at start-up (ZooKeeper not reached in time, its id still registered) is started
-// again a second later, as a supervisor does.
+// A process that cannot start (ZooKeeper not reached in time, its id still registered) exits.
 #pragma once
 
-#include <concepts>
 #include <deque>
 #include <map>
 #include <optional>
@@ -30,6 +27,21 @@
 
 namespace kraftsim::zookeeper {
 
+/// One synchronous step of an administrative request.
+enum class AdminStep : std::uint8_t {
+  kCheckMarker,  // of a pending deletion
+  kCheckTopic,
+  kReadController,
+  kReadEntity,
+  kSetEntity,
+  kCreateEntity,  // if it could not be set
+  kCreateChangesParent,
+  kNotify,
+  kWriteAssignment,
+  kMarkTopic,
+  kAwaitMetadata,
+};
+
 class Broker {
  public:
   Broker(NodeId self, const BrokerConfig& config, std::vector<NodeId> servers, const Racks& racks,
@@ -38,15 +50,9 @@ class Broker {
   /// Of a broker that is down: it starts with these settings.
   void configure(const BrokerConfig& config);
   void start(Time now, Effects& fx);
-  /// After a failed start-up a supervised process exits. Any other starts again in place, after a short pause and
-  /// `start_delay`.
-  void set_restart_policy(bool supervised, Duration start_delay) {
-    supervised_ = supervised;
-    start_delay_ = start_delay;
-  }
   void crash();
   void receive(Time now, NodeId from, const Message& message, Effects& fx);
-  void connection_lost(Time now, NodeId peer, bool own, Effects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx);
   void timer(Time now, Effects& fx);
   /// The thread has done what it was to compute.
   void computed(Time now, world::ThreadNumber thread, Effects& fx);
@@ -65,10 +71,14 @@ class Broker {
   /// As a follower it does not catch up at once in the first `topics` topics, which hold data.
   void set_topics_with_data(std::int32_t topics) { topics_with_data_ = topics; }
 
+  /// Where processes start instantly, a failed start lasts this much longer, so that a crash loop has a real period.
+  void set_unmodelled_start_time(Duration length) { unmodelled_start_time_ = length; }
+
   /// At the first start of a cluster nobody runs for controller until all brokers have registered.
   void hold_election() { election_held_ = true; }
   void release_election(Time now, Effects& fx);
 
+  [[nodiscard]] bool is_down() const { return life_ == Life::kDown; }
   [[nodiscard]] bool is_registered() const { return life_ == Life::kRegistered; }
   /// The process has registered at least once, so KafkaServer.startup has completed.
   [[nodiscard]] bool has_started() const { return previous_session_ != kNoSession; }
@@ -80,6 +90,11 @@ class Broker {
   /// The one whose requests it takes, and its epoch; none since the start: -1.
   [[nodiscard]] NodeId known_controller() const { return known_controller_; }
   [[nodiscard]] std::int64_t known_epoch() const { return known_epoch_; }
+  /// The ZooKeeper server that it is connected to; none between connections.
+  [[nodiscard]] std::optional<NodeId> session_server() const {
+    return client_ && client_->is_connected() ? std::optional(client_->server()) : std::nullopt;
+  }
+  [[nodiscard]] cluster::ClusterMetadata metadata() const;
   /// It is one of KRaft's, which the broker asks by another way.
   [[nodiscard]] bool obeys_kraft() const { return obeys_kraft_; }
   /// On its disk, by what controllers have told it; none: nobody has told it of all of them since it started.
@@ -103,20 +118,20 @@ class Broker {
   };
   struct ForController {};
   struct ForAdmin {
-    std::uint64_t operation = 0;
+    std::int64_t id = 0;
   };
-  using Purpose = kraft::Variant<Registration, ForController, ForAdmin>;
+  struct ForShutdown {};
+  using Purpose = kraft::Variant<Registration, ForController, ForAdmin, ForShutdown>;
   struct AdminOperation {
     NodeId client;
     AdminRequest request;
-    enum class Stage : std::uint8_t { kLook, kConfigure, kWrite, kAwaitMetadata } stage = Stage::kLook;
+    DataRef entity;  // the configuration or the ACLs
+    std::size_t step = 0;
   };
 
   // ---- broker.cpp ----
   void open_session(Time now, Effects& fx);
   void ask_to_register(Time now, Effects& fx);
-  /// After a failed start-up, the process is started again.
-  void exit(Time now, Effects& fx);
   void forget_session();
   void absorb(Time now, ClientEffects& client, Effects& fx);
   void absorb(Time now, Controller::Output& out, Effects& fx);
@@ -126,13 +141,10 @@ class Broker {
   void answered(Time now, Requests::Done&& done, Effects& fx);
   void registration_answered(Time now, Registration::Stage stage, const std::vector<Result>& results, Effects& fx);
   void registered(Time now, Zxid epoch, Effects& fx);
-  void controller_timed_out(std::string_view api, Effects& fx);
-  void send(NodeId to, MessageRef message, Effects& fx);
-  template <std::convertible_to<Packet> P>
-  void send(NodeId to, P&& packet, Effects& fx) {
-    send(to, kraft::share<Message>(std::forward<P>(packet)), fx);
-  }
+  void controller_timed_out(std::string_view api, NodeId controller, world::Channel channel, Effects& fx);
+  void flush(Time now, Effects& fx);
   void ask_for_shutdown(Time now, Effects& fx);
+  void request_shutdown(Time now, NodeId controller, Effects& fx);
   void shutdown_failed(Time now, Effects& fx);
   void close_logs(Effects& fx);
   void close_session(Time now, Effects& fx);
@@ -141,15 +153,19 @@ class Broker {
   /// `message` is a ControllerRequest.
   void take_request(Time now, NodeId from, MessageRef message, Effects& fx);
   void begin_request(Effects& fx);
-  void finish_request(Effects& fx);
-  void finish_admin(bool create, TopicNumber topic, Effects& fx);
+  void finish_request(Time now, Effects& fx);
   void ask_for_isrs(Time now, Effects& fx);
   [[nodiscard]] bool is_asking() const { return !asked_.joined.empty() || !asked_.left.empty(); }
   void isrs_answered(Time now, bool accepted, Effects& fx);
+
+  // ---- broker_admin.cpp ----
   void administer(Time now, NodeId from, const AdminRequest& request, Effects& fx);
-  void administration_answered(Time now, std::uint64_t operation, const Result& result, Effects& fx);
-  void answer_admin(std::uint64_t operation, kraft::Error error, Effects& fx);
-  void abandon_admin(Effects& fx);
+  void continue_admin(Time now, std::int64_t id, Effects& fx);
+  void administration_answered(Time now, std::int64_t id, const Result& result, Effects& fx);
+  void finish_admin(AdminRequest::Kind kind, TopicNumber topic, Effects& fx);
+  void answer_admin(std::int64_t id, kraft::Error error, Effects& fx);
+  /// The broker is no longer the controller.
+  void abandon_admin(bool session_expired, Effects& fx);
 
   NodeId self_;
   BrokerConfig config_;
@@ -158,18 +174,18 @@ class Broker {
   std::uint64_t seed_;
   bool election_held_ = false;
   std::int32_t topics_with_data_ = 0;
-  bool supervised_ = false;
-  Duration start_delay_{};
 
   // ---- the process ----
   Life life_ = Life::kDown;
   bool shutting_down_ = false;
-  Time restart_at_ = kraft::kNever;
   Time connect_deadline_ = kraft::kNever;  // of a starting process
   std::int32_t shutdown_attempts_ = 0;
   Time shutdown_retry_at_ = kraft::kNever;
   Time shutdown_deadline_ = kraft::kNever;  // of the ControlledShutdown request in flight
+  NodeId shutdown_controller_{-1};          // where that went
+  bool finds_controller_ = false;           // in ZooKeeper, for that request
   Time exit_at_ = kraft::kNever;
+  Duration unmodelled_start_time_{};
   std::int32_t sessions_opened_ = 0;  // over all incarnations
   std::optional<Client> client_;
   SessionId previous_session_ = kNoSession;  // of this incarnation
@@ -177,11 +193,11 @@ class Broker {
   Requests requests_;
   std::map<std::int64_t, Purpose> purposes_;  // of groups
   Controller controller_;
-  std::deque<MessageRef> loopback_;  // to itself; read when what has arrived is dealt with
 
   // ---- the request handler ----
   NodeId known_controller_{-1};
   std::int64_t known_epoch_ = 0;
+  std::vector<NodeId> live_brokers_;
   bool obeys_kraft_ = false;
   std::int64_t replicas_ = 0;
   bool knows_all_ = false;
@@ -194,7 +210,11 @@ class Broker {
   AlterPartition asked_;                              // the request in flight; empty: there is none
   Time isr_deadline_ = kraft::kNever;                 // of that request
   Time ask_again_at_ = kraft::kNever;
-  std::map<std::uint64_t, AdminOperation> admin_;
+  Time isr_overdue_at_ = kraft::kNever;  // the controller has delayed a change by then
+  std::int64_t last_isr_request_ = 0;
+  RequestQueues catch_ups_;  // to leaders
+  std::map<std::int64_t, AdminOperation> admin_;
+  std::int64_t last_admin_id_ = 0;
 };
 
 }  // namespace kraftsim::zookeeper

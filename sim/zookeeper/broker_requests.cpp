@@ -1,4 +1,4 @@
-// What a broker does with the controller's requests, and as the controller's host with those of clients.
+// What a broker does with the controller's requests, and how it asks for ISR changes.
 //
 // Requests of one controller come one at a time and are worked on in order; a stale controller's are not worked on.
 #include <algorithm>
@@ -15,6 +15,7 @@ using kraft::overloaded;
 
 namespace {
 constexpr Duration kAlterPartitionBackoff = std::chrono::milliseconds(50);  // AlterPartitionManager
+constexpr Duration kNoticeableIsrDelay = std::chrono::seconds(1);
 }
 
 // ---- the controller's requests ----
@@ -23,7 +24,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
   const auto& request = get<ControllerRequest>(message->packet);
   if (is_closing()) return;
   // A broker in KRaft mode does not accept these requests, so they must not reach its next incarnation.
-  if (life_ == Life::kDown && restart_at_ == kNever) return;
+  if (life_ == Life::kDown) return;
   if (!has_started()) {
     // Kafka opens its listeners after the registration, and the controller retries until then.
     early_.emplace_back(from, std::move(message));
@@ -41,7 +42,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
   }
   if (error != kraft::Error::kNone) {
     fx.observe(from, reasons::rejected(reasons::api_name(request), error, self_));
-    send(from, ControllerReply{request.number}, fx);
+    fx.respond(from, ControllerReply{request.number});
     return;
   }
   if (request.controller_epoch > known_epoch_) {
@@ -57,28 +58,36 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
 }
 
 void Broker::begin_request(Effects& fx) {
+  const auto& request = get<ControllerRequest>(handling_.front().second->packet);
+  const bool is_repeated = std::pair(request.controller_epoch, request.number) <= handled_;
   const Duration work = visit(
       overloaded{
           [&](const LeaderAndIsr& body) {
-            return costs_.take(Service::kBrokerReplica, body.partitions) +
-                   costs_.take(Service::kBrokerLead, body.led) + costs_.take(Service::kBrokerFollow, body.followed);
+            Duration cpu = costs_.take(Service::kBrokerReplica, body.partitions);
+            if (is_repeated) return cpu;
+            cpu += costs_.take(Service::kBrokerLead, body.led);
+            cpu += costs_.take(Service::kBrokerFollow, body.followed);
+            if (!body.in_use.empty()) cpu += costs_.take(Service::kBrokerPublish);
+            if (body.scope != LeaderAndIsr::Scope::kNew) return cpu;
+            cpu += costs_.take(Service::kBrokerCreateLogs);
+            return cpu + costs_.take(Service::kBrokerCreateLog, body.partitions);
           },
           [&](const UpdateMetadata& body) { return costs_.take(Service::kBrokerPartition, body.partitions); },
           [&](const StopReplica& body) { return costs_.take(Service::kBrokerReplica, body.partitions); },
       },
-      get<ControllerRequest>(handling_.front().second->packet).body);
+      request.body);
   fx.compute_beside(kHandlerThread, work);
 }
 
-void Broker::finish_request(Effects& fx) {
+void Broker::finish_request(Time now, Effects& fx) {
   if (handling_.empty()) return;  // of a session that is over
   const auto [from, message] = std::move(handling_.front());
   const auto& request = get<ControllerRequest>(message->packet);
   handling_.pop_front();
-  if (!handling_.empty()) begin_request(fx);
   const std::pair<std::int64_t, std::int64_t> number(request.controller_epoch, request.number);
   const bool is_news = number > handled_;  // else it was sent again, since the answer was lost
   if (is_news) handled_ = number;
+  if (!handling_.empty()) begin_request(fx);
   visit(overloaded{
                  [&](const LeaderAndIsr& body) {
                    knows_all_ = knows_all_ || body.scope == LeaderAndIsr::Scope::kAll;
@@ -89,12 +98,17 @@ void Broker::finish_request(Effects& fx) {
                    for (const auto& [leader, key] : body.joining) {
                      if (key.topic.value() > topics_with_data_) by_leader[leader].partitions.push_back(key);
                    }
-                   for (auto& [leader, caught_up] : by_leader) send(leader, std::move(caught_up), fx);
+                   for (auto& [leader, caught_up] : by_leader) {
+                     catch_ups_.push(leader, kraft::share<Message>(std::move(caught_up)));
+                   }
+                   if (!by_leader.empty()) flush(now, fx);
                  },
                  [&](const UpdateMetadata& body) {
                    fx.learned.insert(fx.learned.end(), body.in_use.begin(), body.in_use.end());
-                   for (const TopicNumber topic : body.created) finish_admin(true, topic, fx);
-                   for (const TopicNumber topic : body.deleted) finish_admin(false, topic, fx);
+                   if (!body.live_brokers.empty()) live_brokers_ = body.live_brokers;
+                   fx.applied = body.covers;
+                   for (const TopicNumber topic : body.created) finish_admin(AdminRequest::Kind::kCreateTopic, topic, fx);
+                   for (const TopicNumber topic : body.deleted) finish_admin(AdminRequest::Kind::kDeleteTopic, topic, fx);
                  },
                  [&](const StopReplica& body) {
                    // Of some it may not have heard since it started.
@@ -102,7 +116,7 @@ void Broker::finish_request(Effects& fx) {
                  },
              },
              request.body);
-  send(from, ControllerReply{request.number}, fx);
+  fx.respond(from, ControllerReply{request.number});
 }
 
 // ---- in-sync replicas ----
@@ -138,18 +152,23 @@ void Broker::ask_for_isrs(Time now, Effects& fx) {
     joined_.clear();
     left_.clear();
   }
-  if (is_asking() || (joined_.empty() && left_.empty()) || known_controller_ == NodeId(-1)) return;
+  if (is_asking() || (joined_.empty() && left_.empty())) return;
+  // Before Kafka 2.7 the change needed the broker's ZooKeeper session instead of the controller.
+  isr_overdue_at_ = std::min(isr_overdue_at_, client_ && client_->is_connected() ? now + kNoticeableIsrDelay : now);
+  if (known_controller_ == NodeId(-1)) return;
   asked_ = {.joined = {joined_.begin(), joined_.end()},
             .left = {left_.begin(), left_.end()},
-            .leader_epochs = leader_epochs_};
+            .leader_epochs = leader_epochs_,
+            .number = ++last_isr_request_};
   isr_deadline_ = now + config_.controller_timeout;
-  send(known_controller_, asked_, fx);
+  fx.request(known_controller_, asked_);
 }
 
 void Broker::isrs_answered(Time now, bool accepted, Effects& fx) {
   const AlterPartition asked = std::exchange(asked_, {});
   isr_deadline_ = kNever;
   if (accepted) {
+    isr_overdue_at_ = kNever;
     const auto complete = [&](auto& pending, const auto& change) {
       const auto epoch = asked.leader_epochs.find(change.first);
       if (epoch == asked.leader_epochs.end() || epoch->second == leader_epochs_[change.first]) pending.erase(change);
@@ -160,78 +179,6 @@ void Broker::isrs_answered(Time now, bool accepted, Effects& fx) {
   } else {
     ask_again_at_ = now + kAlterPartitionBackoff;
   }
-}
-
-// ---- clients' operations ----
-
-void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effects& fx) {
-  if (!controller_.is_ready()) {
-    const NodeId hint = known_controller_ == self_ ? NodeId(-1) : known_controller_;
-    send(from, AdminReply{request.operation, kraft::Error::kNotController, hint}, fx);
-    return;
-  }
-  admin_[request.operation] = {.client = from, .request = request};
-  if (request.create && controller_.assign(request.topic, request.partitions, request.replication).empty()) {
-    answer_admin(request.operation, kraft::Error::kInvalidReplicationFactor, fx);
-    return;
-  }
-  ask(now, {exists(topic_path(request.topic))}, ForAdmin{request.operation}, fx);
-}
-
-/// AdminZkClient.createTopicWithAssignment and deleteTopic: one synchronous request after the other.
-void Broker::administration_answered(Time now, std::uint64_t operation, const Result& result, Effects& fx) {
-  using Stage = AdminOperation::Stage;
-  const auto found = admin_.find(operation);
-  if (found == admin_.end()) return;
-  AdminOperation& op = found->second;
-  const AdminRequest& request = op.request;
-  using Kind = Path::Kind;
-  switch (op.stage) {
-    case Stage::kLook:
-      if (request.create == (result.error == Error::kNone)) {
-        answer_admin(operation,
-                     request.create ? kraft::Error::kTopicAlreadyExists : kraft::Error::kUnknownTopicOrPartition, fx);
-        return;
-      }
-      op.stage = request.create ? Stage::kConfigure : Stage::kAwaitMetadata;
-      ask(now, {Write{{Create{topic_path(request.create ? Kind::kTopicConfig : Kind::kDeleteTopic, request.topic),
-                              kraft::share<Data>(NoData{})}}}},
-          ForAdmin{operation}, fx);
-      return;
-    case Stage::kConfigure: {
-      op.stage = Stage::kWrite;
-      auto assignment = controller_.assign(request.topic, request.partitions, request.replication);
-      if (assignment.empty()) {
-        answer_admin(operation, kraft::Error::kInvalidReplicationFactor, fx);
-        return;
-      }
-      const auto data = kraft::share<Data>(AssignmentData{std::move(assignment)});
-      ask(now, {Write{{Create{topic_path(request.topic), data}}}}, ForAdmin{operation}, fx);
-      return;
-    }
-    case Stage::kWrite:
-      op.stage = Stage::kAwaitMetadata;
-      if (result.error != Error::kNone) answer_admin(operation, kraft::Error::kTopicAlreadyExists, fx);
-      return;
-    case Stage::kAwaitMetadata: return;  // of a deletion: the mark is set, or was there already
-  }
-}
-
-void Broker::finish_admin(bool create, TopicNumber topic, Effects& fx) {
-  for (auto it = admin_.begin(); it != admin_.end();) {
-    const auto& [operation, op] = *it++;
-    if (op.request.create == create && op.request.topic == topic) answer_admin(operation, kraft::Error::kNone, fx);
-  }
-}
-
-void Broker::answer_admin(std::uint64_t operation, kraft::Error error, Effects& fx) {
-  const auto op = admin_.extract(operation);
-  ENSURE(!op.empty());
-  send(op.mapped().client, AdminReply{operation, error, NodeId(-1)}, fx);
-}
-
-void Broker::abandon_admin(Effects& fx) {
-  while (!admin_.empty()) answer_admin(admin_.begin()->first, kraft::Error::kNotController, fx);
 }
 
 }  // namespace kraftsim::zookeeper

@@ -2,59 +2,50 @@
 // broken connection.
 #include "sim/zookeeper/channels.hpp"
 
-#include <algorithm>
-
 #include "sim/zookeeper/reasons.hpp"
 
 namespace kraftsim::zookeeper {
 
-namespace {
-constexpr Duration kRetryPause = std::chrono::milliseconds(100);
+void Channels::configure(Duration request_timeout) {
+  request_timeout_ = request_timeout;
+  queues_.configure({.retry_backoff = std::chrono::milliseconds(100), .request_timeout = request_timeout});
 }
 
-void Channels::send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body, Sends& out) {
-  const auto channel = brokers_.find(broker);
-  if (channel == brokers_.end()) return;
-  auto& queue = channel->second.queue;
-  queue.push_back(kraft::share<Message>(
-      ControllerRequest{controller, epoch, ++last_number_, std::move(body), channel->second.broker_epoch}));
-  if (queue.size() == 1) out.emplace_back(broker, queue.front());
+const ControllerRequest* Channels::in_flight(NodeId broker) const {
+  const Message* const request = queues_.front(broker);
+  return request == nullptr ? nullptr : &get<ControllerRequest>(request->packet);
 }
 
-void Channels::answered(NodeId broker, std::int64_t number, Sends& out) {
-  const auto channel = brokers_.find(broker);
-  if (channel == brokers_.end()) return;
-  auto& queue = channel->second.queue;
-  if (queue.empty() || channel->second.in_flight().number != number) return;  // the answer to an earlier sending of it
-  queue.pop_front();
-  retries_.erase(broker);
-  if (!queue.empty()) out.emplace_back(broker, queue.front());
+void Channels::send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body) {
+  if (!broker_epochs_.contains(broker)) return;
+  queues_.push(broker, kraft::share<Message>(ControllerRequest{controller, epoch, ++last_number_, std::move(body),
+                                                               broker_epochs_.at(broker)}));
+}
+
+void Channels::answered(NodeId broker, std::int64_t number) {
+  const ControllerRequest* const request = in_flight(broker);
+  if (request != nullptr && request->number == number) queues_.pop(broker);  // else: of an earlier sending of it
 }
 
 std::optional<cluster::Reason> Channels::connection_lost(Time now, NodeId broker) {
-  const auto channel = brokers_.find(broker);
-  if (channel == brokers_.end() || channel->second.queue.empty()) return std::nullopt;
-  retries_[broker] = now + kRetryPause;
-  return reasons::unreachable(reasons::api_name(channel->second.in_flight()), broker);
+  const ControllerRequest* const request = in_flight(broker);
+  if (request == nullptr) return std::nullopt;
+  queues_.connection_lost(now, broker);
+  return reasons::unreachable(reasons::api_name(*request), broker);
 }
 
-void Channels::timer(Time now, Sends& out) {
-  for (auto retry = retries_.begin(); retry != retries_.end();) {
-    const auto [broker, due] = *retry;
-    if (due <= now) out.emplace_back(broker, brokers_.at(broker).queue.front());
-    retry = due <= now ? retries_.erase(retry) : std::next(retry);
+void Channels::flush(Time now, NodeId controller, Effects& fx) {
+  RequestQueues::Output out = queues_.flush(now);
+  for (const auto& [broker, request] : out.timed_out) {
+    const std::string_view api = reasons::api_name(get<ControllerRequest>(request->packet));
+    fx.observe(controller, reasons::request_timeout(api, request_timeout_, broker));
   }
-}
-
-Time Channels::wake_at() const {
-  Time earliest = kraft::kNever;
-  for (const auto& [broker, due] : retries_) earliest = std::min(earliest, due);
-  return earliest;
+  fx.send(std::move(out), cluster::channel::kControllerToBroker);
 }
 
 bool Channels::has_answered(NodeId broker, std::int64_t up_to) const {
-  const auto channel = brokers_.find(broker);
-  return channel == brokers_.end() || channel->second.queue.empty() || channel->second.in_flight().number > up_to;
+  const ControllerRequest* const request = in_flight(broker);
+  return request == nullptr || request->number > up_to;
 }
 
 }  // namespace kraftsim::zookeeper

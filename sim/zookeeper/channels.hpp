@@ -2,55 +2,51 @@
 // broker, sent again every 100 ms until the broker answers or is removed.
 #pragma once
 
-#include <boost/container/small_vector.hpp>
-#include <deque>
 #include <optional>
-#include <utility>
 
 #include "core/base/variant.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/zookeeper/dense_map.hpp"
-#include "sim/zookeeper/packet.hpp"
+#include "sim/zookeeper/effects.hpp"
+#include "sim/zookeeper/request_queues.hpp"
 
 namespace kraftsim::zookeeper {
 
 class Channels {
  public:
-  using Sends = boost::container::small_vector<std::pair<NodeId, MessageRef>, 4>;
   using Body = kraft::Variant<LeaderAndIsr, UpdateMetadata, StopReplica>;
 
-  void open(NodeId broker, Zxid broker_epoch = {}) { brokers_[broker].broker_epoch = broker_epoch; }
+  void configure(Duration request_timeout);
+  void open(NodeId broker, Zxid broker_epoch = {}) { broker_epochs_[broker] = broker_epoch; }
   void close(NodeId broker) {
-    brokers_.erase(broker);
-    retries_.erase(broker);
+    broker_epochs_.erase(broker);
+    queues_.close(broker);
   }
   void clear() {
-    brokers_.clear();
-    retries_.clear();
+    broker_epochs_.clear();
+    queues_.close_all();
   }
 
   /// Behind what is queued for that broker; nothing if its channel is closed.
-  void send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body, Sends& out);
+  void send(NodeId broker, NodeId controller, std::int64_t epoch, Body&& body);
   /// The broker has answered what it was sent.
-  void answered(NodeId broker, std::int64_t number, Sends& out);
+  void answered(NodeId broker, std::int64_t number);
   /// Returns a reason if a request was in flight.
   std::optional<cluster::Reason> connection_lost(Time now, NodeId broker);
-  void timer(Time now, Sends& out);
-  [[nodiscard]] Time wake_at() const;
+  /// Sends what is due, and closes the connections that have timed out or are no longer needed.
+  void flush(Time now, NodeId controller, Effects& fx);
+  [[nodiscard]] Time wake_at() const { return queues_.wake_at(); }
 
   /// The number of the last request queued for the broker, and whether everything up to a number is answered.
   [[nodiscard]] std::int64_t last_number() const { return last_number_; }
   [[nodiscard]] bool has_answered(NodeId broker, std::int64_t up_to) const;
 
  private:
-  struct Channel {
-    std::deque<MessageRef> queue;  // of ControllerRequests; the first is in flight
-    Zxid broker_epoch{};
+  [[nodiscard]] const ControllerRequest* in_flight(NodeId broker) const;
 
-    [[nodiscard]] const ControllerRequest& in_flight() const { return get<ControllerRequest>(queue.front()->packet); }
-  };
-  DenseMap<NodeId, Channel> brokers_;
-  DenseMap<NodeId, Time> retries_;  // when the request in flight is sent again; only after a lost connection
+  RequestQueues queues_;
+  DenseMap<NodeId, Zxid> broker_epochs_;  // of the open channels
+  Duration request_timeout_{};
   std::int64_t last_number_ = 0;
 };
 

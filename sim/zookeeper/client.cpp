@@ -52,7 +52,7 @@ void Client::connect(Time now, ClientEffects& fx) {
 void Client::connected(Time now, const ConnectResponse& response, ClientEffects& fx) {
   if (response.timeout == Duration::zero()) {
     fx.reasons.push_back(reasons::rejected_by_server(Error::kSessionExpired, server()));
-    end();
+    end(fx);
     fx.events.push_back(ClientExpired{});
     return;
   }
@@ -69,9 +69,9 @@ void Client::connected(Time now, const ConnectResponse& response, ClientEffects&
   fx.events.push_back(ClientConnected{new_session});
 }
 
-void Client::lose_socket(Time now, bool close, cluster::Reason reason, ClientEffects& fx) {
+void Client::lose_socket(Time now, cluster::Reason reason, ClientEffects& fx) {
   fx.reasons.push_back(std::move(reason));
-  if (close) fx.closed.emplace_back(hosts_[host_], socket_);
+  fx.closed.emplace_back(hosts_[host_], socket_);
   const bool was_connected = state_ == State::kConnected;
   std::deque<Pending> lost;
   lost.swap(pending_);
@@ -80,7 +80,8 @@ void Client::lose_socket(Time now, bool close, cluster::Reason reason, ClientEff
   for (const Pending& request : lost) fx.events.push_back(ClientLost{request.xid});
 }
 
-void Client::end() {
+void Client::end(ClientEffects& fx) {
+  fx.closed.emplace_back(hosts_[host_], socket_);
   state_ = State::kIdle;
   wake_at_ = kNever;
   pending_.clear();
@@ -126,17 +127,17 @@ void Client::replied(Time now, const ClientReply& reply, ClientEffects& fx) {
     if (existed || read->what == Read::What::kExists) watches_[{kind, read->path}] = existed;
   }
   if (request.closes) {
-    end();
+    end(fx);
     fx.events.push_back(ClientClosed{});
   } else if (reply.result.error == Error::kSessionMoved) {
-    lose_socket(now, true, reasons::rejected_by_server(Error::kSessionMoved, server()), fx);
+    lose_socket(now, reasons::rejected_by_server(Error::kSessionMoved, server()), fx);
   } else {
     fx.events.push_back(ClientReplied{request.xid, &reply.result});
   }
 }
 
 void Client::connection_lost(Time now, NodeId server, ClientEffects& fx) {
-  if (this->server() == server) lose_socket(now, false, reasons::server_unreachable(server, std::nullopt), fx);
+  if (this->server() == server) lose_socket(now, reasons::server_unreachable(server, std::nullopt), fx);
 }
 
 void Client::timer(Time now, ClientEffects& fx) {
@@ -169,7 +170,7 @@ void Client::loop(Time now, ClientEffects& fx) {
   const Duration patience = is_connected() ? timeout_ * 2 / 3 : timeout_ / hosts;
   Duration sleep = patience - (now - last_heard_);
   if (sleep <= Duration::zero()) {
-    lose_socket(now, true, reasons::server_unreachable(server(), patience), fx);
+    lose_socket(now, reasons::server_unreachable(server(), patience), fx);
     return;
   }
   if (is_connected()) {

@@ -44,7 +44,7 @@ using ClientEvent = kraft::Variant<ClientConnected, ClientDisconnected, ClientEx
 
 struct ClientEffects {
   boost::container::small_vector<std::pair<NodeId, MessageRef>, 2> sends;
-  std::vector<std::pair<NodeId, std::int64_t>> closed;  // sockets that the client itself has closed
+  std::vector<std::pair<NodeId, std::int64_t>> closed;  // sockets to close, after the sends
   boost::container::small_vector<ClientEvent, 2> events;
   std::vector<cluster::Reason> reasons;
 };
@@ -82,8 +82,8 @@ class Client {
   void connect(Time now, ClientEffects& fx);
   void connected(Time now, const ConnectResponse& response, ClientEffects& fx);
   void replied(Time now, const ClientReply& reply, ClientEffects& fx);
-  void lose_socket(Time now, bool close, cluster::Reason reason, ClientEffects& fx);
-  void end();
+  void lose_socket(Time now, cluster::Reason reason, ClientEffects& fx);
+  void end(ClientEffects& fx);
   void loop(Time now, ClientEffects& fx);
   void send(Time now, MessageRef message, ClientEffects& fx);
 

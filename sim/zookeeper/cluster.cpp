@@ -9,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/cluster/connections.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/cluster/node_change.hpp"
 #include "sim/cluster/versions.hpp"
@@ -33,11 +34,11 @@ constexpr std::size_t kLookAhead = 16;           // acts among which that is loo
 
 /// nullptr: none leaves soon.
 template <class Send>
-Send* next_to(NodeId peer, std::span<Act> acts) {
+Send* next_to(NodeId peer, world::Channel channel, std::span<Act> acts) {
   Duration busy{};
   for (Act& act : acts.first(std::min(kLookAhead, acts.size()))) {
     auto* send = get_if<Send>(&act);
-    if (send != nullptr && send->to == peer) return send;
+    if (send != nullptr && send->to == peer && channel_of(send->message->packet) == channel) return send;
     if (const auto* compute = get_if<Compute>(&act)) busy += compute->cpu;
     if (busy > kPatience || holds_alternative<Disconnect>(act)) return nullptr;
   }
@@ -62,16 +63,9 @@ world::PayloadRef take_segment(Send& last) {
 }
 
 world::WorldOptions with_links(world::WorldOptions options, const cluster::ClusterSpec& spec) {
-  options.link = spec.link;
-  options.connection = spec.connection;
+  options = cluster::with_network(options, spec);
   data::DataPlane::route(options);
   return options;
-}
-
-std::vector<NodeId> ids(const std::vector<cluster::NodeSpec>& nodes) {
-  std::vector<NodeId> result;
-  for (const auto& node : nodes) result.push_back(node.id);
-  return result;
 }
 
 /// The data plane numbers topics from 0.
@@ -81,6 +75,18 @@ std::vector<PartitionKey> in_use(const data::DataPlane& data) {
   std::vector<PartitionKey> keys;
   for (const data::DataPlane::Place& place : data.partitions()) keys.push_back(key_of(place));
   return keys;
+}
+
+AdminRequest administration(const cluster::Operation& operation, std::int32_t initial_topics) {
+  using Requests = cluster::AdministrationLoad::Requests;
+  kraft::Rng rng(operation.draw);
+  const Requests wanted = operation.load.requests;
+  if (wanted == Requests::kAcls || (wanted == Requests::kAll && rng.chance(1, 2))) {
+    return {.operation = operation.id, .kind = AdminRequest::Kind::kAcl};
+  }
+  if (initial_topics == 0) return {.operation = operation.id, .kind = AdminRequest::Kind::kBrokerConfig};
+  const auto topic = static_cast<std::int32_t>(rng.below(static_cast<std::uint64_t>(initial_topics)));
+  return {.operation = operation.id, .kind = AdminRequest::Kind::kTopicConfig, .topic = TopicNumber(topic + 1)};
 }
 
 /// Plain clients ask for what the brokers ask for.
@@ -100,9 +106,9 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
     : spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
       world_(std::move(world)),
       berth_(berth),
-      sessions_(cluster::kClientNode, spec.workload.zookeeper_clients, ids(spec.coordinators), session_timeout(spec),
+      sessions_(cluster::kClientNode, spec.workload.zookeeper_clients, cluster::ids_of(spec.coordinators), session_timeout(spec),
                 seed),
-      admin_(cluster::kClientNode, ids(spec.brokers)),
+      admin_(spec, seed),
       truth_(ZnodeTree(make_initial_tree(spec.topics, racks_of(spec.brokers),
                                          spec.coordination == cluster::Coordination::kMigration))),
       data_(std::move(data)),
@@ -113,17 +119,26 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
   brokers_.reserve(spec.brokers.size());
   for (const auto& node : spec.coordinators) {
     world_->add_node(node.id, node.disk);
-    servers_.try_emplace(node.id, node.id, ids(spec.coordinators), server_config(node.config), truth_.tree(),
+    servers_.try_emplace(node.id, node.id, cluster::ids_of(spec.coordinators), server_config(node.config), truth_.tree(),
                          ServiceCosts(node.service, kraft::Rng::stream(seed, node.id.value(), "zookeeper.service")),
                          kraft::Rng::stream(seed, node.id.value(), "zookeeper.phase"));
   }
   if (world_.is_own()) world_->add_node(cluster::kClientNode, {});
+  // Clients have the connection timeouts of their release, which changed together with the brokers'.
+  const cluster::ConfigValues defaults = cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
+  world_->set_limits(cluster::kClientNode, cluster::connection_limits(spec, defaults));
   const Racks racks = racks_of(spec.brokers);
+  const world::LinkProfile loopback{.latency = engine::Quantiles(Duration::zero())};
   for (const auto& node : spec.brokers) {
     if (world_.is_own()) world_->add_node(node.id, node.disk);
-    brokers_.try_emplace(node.id, node.id, broker_config(node.config), ids(spec.coordinators), racks, node.service,
+    brokers_.try_emplace(node.id, node.id, broker_config(node.config), cluster::ids_of(spec.coordinators), racks, node.service,
                          seed, in_use(*data_));
-    if (spec.recovery) brokers_.at(node.id).set_topics_with_data(last_topic_);
+    world_->set_link(node.id, node.id, loopback);  // a controller reaches its own broker through a socket too
+    if (spec.recovery) {
+      brokers_.at(node.id).set_topics_with_data(last_topic_);
+    } else {
+      brokers_.at(node.id).set_unmodelled_start_time(cluster::RecoverySpec{}.process_start);
+    }
   }
   if (!world_.is_own()) return;  // the rest is up to the larger cluster
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
@@ -169,15 +184,12 @@ void ZookeeperCluster::forget_last_event() {
 
 void ZookeeperCluster::handle(const world::Happening& happening) {
   forget_last_event();
-  if (data_->handle(*world_, happening)) return settle_data();
+  if (data_->handle(*this, happening)) return settle_data();
   Effects& fx = event_effects_;
   fx.clear();
   visit(overloaded{
                  [&](const world::Arrived& h) {
-                   for (const Message* message : static_cast<const Segment&>(*h.payload).messages()) {
-                     arrived(h.node, h.from, *message, fx);
-                     if (fx.stop) break;  // the process has ended
-                   }
+                   segment_arrived(h, fx);
                    carry_out(h.node, fx);
                  },
                  [&](const world::TimerFired& h) {
@@ -231,14 +243,18 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
   }
   if (const auto server = servers_.find(node); server != servers_.end()) {
     server->second.start(now, fx);
+    if (servers_.size() > 1) bind_election_port(node, fx);  // a standalone server has none
   } else if (node == cluster::kClientNode) {
     sessions_.start(now, fx);
     if (data_.is_own()) data_->started(*world_, node);
   } else {
-    brokers_.at(node).set_restart_policy(world_->is_supervised(node), world_->start_delay());
-    const auto settings = settings_.find(node);
-    const auto spec = std::ranges::find(spec_->brokers, node, &cluster::NodeSpec::id);
-    const cluster::ConfigValues& config = settings == settings_.end() ? spec->config : settings->second.config;
+    const cluster::ConfigValues& config = spec_of(node).config;
+    world_->set_limits(node, cluster::connection_limits(*spec_, config));
+    propagation_.set_running(node, true, world_->now());
+    first_addresses_.erase(node);
+    if (cluster::has_gap(spec_of(node).release, cluster::ReleaseGap::kZookeeperResolvedOnce)) {
+      for (const auto& [id, each] : servers_) first_addresses_[node][id] = world_->address(id);
+    }
     replica_configs_[node] = data::replica_config(config);
     data_->configure(node, config);
     if (data_->must_load_logs(*world_, node, config)) {
@@ -249,6 +265,26 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
   }
 }
 
+const cluster::NodeSpec& ZookeeperCluster::spec_of(NodeId broker) const {
+  const auto changed = settings_.find(broker);
+  return changed == settings_.end() ? *std::ranges::find(spec_->brokers, broker, &cluster::NodeSpec::id)
+                                    : changed->second;
+}
+
+/// QuorumCnxManager.Listener binds the address of the server's own name, and sleeps for a second after each failure.
+void ZookeeperCluster::bind_election_port(NodeId server, Effects& fx) {
+  const std::int64_t attempts = servers_.at(server).config().bind_attempts;
+  Binding& binding = unbound_[server];
+  if (attempts > 0 && binding.failures == attempts) {
+    fx.observe(server, reasons::exit_without_election_port());
+    fx.stop = true;
+  } else if (attempts == 0 || world_->resolves_own_name(server)) {
+    unbound_.erase(server);
+  } else {
+    binding = {.failures = binding.failures + 1, .next = world_->local_now(server) + 1s};
+  }
+}
+
 /// The process is gone, one way or the other.
 void ZookeeperCluster::ended(NodeId node) {
   timers_[node] = kNever;
@@ -256,19 +292,44 @@ void ZookeeperCluster::ended(NodeId node) {
   if (const auto server = servers_.find(node); server != servers_.end()) server->second.crash();
   if (const auto broker = brokers_.find(node); broker != brokers_.end()) broker->second.crash();
   if (active_controller_ == node) observe(node, cluster::ActiveControllerChanged{});
+  unbound_.erase(node);
+  if (cluster::is_broker(node)) propagation_.set_running(node, false, world_->now());
+  report_propagation();
+}
+
+void ZookeeperCluster::segment_arrived(const world::Arrived& segment, Effects& fx) {
+  if (const cluster::MetadataMessage* metadata = cluster::metadata_message(segment)) {
+    if (metadata->response()) return admin_.receive(*world_, segment.from, *metadata->response());
+    return cluster::answer_metadata_request(*world_, segment, metadata_at(segment.node));
+  }
+  for (const Message* message : static_cast<const Segment&>(*segment.payload).messages()) {
+    arrived(segment.node, segment.from, *message, fx);
+    if (fx.stop) break;  // the process has ended
+  }
+}
+
+void ZookeeperCluster::note_server_address(NodeId broker, NodeId server) {
+  const auto first = first_addresses_.find(broker);
+  if (first == first_addresses_.end() || first->second.at(server) == world_->address(server)) return;
+  observe(broker, cluster::UnmodelledRelease{cluster::ReleaseGap::kZookeeperResolvedOnce});
+}
+
+void ZookeeperCluster::report_propagation() {
+  while (const auto propagated = propagation_.take()) observe(cluster::kClientNode, *propagated);
 }
 
 void ZookeeperCluster::arrived(NodeId node, NodeId from, const Message& message, Effects& fx) {
   const Packet& packet = message.packet;
   const Time now = world_->local_now(node);
   if (cluster::is_broker(node)) {
+    if (holds_alternative<ConnectResponse>(packet)) note_server_address(node, from);
     brokers_.at(node).receive(now, from, message, fx);
   } else if (servers_.contains(node)) {
     Server& server = servers_.at(node);
     // QuorumCnxManager.receiveConnection: a peer's new election connection replaces the previous one.
-    if (holds_alternative<Notification>(packet) && world_->disconnect_if_moved(node, from, berth_.channel)) {
-      server.connection_lost(now, from, /*as_client=*/true, fx);
-    }
+    if (holds_alternative<Notification>(packet)) world_->disconnect_if_stale(node, from, cluster::channel::kElection);
+    // Plain sessions share a connection, but each new socket of theirs would need a handshake.
+    if (from == cluster::kClientNode && holds_alternative<ConnectRequest>(packet) && world_->is_cut(node, from)) return;
     server.receive(now, from, packet, fx);
   } else if (const auto* reply = get_if<AdminReply>(&packet)) {
     admin_.receive(now, from, *reply, fx);
@@ -290,12 +351,13 @@ void ZookeeperCluster::arrived(NodeId node, NodeId from, const Message& message,
 void ZookeeperCluster::connection_lost(const world::ConnectionLost& lost, Effects& fx) {
   const Time now = world_->local_now(lost.node);
   if (const auto server = servers_.find(lost.node); server != servers_.end()) {
-    server->second.connection_lost(now, lost.peer, lost.as_client, fx);
+    server->second.connection_lost(now, lost, fx);
   } else if (const auto broker = brokers_.find(lost.node); broker != brokers_.end()) {
-    broker->second.connection_lost(now, lost.peer, lost.as_client, fx);
-  } else if (lost.as_client) {
+    broker->second.connection_lost(now, lost, fx);
+  } else if (lost.channel == cluster::channel::kSession) {
     sessions_.connection_lost(now, lost.peer, fx);
-    admin_.connection_lost(now, lost.peer, fx);
+  } else {
+    admin_.connection_lost(now, lost, fx);
   }
 }
 
@@ -303,11 +365,12 @@ void ZookeeperCluster::timer_fired(NodeId node, Effects& fx) {
   const Time now = world_->local_now(node);
   if (const auto server = servers_.find(node); server != servers_.end()) {
     server->second.timer(now, fx);
+    if (unbound_.contains(node) && unbound_.at(node).next <= now) bind_election_port(node, fx);
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.timer(now, fx);
   } else {
     sessions_.timer(now, fx);
-    admin_.timer(now, fx);
+    admin_.timer(*world_, fx);
   }
 }
 
@@ -334,21 +397,22 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
           holds_alternative<ConnectResponse>(packet)) {
         said_.push_back({node, send.to, send.message});
       }
-      Send* next = segment_size(send) < Segment::kMost ? next_to<Send>(send.to, later) : nullptr;
+      const world::Channel channel = channel_of(packet);
+      Send* next = segment_size(send) < Segment::kMost ? next_to<Send>(send.to, channel, later) : nullptr;
       if (next != nullptr) {
         next->previous = &send;
       } else {
-        leave(take_segment(send));
+        leave(take_segment(send), channel);
       }
     };
     visit(overloaded{
                    [&](SendRequest& a) {
-                     say(a, [&](auto what) { world_->request(node, a.to, std::move(what), berth_.channel); });
+                     say(a, [&](auto what, auto channel) { world_->request(node, a.to, std::move(what), channel); });
                    },
                    [&](SendResponse& a) {
-                     say(a, [&](auto what) { world_->respond(node, a.to, std::move(what), berth_.channel); });
+                     say(a, [&](auto what, auto channel) { world_->respond(node, a.to, std::move(what), channel); });
                    },
-                   [&](const Disconnect& a) { world_->disconnect(node, a.peer, berth_.channel); },
+                   [&](const Disconnect& a) { world_->disconnect(node, a.peer, a.channel); },
                    [&](const Compute& a) { world_->occupy({node, on(kMainThread)}, a.cpu); },
                    [&](const ComputeBeside& a) {
                      world_->occupy({node, on(a.thread)}, a.cpu);
@@ -380,9 +444,17 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
     ended(node);
     return;
   }
+  // KafkaServer.startup opens the port after the registration.
+  if (const auto broker = brokers_.find(node); broker != brokers_.end() && !broker->second.is_down()) {
+    world_->set_listening(node, broker->second.has_started());
+  }
   if (const auto timer = timers_.try_emplace(node, kNever).first; timer->second != wake) {
     timer->second = wake;
     world_->set_timer({node, on(kMainThread)}, wake);
+  }
+  if (fx.applied != Zxid{}) {
+    propagation_.applied(node, fx.applied.value(), world_->now());
+    report_propagation();
   }
   if (!fx.learned.empty()) learn_partitions(node, fx.learned);
   if (!elections_released_ && !fx.committed.empty() && std::ranges::all_of(brokers_, [&](const auto& broker) {
@@ -412,6 +484,10 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     CommittedTxn& recorded = committed_.emplace_back();
     recorded.txn = committed.txn;
     truth_.commit(now, server, committed, recorded.touched, facts);
+    const auto is_state = [&](const Path& path) {
+      return path.kind == Path::Kind::kPartitionState && truth_.tree().find(path) != nullptr;
+    };
+    if (std::ranges::any_of(recorded.touched, is_state)) propagation_.committed(world_->now(), committed.txn->zxid.value());
     if (!spec_->tracks_partitions()) continue;
     cluster::PartitionsChanged changed;
     for (const Path& path : recorded.touched) partition_reader().add_if_partition(path, changed);
@@ -419,6 +495,7 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
   }
   if (!fx.committed.empty()) truth_.report_partitions(server, facts);
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
+  report_propagation();
 }
 
 void ZookeeperCluster::learn_partitions(NodeId broker, const std::vector<PartitionInUse>& partitions) {
@@ -485,6 +562,11 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   if (const auto* phase = get_if<cluster::PhaseReached>(&fact)) {
     if (phase->phase == cluster::Phase::kLastBrokerTold) ready_ = true;
   }
+  if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&fact)) {
+    propagation_.set_fenced(node, fence->fenced, world_->now());
+  }
+  const auto* const unmodelled = get_if<cluster::UnmodelledRelease>(&fact);
+  if (unmodelled != nullptr && !cluster::has_gap(spec_of(node).release, unmodelled->gap)) return;
   const auto* const reason = get_if<cluster::Reason>(&fact);
   if (reason != nullptr && !throttle_.admits(world_->now(), node, *reason)) return;
   observations_.push_back({world_->now(), world_->current_event(), node, std::move(fact)});
@@ -503,7 +585,11 @@ void ZookeeperCluster::take_observations(std::vector<cluster::Observation>& out)
 ZookeeperCluster::NodeStatus ZookeeperCluster::status(NodeId node) const {
   const auto of = [](const auto& process) { return NodeStatus{process.fingerprint(), process.wake_at()}; };
   if (cluster::is_broker(node)) return of(brokers_.at(node));
-  if (servers_.contains(node)) return of(servers_.at(node));
+  if (servers_.contains(node)) {
+    NodeStatus server = of(servers_.at(node));
+    if (unbound_.contains(node)) server.wake_at = std::min(server.wake_at, unbound_.at(node).next);
+    return server;
+  }
   return {sessions_.connected(), std::min(sessions_.wake_at(), admin_.wake_at())};
 }
 
@@ -530,13 +616,18 @@ PartitionStatusReader ZookeeperCluster::partition_reader() const {
 std::vector<cluster::PartitionStatus> ZookeeperCluster::partitions() const { return partition_reader().all(); }
 
 void ZookeeperCluster::submit(const cluster::Operation& operation) {
-  const AdminRequest request{.operation = operation.id,
-                             .create = operation.kind == cluster::Operation::Kind::kCreateTopic,
-                             .topic = number_of(operation.topic),
-                             .partitions = operation.partitions,
-                             .replication = operation.replication};
+  AdminRequest request{.operation = operation.id};
+  if (operation.kind == cluster::Operation::Kind::kAdminister) {
+    request = administration(operation, count_topics(spec_->topics));
+  } else {
+    const bool creates = operation.kind == cluster::Operation::Kind::kCreateTopic;
+    request.kind = creates ? AdminRequest::Kind::kCreateTopic : AdminRequest::Kind::kDeleteTopic;
+    request.topic = number_of(operation.topic);
+    request.partitions = operation.partitions;
+    request.replication = operation.replication;
+  }
   Effects fx;
-  admin_.submit(world_->local_now(cluster::kClientNode), operation.via, request, fx);
+  admin_.submit(*world_, request, fx);
   carry_out(cluster::kClientNode, fx);
 }
 
@@ -556,6 +647,27 @@ cluster::ControlPlane::Progress ZookeeperCluster::progress() const {
     progress.voters.emplace_back(node, server.is_serving() ? server.tree().last_zxid().value() : 0);
   }
   return progress;
+}
+
+/// The active controller reaches a serving server, and a majority that can write to disk serves with the leader.
+bool ZookeeperCluster::could_commit() const {
+  const std::optional<NodeId> leading = leader();
+  if (!leading || !active_controller_) return false;
+  const auto can_talk = [&](NodeId a, NodeId b) {
+    const auto runs = [&](NodeId node) { return world_->process(node) == world::ProcessState::kUp; };
+    return runs(a) && runs(b) && !world_->is_cut(a, b) && !world_->is_cut(b, a);
+  };
+  const auto serves = [&](NodeId node) {
+    return servers_.at(node).is_serving() && can_talk(node, *leading) &&
+           (node == *leading || servers_.at(*leading).has_learner(node));
+  };
+  const auto acknowledges = [&](const auto& server) {
+    const world::Disk& disk = world_->disk(server.first);
+    return serves(server.first) && disk.stalled_until() <= world_->now() && !disk.fails_write(true);
+  };
+  const std::optional<NodeId> entry = brokers_.at(*active_controller_).session_server();
+  return entry && serves(*entry) && can_talk(*active_controller_, *entry) &&
+         2 * std::ranges::count_if(servers_, acknowledges) > std::ssize(servers_);
 }
 
 std::vector<cluster::ControlPlane::NodeState> ZookeeperCluster::node_states(Counts detail) const {
@@ -626,7 +738,7 @@ std::vector<NodeId> ZookeeperCluster::resolve(const cluster::Target& target, kra
     std::erase_if(nodes, [&](NodeId node) { return world_->process(node) == world::ProcessState::kDown; });
     return nodes.empty() ? nodes : std::vector<NodeId>{nodes[static_cast<std::size_t>(rng.below(nodes.size()))]};
   };
-  std::vector<NodeId> servers = ids(spec_->coordinators);
+  std::vector<NodeId> servers = cluster::ids_of(spec_->coordinators);
   switch (target.kind) {
     case Kind::kLeader:
     case Kind::kEnsembleLeader: return one(leader());
@@ -634,7 +746,7 @@ std::vector<NodeId> ZookeeperCluster::resolve(const cluster::Target& target, kra
     case Kind::kAnyFollower:
       std::erase_if(servers, [&](NodeId node) { return node == leader(); });
       return any_running(std::move(servers));
-    case Kind::kAnyBroker: return any_running(ids(spec_->brokers));
+    case Kind::kAnyBroker: return any_running(cluster::ids_of(spec_->brokers));
     case Kind::kAnyCoordinator: return any_running(std::move(servers));
     case Kind::kMajority: return cluster::draw(std::move(servers), servers_.size() / 2 + 1, rng);
     case Kind::kMinority: return cluster::draw(std::move(servers), (servers_.size() - 1) / 2, rng);

@@ -14,6 +14,7 @@
 
 #include "sim/cluster/common.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/propagation.hpp"
 #include "sim/cluster/reason_throttle.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/zookeeper/admin_client.hpp"
@@ -26,11 +27,9 @@
 
 namespace kraftsim::zookeeper {
 
-/// Where this coordination lives in the world's processes: by itself from the first thread and on the first channel,
-/// beside KRaft above KRaft's.
+/// Where this coordination lives in the world's processes: by itself from the first thread, beside KRaft above KRaft's.
 struct Berth {
   world::ThreadNumber first_thread = 0;
-  world::Channel channel = 0;
 };
 
 class ZookeeperCluster final : public cluster::ControlPlane {
@@ -51,9 +50,13 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   [[nodiscard]] Progress progress() const override;
+  [[nodiscard]] bool could_commit() const override;
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
+  [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override {
+    return brokers_.at(broker).metadata();
+  }
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId node, const cluster::NodeChange& change) override;
   [[nodiscard]] bool ready() const override { return ready_; }
@@ -79,7 +82,6 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// Who waits for this operation's answer waits no longer.
   void forget(std::uint64_t operation) { admin_.forget(operation); }
   void forget_last_event();
-  [[nodiscard]] world::Channel channel() const { return berth_.channel; }
 
   // ---- for tests and invariants ----
   [[nodiscard]] const Server& server(NodeId node) const { return servers_.at(node); }
@@ -110,7 +112,12 @@ class ZookeeperCluster final : public cluster::ControlPlane {
 
  private:
   [[nodiscard]] cluster::NodeSpec& reconfigured(NodeId id);
+  [[nodiscard]] const cluster::NodeSpec& spec_of(NodeId broker) const;
   void started(NodeId node, Effects& fx);
+  void bind_election_port(NodeId server, Effects& fx);
+  void segment_arrived(const world::Arrived& segment, Effects& fx);
+  void note_server_address(NodeId broker, NodeId server);
+  void report_propagation();
   void ended(NodeId node);
   void arrived(NodeId node, NodeId from, const Message& message, Effects& fx);
   void connection_lost(const world::ConnectionLost& lost, Effects& fx);
@@ -150,6 +157,14 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   DenseMap<NodeId, std::int64_t> to_write_;  // bytes that a sync thread is about to be given
   std::map<NodeId, cluster::NodeSpec> settings_;  // of the nodes that were given others
   std::map<NodeId, data::ReplicaConfig> replica_configs_;  // with which the brokers last started
+  struct Binding {
+    std::int64_t failures = 0;
+    Time next{};  // by the server's clock
+  };
+  std::map<NodeId, Binding> unbound_;  // servers that have yet to bind their election port
+  /// The servers' addresses when the broker started, if its release never resolves them again.
+  std::map<NodeId, std::map<NodeId, world::Address>> first_addresses_;
+  cluster::Propagation propagation_;
   std::map<std::string, TopicNumber> topics_;
   std::int32_t last_topic_ = 0;
   bool elections_released_ = false;

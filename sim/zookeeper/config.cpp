@@ -2,6 +2,8 @@
 // one place that knows them by name.
 #include "sim/zookeeper/config.hpp"
 
+#include "sim/data/config.hpp"
+
 namespace kraftsim::zookeeper {
 
 const std::vector<cluster::ConfigKey>& config_keys() {
@@ -25,6 +27,10 @@ const std::vector<cluster::ConfigKey>& config_keys() {
        "Maximum interval at which votes are resent, in milliseconds."},
       {"zookeeper.leaderConnectDelayDuringRetryMs", kServer, 100, 1, kDay,
        "Delay between a follower's attempts to connect to the leader, in milliseconds."},
+      {kBindRetriesKey, kServer, 3, 0, 1'000'000,
+       "Attempts, a second apart, to bind the election port. A starting server whose own name does not resolve exits "
+       "after the last one. 0: no limit."},
+      {"quorumListenOnAllIPs", kServer, 0, 0, 1, "true: the server binds its ports without resolving its own name."},
       {kSessionTimeoutKey, kBroker, 18'000, 1, kDay, "ZooKeeper session timeout that the broker requests."},
       {"zookeeper.max.in.flight.requests", kBroker, 10, 1, 1'000'000,
        "Maximum number of ZooKeeper requests that the broker has in flight."},
@@ -37,6 +43,9 @@ const std::vector<cluster::ConfigKey>& config_keys() {
        "Attempts at a controlled shutdown, after which the broker shuts down without it."},
       {"controlled.shutdown.retry.backoff.ms", kBroker, 5000, 0, kDay,
        "Delay between two attempts at a controlled shutdown."},
+      {"controlled.shutdown.reads.zookeeper", kBroker, 0, 0, 1,
+       "1: a stopping broker reads the controller's id from ZooKeeper, and waits for a connection without a limit "
+       "(up to Kafka 2.8). Not a Kafka key: it selects the behaviour of a release."},
       {kUncleanElectionKey, kBroker, 0, 0, 1,
        "true: if no in-sync replica is alive, the controller elects another replica, and records can be lost. The "
        "value of the broker that is the controller applies."},
@@ -82,6 +91,9 @@ ServerConfig server_config(const cluster::ConfigValues& values) {
       .max_notification_interval = milliseconds(values, "zookeeper.fastleader.maxNotificationInterval"),
       .dial_retry = milliseconds(values, "zookeeper.leaderConnectDelayDuringRetryMs"),
       .dial_attempts = 5,  // a constant in ZooKeeper
+      .bind_attempts = cluster::config_value(values, config_keys(), "quorumListenOnAllIPs") != 0
+                           ? 0
+                           : cluster::config_value(values, config_keys(), kBindRetriesKey),
   };
 }
 
@@ -90,6 +102,7 @@ BrokerConfig broker_config(const cluster::ConfigValues& values) {
   const auto number = [&](const char* key) { return cluster::config_value(values, config_keys(), key); };
   const bool sequential = number("controller.sequential") != 0;
   const std::int64_t in_flight = number("zookeeper.max.in.flight.requests");
+  const data::ReplicaConfig replica = data::replica_config(values);
   const auto migrating = values.find(cluster::kMigrationEnable);
   return {
       .session_timeout = session,
@@ -99,12 +112,15 @@ BrokerConfig broker_config(const cluster::ConfigValues& values) {
                      .auto_rebalance = number("auto.leader.rebalance.enable") != 0,
                      .imbalance_check_interval =
                          std::chrono::seconds(number("leader.imbalance.check.interval.seconds")),
-                     .imbalance_percentage = number("leader.imbalance.per.broker.percentage")},
+                     .imbalance_percentage = number("leader.imbalance.per.broker.percentage"),
+                     .request_timeout = replica.request_timeout},
       .controlled_shutdown = number("controlled.shutdown.enable") != 0,
       .shutdown_attempts = number(kShutdownRetriesKey),
       .shutdown_backoff = milliseconds(values, "controlled.shutdown.retry.backoff.ms"),
+      .shutdown_reads_zookeeper = number("controlled.shutdown.reads.zookeeper") != 0,
       .controller_timeout = milliseconds(values, kControllerTimeoutKey),
       .connection_timeout = milliseconds_or(values, kConnectionTimeoutKey, session),
+      .fetch_backoff = replica.fetch_backoff,
       .migrating = migrating != values.end() && migrating->second != 0,
   };
 }

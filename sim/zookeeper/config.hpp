@@ -13,6 +13,7 @@ namespace kraftsim::zookeeper {
 // The keys that other files name.
 inline constexpr const char* kInitLimitKey = "initLimit";
 inline constexpr const char* kSyncLimitKey = "syncLimit";
+inline constexpr const char* kBindRetriesKey = "electionPortBindRetry";
 inline constexpr const char* kMinSessionKey = "minSessionTimeout";
 inline constexpr const char* kMaxSessionKey = "maxSessionTimeout";
 inline constexpr const char* kSessionTimeoutKey = "zookeeper.session.timeout.ms";
@@ -32,6 +33,7 @@ struct ServerConfig {
   Duration max_notification_interval{};  // … and at last after this
   Duration dial_retry{};                 // Learner.leaderConnectDelayDuringRetryMs
   std::int64_t dial_attempts = 0;        // Learner.connectToLeader
+  std::int64_t bind_attempts = 0;        // at the election port; 0: the server never exits because of its name
 };
 
 struct ControllerConfig {
@@ -40,6 +42,7 @@ struct ControllerConfig {
   bool auto_rebalance = false;
   Duration imbalance_check_interval{};
   std::int64_t imbalance_percentage = 0;
+  Duration request_timeout{};
 };
 
 struct BrokerConfig {
@@ -49,8 +52,10 @@ struct BrokerConfig {
   bool controlled_shutdown = false;
   std::int64_t shutdown_attempts = 0;
   Duration shutdown_backoff{};
+  bool shutdown_reads_zookeeper = false;  // up to Kafka 2.8
   Duration controller_timeout{};
   Duration connection_timeout{};
+  Duration fetch_backoff{};
   bool migrating = false;  // zookeeper.metadata.migration.enable
 };
 

@@ -50,12 +50,13 @@ void Controller::alter_partition(Time now, NodeId leader, const AlterPartition& 
   if (active_) {
     post(now, IsrsChange{leader, request}, out);
   } else {
-    out.reply(leader, AlterPartitionReply{.accepted = false});
+    out.reply(leader, AlterPartitionReply{.number = request.number, .accepted = false});
   }
 }
 
 void Controller::results(Time now, std::vector<Result> results, Output& out) {
   ENSURE(!plan_.empty(), "nothing was asked");
+  for (const Result& result : results) last_write_ = std::max(last_write_, result.created);
   const auto to_decode = std::ranges::count_if(results, [](const Result& r) { return r.data != nullptr; });
   if (to_decode == 0) return run(now, &results, out);
   decoding_ = std::move(results);
@@ -64,7 +65,6 @@ void Controller::results(Time now, std::vector<Result> results, Output& out) {
 }
 
 void Controller::timer(Time now, Output& out) {
-  channels_.timer(now, out.sends);
   if (imbalance_check_at_ > now) return;
   imbalance_check_at_ = kraft::kNever;
   post(now, ImbalanceCheckDue{}, out);
@@ -77,7 +77,7 @@ void Controller::computed(Time now, Output& out) {
 }
 
 void Controller::broker_replied(Time, NodeId broker, std::int64_t number, Output& out) {
-  channels_.answered(broker, number, out.sends);
+  channels_.answered(broker, number);
   check_told(broker, out);
 }
 
@@ -158,6 +158,7 @@ void Controller::resign() {
   ready_ = false;
   plan_.clear();
   live_.clear();
+  know_live_.clear();
   shutting_down_.clear();
   topics_.clear();
   to_delete_.clear();
@@ -290,17 +291,21 @@ std::vector<NodeId> Controller::live_brokers() const {
   return brokers;
 }
 
-void Controller::send(NodeId broker, Channels::Body&& body, Output& out) {
+void Controller::send(NodeId broker, Channels::Body&& body) {
   ++requests_made_;
-  channels_.send(broker, self_, epoch_, std::move(body), out.sends);
+  if (auto* update = get_if<UpdateMetadata>(&body)) {
+    if (know_live_.insert(broker).second) update->live_brokers = live_brokers();
+    if (update->partitions > 0) update->covers = last_write_;
+  }
+  channels_.send(broker, self_, epoch_, std::move(body));
 }
 
 void Controller::tell(const Partitions& partitions, const std::vector<NodeId>& brokers, UpdateMetadata extra,
-                      Output& out, const LeaderNews& news) {
-  tell_leaders(partitions, brokers, news, out);
+                      const LeaderNews& news) {
+  tell_leaders(partitions, brokers, news);
   extra.partitions = std::ssize(partitions);
   extra.in_use = in_use(partitions);
-  for (const NodeId broker : brokers) send(broker, extra, out);
+  for (const NodeId broker : brokers) send(broker, extra);
 }
 
 std::vector<PartitionInUse> Controller::in_use(const Partitions& partitions) const {
@@ -320,8 +325,8 @@ std::vector<PartitionInUse> Controller::in_use(const Partitions& partitions) con
   return told;
 }
 
-void Controller::tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news,
-                              Output& out) {
+void Controller::tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers,
+                              const LeaderNews& news) {
   DenseMap<NodeId, LeaderAndIsr> requests;
   requests.reserve(racks_.size());
   for (const PartitionKey& key : partitions) {
@@ -345,7 +350,7 @@ void Controller::tell_leaders(const Partitions& partitions, const std::vector<No
   for (const NodeId broker : brokers) {
     if (const auto request = requests.find(broker); request != requests.end()) {
       request->second.scope = news.scope;
-      send(broker, std::move(request->second), out);
+      send(broker, std::move(request->second));
     }
   }
 }

@@ -47,11 +47,13 @@ class Controller {
  public:
   struct Output {
     std::vector<Request> group;  // to ZooKeeper, at most one group at a time; the results go to `results`
-    Channels::Sends sends;       // to brokers
+    std::vector<std::pair<NodeId, MessageRef>> replies;  // to brokers
     std::optional<Duration> compute;  // on its event thread, which then calls `computed`
     std::vector<std::pair<NodeId, cluster::Fact>> facts;
 
-    void reply(NodeId broker, Packet packet) { sends.emplace_back(broker, kraft::share<Message>(std::move(packet))); }
+    void reply(NodeId broker, Packet packet) {
+      replies.emplace_back(broker, kraft::share<Message>(std::move(packet)));
+    }
   };
 
   /// `in_use`: the partitions that producers and consumers use, in order.
@@ -59,7 +61,10 @@ class Controller {
       : self_(self), racks_(racks), costs_(std::move(costs)), in_use_(std::move(in_use)) {}
 
   /// Of a broker that is down.
-  void configure(const ControllerConfig& config) { config_ = config; }
+  void configure(const ControllerConfig& config) {
+    config_ = config;
+    channels_.configure(config.request_timeout);
+  }
 
   /// Look who is the controller and, if nobody is, try to become it. To be called once the broker is registered.
   void elect(Time now, SessionId session, Output& out);
@@ -70,6 +75,9 @@ class Controller {
   void timer(Time now, Output& out);
   [[nodiscard]] Time wake_at() const { return std::min(channels_.wake_at(), imbalance_check_at_); }
   void computed(Time now, Output& out);
+
+  /// Sends the requests to brokers that are due. To be called after each of the other functions.
+  void flush(Time now, Effects& fx) { channels_.flush(now, self_, fx); }
 
   // ---- from brokers ----
   void broker_replied(Time now, NodeId broker, std::int64_t number, Output& out);
@@ -83,6 +91,8 @@ class Controller {
   /// Everything is loaded and told: events are dealt with as they come.
   [[nodiscard]] bool is_ready() const { return ready_; }
   [[nodiscard]] std::int64_t epoch() const { return epoch_; }
+  /// The topic exists and is not marked for deletion.
+  [[nodiscard]] bool has_topic(TopicNumber topic) const { return topics_.contains(topic) && !to_delete_.contains(topic); }
   /// The assignment of a topic to be created; empty if there are too few live brokers.
   [[nodiscard]] std::vector<Replicas> assign(TopicNumber topic, std::int32_t partitions,
                                              std::int32_t replication) const;
@@ -239,11 +249,10 @@ class Controller {
   Wait work(FinishFailover& job, Step& step);
   void plan_failover();
   /// LeaderAndIsr to those that hold replicas of the partitions, then UpdateMetadata to `brokers`.
-  void tell(const Partitions& partitions, const std::vector<NodeId>& brokers, UpdateMetadata extra, Output& out,
+  void tell(const Partitions& partitions, const std::vector<NodeId>& brokers, UpdateMetadata extra,
             const LeaderNews& news = {});
-  void tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news,
-                    Output& out);
-  void send(NodeId broker, Channels::Body&& body, Output& out);
+  void tell_leaders(const Partitions& partitions, const std::vector<NodeId>& brokers, const LeaderNews& news);
+  void send(NodeId broker, Channels::Body&& body);
   /// What brokers are told of those among the partitions that are in use.
   [[nodiscard]] std::vector<PartitionInUse> in_use(const Partitions& partitions) const;
   void check_told(NodeId broker, Output& out);
@@ -316,6 +325,8 @@ class Controller {
   std::int32_t epoch_version_ = 0;
   DenseMap<NodeId, Zxid> live_;  // and the zxid that created the znode: the broker's epoch
   std::set<NodeId> shutting_down_;
+  std::set<NodeId> know_live_;  // the brokers that have been sent the present `live_`
+  Zxid last_write_{};
   DenseMap<TopicNumber, std::vector<Partition>> topics_;
   std::set<TopicNumber> to_delete_;  // waiting until all their replicas live
 

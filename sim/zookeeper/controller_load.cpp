@@ -135,7 +135,11 @@ Controller::Wait Controller::work(ReadDeletions& job, Step& step) {
     const TopicNumber topic(number);
     const bool fresh = topics_.contains(topic) && to_delete_.insert(topic).second;
     // At a failover they have their turn once everything is told.
-    if (fresh && ready_) plan_.push_back(DeleteTopic{.topic = topic});
+    if (!fresh || !ready_) continue;
+    // Brokers drop the topic from their metadata first, which completes DeleteTopics even if a replica is offline
+    // (TopicDeletionManager.onTopicDeletion).
+    tell({}, live_brokers(), {.deleted = {topic}});
+    plan_.push_back(DeleteTopic{.topic = topic});
   }
   return Wait::kNothing;
 }

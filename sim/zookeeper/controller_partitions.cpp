@@ -70,10 +70,10 @@ Controller::Wait Controller::work(TellAll& job, Step& step) {
   if (job.stage == Stage::kBegin) {
     job.stage = Stage::kComputed;
     reached(cluster::Phase::kStateLoaded, step.out);
-    for (const NodeId broker : live_brokers()) send(broker, UpdateMetadata{}, step.out);
+    for (const NodeId broker : live_brokers()) send(broker, UpdateMetadata{});
     return compute(step, all);
   }
-  tell(all, live_brokers(), {}, step.out, {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
+  tell(all, live_brokers(), {.deleted = {to_delete_.begin(), to_delete_.end()}}, {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
   std::set<NodeId> dead;
   for (const PartitionKey& key : all) {
     for (const NodeId replica : at(key).replicas) {
@@ -110,6 +110,8 @@ Controller::Wait Controller::work(FailBrokers& job, Step& step) {
     check_told(broker, step.out);
     jobs.push_back(TakeOffline{.broker = broker});
   }
+  know_live_.clear();
+  for (const NodeId broker : live_brokers()) send(broker, UpdateMetadata{});
   plan_next(std::move(jobs));
   return Wait::kNothing;
 }
@@ -148,7 +150,7 @@ Controller::Wait Controller::work(TakeOffline& job, Step& step) {
       job.stage = Stage::kComputed;
       return compute(step, job.partitions);
     }
-    case Stage::kComputed: tell(job.partitions, live_brokers(), {}, step.out); return Wait::kNothing;
+    case Stage::kComputed: tell(job.partitions, live_brokers(), {}); return Wait::kNothing;
     case Stage::kListed: ENSURE(false); break;
   }
   return Wait::kNothing;
@@ -231,7 +233,7 @@ Controller::Wait Controller::work(ElectLeaders& job, Step& step) {
       job.stage = Stage::kComputed;
       return compute(step, job.partitions, /*elects=*/true);
     }
-    case Stage::kComputed: tell(job.partitions, live_brokers(), {}, step.out); return Wait::kNothing;
+    case Stage::kComputed: tell(job.partitions, live_brokers(), {}); return Wait::kNothing;
   }
   return Wait::kNothing;
 }
@@ -248,8 +250,9 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
     const std::vector<NodeId> before = live_brokers();
     std::vector<Request> watches;
     for (const auto& [broker, zxid] : job.brokers) live_[broker] = zxid;
+    know_live_.clear();
     // Those that live already hear who is new.
-    for (const NodeId broker : before) send(broker, UpdateMetadata{.in_use = in_use(partitions_where(held))}, step.out);
+    for (const NodeId broker : before) send(broker, UpdateMetadata{.in_use = in_use(partitions_where(held))});
     for (const auto& [broker, zxid] : job.brokers) {
       channels_.open(broker, zxid);
       watches.push_back(exists(broker_path(broker), true));
@@ -262,10 +265,10 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
   }
   std::vector<NodeId> brokers;
   for (const auto& [broker, zxid] : job.brokers) brokers.push_back(broker);
-  tell_leaders(partitions_where(held), brokers, {.scope = LeaderAndIsr::Scope::kAll}, step.out);
+  tell_leaders(partitions_where(held), brokers, {.scope = LeaderAndIsr::Scope::kAll});
   const Partitions all = partitions_where([](const Partition&) { return true; });
   for (const NodeId broker : brokers) {
-    send(broker, UpdateMetadata{.partitions = std::ssize(all), .in_use = in_use(all)}, step.out);
+    send(broker, UpdateMetadata{.partitions = std::ssize(all), .in_use = in_use(all)});
   }
   plan_next(online_jobs());
   for (const TopicNumber topic : to_delete_) plan_.push_back(DeleteTopic{.topic = topic});
@@ -305,20 +308,19 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
     for (const NodeId broker : live_brokers()) {
       send(broker,
            UpdateMetadata{.partitions = std::ssize(job.partitions) - std::ssize(failed),
-                          .in_use = in_use(job.partitions)},
-           step.out);
+                          .in_use = in_use(job.partitions)});
     }
   }
-  step.out.reply(job.leader, AlterPartitionReply{.accepted = true});
+  step.out.reply(job.leader, AlterPartitionReply{.number = job.request.number, .accepted = true});
   return Wait::kNothing;
 }
 
 // ---- controlled shutdown ----
 
-Controller::Wait Controller::work(StopFollowers& job, Step& step) {
+Controller::Wait Controller::work(StopFollowers& job, Step&) {
   const Partitions followed = partitions_where(
       [&](const Partition& p) { return contains(p.replicas, job.broker) && p.state.leader != job.broker; });
-  send(job.broker, StopReplica{.partitions = std::ssize(followed)}, step.out);
+  send(job.broker, StopReplica{.partitions = std::ssize(followed)});
   return Wait::kNothing;
 }
 

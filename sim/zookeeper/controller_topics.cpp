@@ -56,7 +56,7 @@ Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
       if (std::ranges::all_of(topics_.at(job.topic), [](const Partition& p) { return p.version >= 0; })) {
         update.created = {job.topic};
       }
-      tell(job.partitions, live_brokers(), std::move(update), step.out, {.scope = LeaderAndIsr::Scope::kNew});
+      tell(job.partitions, live_brokers(), std::move(update), {.scope = LeaderAndIsr::Scope::kNew});
       return Wait::kNothing;
     }
   }
@@ -82,7 +82,7 @@ Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
         const auto held = std::ranges::count_if(topics_.at(job.topic), [&](const Partition& p) {
           return p.version >= 0 && std::ranges::find(p.replicas, broker) != p.replicas.end();
         });
-        if (held > 0) send(broker, StopReplica{.partitions = held, .remove = true}, step.out);
+        if (held > 0) send(broker, StopReplica{.partitions = held, .remove = true});
       }
       job.stage = Stage::kListed;
       for (const PartitionKey& key : keys) writes.push_back(checked(Delete{state_path(key)}));
@@ -100,7 +100,6 @@ Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
     case Stage::kWritten:
       topics_.erase(job.topic);
       to_delete_.erase(job.topic);
-      tell({}, live_brokers(), {.deleted = {job.topic}}, step.out);
       return Wait::kNothing;
     case Stage::kComputed: ENSURE(false); break;
   }

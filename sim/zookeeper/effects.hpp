@@ -13,6 +13,7 @@
 #include "core/base/variant.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/zookeeper/packet.hpp"
+#include "sim/zookeeper/request_queues.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -40,6 +41,7 @@ struct SendResponse {
 /// Ends the node's own connection to `peer`.
 struct Disconnect {
   NodeId peer;
+  world::Channel channel = 0;
 };
 /// Keeps the node busy.
 struct Compute {
@@ -62,11 +64,12 @@ struct Committed {
 struct Effects {
   std::vector<Act> acts;
   std::int64_t write_bytes = 0;  // more than zero: write and sync so much
-  bool stop = false;             // the process has ended cleanly
+  bool stop = false;             // the process has ended
   std::vector<Committed> committed;
   std::vector<SessionId> expired;
   std::vector<std::pair<NodeId, cluster::Fact>> facts;
   std::vector<PartitionInUse> learned;  // by a broker, from the controller
+  Zxid applied{};                       // by a broker: UpdateMetadata::covers
 
   /// Resets all members, but keeps their capacity.
   void clear() {
@@ -77,6 +80,7 @@ struct Effects {
     expired.clear();
     facts.clear();
     learned.clear();
+    applied = {};
   }
 
   void request(NodeId to, MessageRef message) { acts.push_back(SendRequest{to, std::move(message)}); }
@@ -89,7 +93,11 @@ struct Effects {
   void respond(NodeId to, P&& packet) {
     respond(to, kraft::share<Message>(std::forward<P>(packet)));
   }
-  void disconnect(NodeId peer) { acts.push_back(Disconnect{peer}); }
+  void disconnect(NodeId peer, world::Channel channel) { acts.push_back(Disconnect{peer, channel}); }
+  void send(RequestQueues::Output&& due, world::Channel channel) {
+    for (const NodeId peer : due.closed) disconnect(peer, channel);
+    for (auto& [peer, message] : due.sends) request(peer, std::move(message));
+  }
   void compute(Duration cpu) { acts.push_back(Compute{cpu}); }
   void compute_beside(world::ThreadNumber thread, Duration cpu) { acts.push_back(ComputeBeside{thread, cpu}); }
   void observe(NodeId node, cluster::Fact&& fact) { facts.emplace_back(node, std::move(fact)); }

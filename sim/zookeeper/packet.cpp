@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include "core/base/overloaded.hpp"
+#include "sim/cluster/metadata_message.hpp"
 
 // The leader epochs are in the digest already, with the LeaderAndIsr request that announced them.
 template <>
@@ -50,7 +51,45 @@ std::string line(const ControllerRequest& request) {
 template <class P>
 concept FixedSize = std::is_trivially_copyable_v<P>;
 
+template <class P, class... Types>
+concept OneOf = (std::same_as<P, Types> || ...);
+
 }  // namespace
+
+std::string_view api_name(const AdminRequest& request) {
+  switch (request.kind) {
+    case AdminRequest::Kind::kCreateTopic: return "CreateTopics";
+    case AdminRequest::Kind::kDeleteTopic: return "DeleteTopics";
+    case AdminRequest::Kind::kTopicConfig:
+    case AdminRequest::Kind::kBrokerConfig: return "IncrementalAlterConfigs";
+    case AdminRequest::Kind::kAcl: return "CreateAcls";
+  }
+  return {};
+}
+
+world::Channel channel_of(const Packet& packet) {
+  namespace channel = cluster::channel;
+  return visit(
+      overloaded{
+          [](const Notification&) { return channel::kElection; },
+          [](const OneOf<FollowerInfo, NotLeading, LeaderInfo, AckEpoch, Sync, AckNewLeader, UpToDate, Proposal, Ack,
+                         Commit, QuorumPing, QuorumPong, Forward, Revalidate, Revalidated, LeaderGone> auto&) {
+            return channel::kQuorum;
+          },
+          [](const OneOf<ConnectRequest, ConnectResponse, SocketClosed, Ping, Pong, ClientRequest, ClientReply,
+                         WatchEvent, SetWatches> auto&) { return channel::kSession; },
+          [](const OneOf<ControllerRequest, ControllerReply> auto&) { return channel::kControllerToBroker; },
+          [](const OneOf<CaughtUp, CaughtUpReply> auto&) { return channel::kCatchUp; },
+          [](const OneOf<AlterPartition, AlterPartitionReply> auto&) { return channel::kBrokerToController; },
+          [](const OneOf<ControlledShutdown, ControlledShutdownReply> auto&) { return channel::kControlledShutdown; },
+          [](const OneOf<AdminRequest, AdminReply> auto&) { return channel::kZookeeperAdmin; },
+      },
+      packet);
+}
+
+bool carries_packets(const world::Arrived& arrived) {
+  return cluster::channel::is_zookeeper(arrived.channel) && cluster::metadata_message(arrived) == nullptr;
+}
 
 std::string line(const Packet& packet) {
   return visit(
@@ -108,6 +147,7 @@ std::string line(const Packet& packet) {
           [](const ControllerRequest& p) { return line(p); },
           [](const ControllerReply& p) { return fmt::format("ControllerReply #{}", p.number); },
           [](const CaughtUp& p) { return fmt::format("CaughtUp {}", p.partitions.size()); },
+          [](const CaughtUpReply&) { return std::string("CaughtUpReply"); },
           [](const AlterPartition& p) { return fmt::format("AlterPartition {} -{}", p.joined.size(), p.left.size()); },
           [](const AlterPartitionReply& p) {
             return std::string(p.accepted ? "AlterPartitionReply" : "AlterPartitionReply NOT_CONTROLLER");
@@ -116,11 +156,11 @@ std::string line(const Packet& packet) {
           [](const ControlledShutdownReply& p) { return fmt::format("ControlledShutdownReply done={}", p.done); },
           [](const AdminRequest& p) {
             return fmt::format("{} #{} topic={} partitions={} replication={}",
-                               p.create ? "CreateTopics" : "DeleteTopics", p.operation, p.topic.value(),
+                               api_name(p), p.operation, p.topic.value(),
                                p.partitions, p.replication);
           },
           [](const AdminReply& p) {
-            return fmt::format("AdminReply #{} {} controller={}", p.operation, line(p.error), p.controller.value());
+            return fmt::format("AdminReply #{} {}", p.operation, line(p.error));
           },
       },
       packet);

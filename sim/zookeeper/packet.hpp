@@ -12,11 +12,13 @@
 #include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/error.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/channels.hpp"
 #include "sim/engine/fingerprint.hpp"
 #include "sim/world/payload.hpp"
 #include "sim/zookeeper/election.hpp"
@@ -173,6 +175,8 @@ struct UpdateMetadata {
   std::vector<TopicNumber> created{};
   std::vector<TopicNumber> deleted{};
   std::vector<PartitionInUse> in_use{};
+  std::vector<NodeId> live_brokers{};  // empty: the same as in the previous request
+  Zxid covers{};                       // for measurement: the partition states written up to here have been sent
 };
 struct StopReplica {
   std::int64_t partitions = 0;
@@ -192,13 +196,16 @@ struct ControllerReply {
 struct CaughtUp {
   std::vector<PartitionKey> partitions{};
 };
+struct CaughtUpReply {};
 /// A leader asks for members to be added to ISRs, or taken out of them.
 struct AlterPartition {
   std::vector<std::pair<PartitionKey, NodeId>> joined{};
   std::vector<std::pair<PartitionKey, NodeId>> left{};
   std::map<PartitionKey, std::int32_t> leader_epochs{};  // in which the leader decided; only of partitions with records
+  std::int64_t number = 0;
 };
 struct AlterPartitionReply {
+  std::int64_t number = 0;
   bool accepted = false;  // else: not the controller
 };
 struct ControlledShutdown {
@@ -210,26 +217,33 @@ struct ControlledShutdownReply {
 };
 struct AdminRequest {
   std::uint64_t operation = 0;
-  bool create = true;
+  enum class Kind : std::uint8_t { kCreateTopic, kDeleteTopic, kTopicConfig, kBrokerConfig, kAcl } kind{};
   TopicNumber topic{};
   std::int32_t partitions = 0;
   std::int32_t replication = 0;
+
+  /// Any broker writes configurations and ACLs to ZooKeeper itself.
+  [[nodiscard]] bool needs_controller() const { return kind == Kind::kCreateTopic || kind == Kind::kDeleteTopic; }
 };
+[[nodiscard]] std::string_view api_name(const AdminRequest& request);
 struct AdminReply {
   std::uint64_t operation = 0;
   kraft::Error error = kraft::Error::kNone;  // Kafka's, not ZooKeeper's
-  NodeId controller{-1};  // whom to ask instead; -1: not known
 };
 
 using Packet =
     kraft::Variant<Notification, FollowerInfo, NotLeading, LeaderInfo, AckEpoch, Sync, AckNewLeader, UpToDate, Proposal,
                    Ack, Commit, QuorumPing, QuorumPong, Forward, Revalidate, Revalidated, LeaderGone, ConnectRequest,
                    ConnectResponse, SocketClosed, Ping, Pong, ClientRequest, ClientReply, WatchEvent, SetWatches,
-                   ControllerRequest, ControllerReply, CaughtUp, AlterPartition, AlterPartitionReply,
+                   ControllerRequest, ControllerReply, CaughtUp, CaughtUpReply, AlterPartition, AlterPartitionReply,
                    ControlledShutdown, ControlledShutdownReply, AdminRequest, AdminReply>;
 
 [[nodiscard]] std::string line(const Packet& packet);
 [[nodiscard]] std::int64_t bytes(const Packet& packet);
+/// The connection that carries it, in either direction.
+[[nodiscard]] world::Channel channel_of(const Packet& packet);
+/// Whether the message is a Segment.
+[[nodiscard]] bool carries_packets(const world::Arrived& arrived);
 
 struct Message;
 

@@ -39,6 +39,10 @@ std::string line(const Path& path) {
     case Kind::kMigration: return "/migration";
     case Kind::kSettings: return "/config";
     case Kind::kSetting: return fmt::format("/config/{}", path.first);
+    case Kind::kBrokerDefaults: return "/config/brokers/<default>";
+    case Kind::kAcl: return "/kafka-acl/Topic/*";
+    case Kind::kChanges: return "/config/changes";
+    case Kind::kChange: return fmt::format("/config/changes/{}", path.first);
   }
   return {};
 }

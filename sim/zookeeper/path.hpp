@@ -36,8 +36,13 @@ struct Path {
     kMigration,           // /migration
     kSettings,            // /config, /kafka-acl and /latest_producer_id_block, but for /config/topics
     kSetting,             // a znode there
+    // What the administration workload writes in ZooKeeper mode:
+    kBrokerDefaults,  // /config/brokers/<default>
+    kAcl,             // /kafka-acl/Topic/*
+    kChanges,         // /config/changes
+    kChange,          // a notification there, or in /kafka-acl-changes
   };
-  static constexpr std::size_t kKinds = static_cast<std::size_t>(Kind::kSetting) + 1;
+  static constexpr std::size_t kKinds = static_cast<std::size_t>(Kind::kChange) + 1;
 
   Kind kind{};
   std::int32_t first = 0;   // broker id, or the number of a topic or a setting

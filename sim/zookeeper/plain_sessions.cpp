@@ -52,7 +52,7 @@ void PlainSessions::absorb(Time now, std::size_t index, ClientEffects& client, E
     if (std::ranges::any_of(clients_, [&, s = server](const Client& other) { return other.server() == s; })) {
       fx.request(server, SocketClosed{socket});
     } else {
-      fx.disconnect(server);
+      fx.disconnect(server, cluster::channel::kSession);
     }
   }
   for (const ClientEvent& event : client.events) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/overloaded.hpp"
+#include "sim/data/config.hpp"
 
 namespace kraftsim::zookeeper::reasons {
 
@@ -29,7 +30,7 @@ Reason rejected_by_server(Error error, std::optional<NodeId> server) {
 }
 
 Reason already_registered(Reason::Kind kind) {
-  return {.kind = kind, .key = kSessionTimeoutKey, .error = line(Error::kNodeExists)};
+  return {.kind = kind, .request = "create in /brokers/ids", .key = kSessionTimeoutKey, .error = line(Error::kNodeExists)};
 }
 
 Reason exit_without_connection(Duration timeout) {
@@ -67,6 +68,14 @@ Reason controller_timeout(std::string_view api, const BrokerConfig& config, Node
           .peer = controller};
 }
 
+Reason request_timeout(std::string_view api, Duration timeout, NodeId peer) {
+  return {.request = std::string(api), .key = data::kRequestTimeoutKey, .timeout = timeout, .peer = peer};
+}
+
+Reason exit_without_election_port() {
+  return {.kind = Reason::Kind::kExit, .key = kBindRetriesKey, .error = "UNABLE_TO_BIND_QUORUM_PORT"};
+}
+
 Reason unreachable(std::string_view api, std::optional<NodeId> peer) {
   return {.kind = Reason::Kind::kUnreachable, .request = std::string(api), .peer = peer};
 }
@@ -79,7 +88,5 @@ std::string_view api_name(const ControllerRequest& request) {
                },
                request.body);
 }
-
-std::string_view api_name(const AdminRequest& request) { return request.create ? "CreateTopics" : "DeleteTopics"; }
 
 }  // namespace kraftsim::zookeeper::reasons

@@ -31,8 +31,10 @@ namespace kraftsim::zookeeper::reasons {
 [[nodiscard]] cluster::Reason controller_timeout(std::string_view api, const BrokerConfig& config, NodeId controller);
 /// `peer` is empty when no controller is known.
 [[nodiscard]] cluster::Reason unreachable(std::string_view api, std::optional<NodeId> peer);
+[[nodiscard]] cluster::Reason request_timeout(std::string_view api, Duration timeout, NodeId peer);
+/// A ZooKeeper server could not resolve its own name.
+[[nodiscard]] cluster::Reason exit_without_election_port();
 
 [[nodiscard]] std::string_view api_name(const ControllerRequest& request);
-[[nodiscard]] std::string_view api_name(const AdminRequest& request);
 
 }  // namespace kraftsim::zookeeper::reasons

@@ -67,7 +67,7 @@ void Server::look(Time now, Effects& fx) {
   close_all_sockets(fx);
   visit(overloaded{
                  [](const Looking&) {},
-                 [&](const Following& following) { fx.disconnect(following.leader); },
+                 [&](const Following& following) { fx.disconnect(following.leader, cluster::channel::kQuorum); },
                  [&](const Leading& leading) {
                    for (const auto& [id, learner] : leading.learners) fx.respond(id, LeaderGone{});
                  },
@@ -165,6 +165,7 @@ void Server::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
           [&](const ControllerRequest& p) { not_for_servers(p); },
           [&](const ControllerReply& p) { not_for_servers(p); },
           [&](const CaughtUp& p) { not_for_servers(p); },
+          [&](const CaughtUpReply& p) { not_for_servers(p); },
           [&](const AlterPartition& p) { not_for_servers(p); },
           [&](const AlterPartitionReply& p) { not_for_servers(p); },
           [&](const ControlledShutdown& p) { not_for_servers(p); },
@@ -176,10 +177,12 @@ void Server::receive(Time now, NodeId from, const Packet& packet, Effects& fx) {
   end_step(now, fx);
 }
 
-void Server::connection_lost(Time now, NodeId peer, bool own, Effects& fx) {
-  if (own) {
+void Server::connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx) {
+  const NodeId peer = lost.peer;
+  if (lost.channel == cluster::channel::kElection) return;  // a vote did not arrive; it will be sent again
+  if (lost.as_client) {
     auto* following = get_if<Following>(&role_);
-    if (following == nullptr || following->leader != peer) return;  // a vote did not arrive; it will be sent again
+    if (following == nullptr || following->leader != peer) return;
     if (following->stage == Following::Stage::kDialing) {
       dial_failed(now, *following, fx);
     } else {

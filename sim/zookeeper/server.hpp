@@ -47,8 +47,7 @@ class Server {
   void start(Time now, Effects& fx);
   void crash();
   void receive(Time now, NodeId from, const Packet& packet, Effects& fx);
-  /// The connection to `peer` is gone; `own`: the one that this server made.
-  void connection_lost(Time now, NodeId peer, bool own, Effects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx);
   /// The sync thread has written what it was to. What came meanwhile goes into one more write.
   void write_done(Time now, Effects& fx);
   void timer(Time now, Effects& fx);
@@ -100,6 +99,20 @@ class Server {
     Zxid acked{};
     std::set<SessionId> touched{};  // since the leader's last ping
   };
+  /// LearnerHandler.SyncLimitCheck: the oldest proposal that it watches, and the latest after that.
+  struct AwaitedAcks {
+    struct Sent {
+      Zxid zxid;
+      Time at{};
+    };
+    std::optional<Sent> current;
+    std::optional<Sent> next;
+
+    void proposed(Zxid zxid, Time now) { (current ? next : current) = Sent{zxid, now}; }
+    void acked(Zxid zxid) {
+      while (current && current->zxid <= zxid) current = std::exchange(next, std::nullopt);
+    }
+  };
   struct Learner {
     std::int64_t accepted_epoch = 0;
     std::int64_t socket = 0;
@@ -109,6 +122,7 @@ class Server {
     Zxid last{};              // of its log when it came
     Zxid acked{};
     std::int64_t deadline_tick = 0;  // heard of again by then, or given up
+    AwaitedAcks awaited{};
   };
   struct Outstanding {
     Zxid zxid;

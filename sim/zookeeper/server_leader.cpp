@@ -51,6 +51,7 @@ void Server::receive_leading(Time now, NodeId from, const Packet& packet, Effect
     learner_synced(now, leading, from, fx);
   } else if (const auto* ack = get_if<Ack>(&packet)) {
     learner.acked = std::max(learner.acked, ack->zxid);
+    learner.awaited.acked(ack->zxid);
     if (leading.stage == Leading::Stage::kServing) advance_commit(leading, fx);
   } else if (const auto* pong = get_if<QuorumPong>(&packet)) {
     for (const SessionId session : pong->touched) leading.tracker.touch(now, session);
@@ -206,6 +207,9 @@ void Server::propose(Time now, Leading& leading, SessionId session, std::int64_t
   leading.ahead.apply(*txn, touched);
   append(txn);
   leading.outstanding.push_back({.zxid = txn->zxid, .proposed = now});
+  for (auto& [id, learner] : leading.learners) {
+    if (learner.synced) learner.awaited.proposed(txn->zxid, now);
+  }
   broadcast(leading, kraft::share<Message>(Proposal{std::move(txn)}), fx);
 }
 
@@ -289,9 +293,14 @@ bool Server::end_half_tick(Time now, Leading& leading, Effects& fx) {
   }
   for (auto it = leading.learners.begin(); it != leading.learners.end();) {
     const auto& [id, learner] = *it;
-    const bool silent = learner.deadline_tick < leading.tick;
+    // A follower with a slow disk answers pings but acknowledges nothing.
+    const auto& awaited = learner.awaited.current;
+    const bool is_slow = awaited && now - awaited->at >= config_.sync_limit * config_.tick;
+    const bool silent = is_slow || learner.deadline_tick < leading.tick;
     if (silent) {
-      fx.observe(self_, (learner.synced ? reasons::sync_limit : reasons::init_limit)(config_, id));
+      cluster::Reason reason = (learner.synced ? reasons::sync_limit : reasons::init_limit)(config_, id);
+      if (is_slow) reason.request = "PROPOSAL";
+      fx.observe(self_, std::move(reason));
       fx.respond(id, LeaderGone{});
     }
     if (!silent && learner.forwarding) fx.respond(id, QuorumPing{});

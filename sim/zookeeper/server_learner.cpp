@@ -43,7 +43,9 @@ void Server::receive_following(Time now, const Packet& packet, Effects& fx) {
                                  holds_alternative<UpToDate>(packet);
   if (belongs_to_a_sync && following.stage < Stage::kSyncing) return;
   if (holds_alternative<NotLeading>(packet)) {
-    if (following.stage == Stage::kDialing) dial_failed(now, following, fx);
+    if (following.stage != Stage::kDialing) return;
+    fx.disconnect(following.leader, cluster::channel::kQuorum);
+    dial_failed(now, following, fx);
   } else if (const auto* info = get_if<LeaderInfo>(&packet)) {
     if (following.stage != Stage::kDialing || info->socket != following.socket) return;
     if (info->epoch < disk_.accepted_epoch) {  // a promise to a later leader stands

@@ -30,6 +30,11 @@ const std::vector<cluster::ServiceName>& service_names() {
       {"broker.stop", "begin a shutdown, from SIGTERM to the ControlledShutdown request (broker)"},
       {"broker.close_log", "flush and close one log during shutdown (broker)"},
       {"broker.exit", "finish a shutdown, from closing the session to process exit (broker)"},
+      {"broker.create_log", "create the log of a new replica (ZooKeeper-mode broker)"},
+      {"broker.create_logs", "process a LeaderAndIsr that creates logs, excluding the work per replica (broker)"},
+      {"broker.publish", "begin to apply a change of leaders to the partitions that clients use (broker)"},
+      {"broker.zookeeper_call", "pass a synchronous ZooKeeper request and its response between threads (broker)"},
+      {"broker.admin_request", "receive, validate and answer an administrative request (ZooKeeper-mode broker)"},
       {"driver.state",
        "load JVM classes on first entering a migration state (KRaft controller)"},
       {"driver.topic", "convert one ZooKeeper topic to metadata records (KRaft controller)"},
@@ -77,6 +82,9 @@ cluster::ServiceTimes default_service_times() {
       {"broker.stop", Quantiles(90ms)},
       {"broker.close_log", Quantiles(1250us)},
       {"broker.exit", Quantiles(250ms)},
+      // From LeaderAndIsr for new topics of one and of ten partitions; see the profile loopback-kafka-3.9.1.
+      {"broker.create_log", Quantiles(6700us)},
+      {"broker.create_logs", Quantiles(4900us)},
       // Measured by tools/real_cluster/migration with 40 and with 1,200 partitions: taking /controller and nothing else
       // took 0.15 s to 0.19 s. Copying took 4.1 ms for each further topic of four partitions, 1.7 ms of which are its
       // requests.

@@ -31,10 +31,15 @@ enum class Service : std::uint8_t {
   kBrokerStop,           // a broker between SIGTERM and its controlled shutdown
   kBrokerCloseLog,       // a broker that stops closes its logs, per replica
   kBrokerExit,           // a broker between the end of its session and that of its process
+  kBrokerCreateLog,      // a broker creates the log of a new replica
+  kBrokerCreateLogs,     // what it does once for a LeaderAndIsr that creates logs
+  kBrokerPublish,        // it begins to change the roles of replicas that clients use
+  kBrokerZookeeperCall,  // the threads of a broker hand over a synchronous ZooKeeper request and its response
+  kBrokerAdminRequest,   // a broker receives and validates an administrative request, and responds
   kDriverState,          // a KRaft controller does the work of a state of the migration for the first time
   kDriverTopic,          // it makes records of a topic that it has read in ZooKeeper
 };
-inline constexpr int kServices = 20;
+inline constexpr int kServices = 25;
 
 /// The names that this room charges for, in the order of Service.
 [[nodiscard]] const std::vector<cluster::ServiceName>& service_names();

@@ -9,6 +9,17 @@ namespace kraftsim::zookeeper {
 using cluster::Phase;
 using cluster::PhaseReached;
 
+namespace {
+
+/// Sessions and the writes of other clients are no metadata changes.
+bool is_written_by_kafka(const Txn& txn) {
+  const auto* const changes = get_if<Changes>(&txn.body);
+  const auto is_offset = [](const auto& change) { return change.path.kind == Path::Kind::kOffset; };
+  return changes != nullptr && !visit(is_offset, changes->front());
+}
+
+}  // namespace
+
 std::optional<NodeId> Truth::controller() const {
   const Znode* znode = tree_.find(path(Path::Kind::kController));
   if (znode == nullptr) return std::nullopt;
@@ -46,7 +57,7 @@ void Truth::commit(Time now, NodeId leader, const Committed& committed, TouchedP
   tree_.apply(*committed.txn, touched);
 
   facts.emplace_back(leader, cluster::CommitAdvanced{});
-  if (committed.proposed) {
+  if (committed.proposed && is_written_by_kafka(*committed.txn)) {
     // A majority without the leader may be faster than its disk.
     facts.emplace_back(leader, cluster::BatchCommitted{.queued = *committed.proposed,
                                                        .lingered = *committed.proposed,

@@ -34,8 +34,8 @@ const std::vector<Card>& ensemble_invariants() {
 std::optional<Violation> EnsembleChecker::after_event(const zookeeper::ZookeeperCluster& cluster,
                                                       const world::Happening& happening) {
   const auto* arrived = get_if<world::Arrived>(&happening.what);
-  if (arrived != nullptr && data::DataPlane::speaks_on(arrived->channel)) return {};
-  if (arrived != nullptr && arrived->channel != cluster.channel()) arrived = nullptr;  // it is for KRaft's half
+  if (arrived != nullptr && cluster::channel::is_data(arrived->channel)) return {};
+  if (arrived != nullptr && !zookeeper::carries_packets(*arrived)) arrived = nullptr;
   const NodeId node = visit(
       []<class What>(const What& what) {
         if constexpr (requires { what.node; }) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/raft/voter_history.hpp"
+#include "sim/cluster/connections.hpp"
 #include "sim/kraft/config_keys.hpp"
 
 namespace kraftsim::check {
@@ -155,7 +156,7 @@ Duration liveness_bound(const cluster::ClusterSpec& spec) {
   Duration setup{};
   for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
     for (const cluster::NodeSpec& node : *nodes) {
-      setup = std::max(setup, kraft_host::connection_setup_timeout(spec, node));
+      setup = std::max(setup, cluster::connection_limits(spec, node.config).setup_timeout.max);
     }
   }
   return setup + notice + kRounds * round + spread + brokers;

@@ -174,7 +174,9 @@ Listing config(const std::optional<std::string>&) {
   for (const scenario::KnownKey& known : scenario::known_keys()) {
     const cluster::ConfigKey& key = known.key;
     listing.rows.push_back({std::string(key.name), line(known.coordination), std::string(scenario::plural(key.role)),
-                            key.is_boolean() ? "boolean" : "integer", fmt::to_string(key.default_value),
+                            key.is_boolean() ? "boolean" : key.choices.empty() ? "integer" : "string",
+                            key.choices.empty() ? fmt::to_string(key.default_value)
+                                                : std::string(key.choices[static_cast<std::size_t>(key.default_value)]),
                             fmt::to_string(key.min), fmt::to_string(key.max), std::string(key.what)});
   }
   return listing;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -180,6 +181,7 @@ struct Chronicle {
   world::DnsProfile dns{};
   bool has_topics = false;
   bool has_zookeeper_disk_size = false;  // a capacity that is not enforced
+  std::set<cluster::ReleaseGap> release_gaps{};
   bool is_supervised = false;  // any node is
   Duration start_delay{};      // of a JVM, as far as a start has shown it
   std::vector<SupervisorEvent> supervisor_events{};  // including those before time 0

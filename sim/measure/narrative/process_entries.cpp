@@ -138,14 +138,15 @@ void NarrativeBuilder::tell_ensemble() {
     const auto& established = failover.at(Phase::kEstablished);
     if (!established || !failover.leader) continue;
     const Time at = failover.fault_at + *established;
+    const std::vector<cluster::Reason> reasons = quorum_timeouts(failover.fault_at, at, {});
     add({.at = at,
          .kind = Kind::kEnsembleLeader,
          .nodes = {*failover.leader},
-         .text = fmt::format("{} becomes the ensemble leader after {} without a leader",
-                             name(*failover.leader), about(*established)),
+         .text = fmt::format("{} becomes the ensemble leader after {} without a leader{}",
+                             name(*failover.leader), about(*established), setting_of(reasons)),
          .cause = cause(failover.fault_at, {.nodes = {}, .others = seen_.servers}, {Kind::kFault}),
          .duration = *established,
-         .reasons = quorum_timeouts(failover.fault_at, at, {})});
+         .reasons = reasons});
   }
 }
 

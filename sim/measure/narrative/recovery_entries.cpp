@@ -199,6 +199,9 @@ std::string bottleneck_text(const cluster::Bottleneck& bottleneck, cluster::Coor
     case Limit::kReceiveBuffer:
       return fmt::format("{}: {} and the round trip to {} ({})", cluster::kReceiveBufferKey, bottleneck.setting, leader,
                          rate);
+    case Limit::kSendBuffer:
+      return fmt::format("{}: {} on {}, and the round trip ({})", cluster::kSendBufferKey, bottleneck.setting, leader,
+                         rate);
     case Limit::kPacketLoss: return fmt::format("packet loss on the link from {} ({})", leader, rate);
     case Limit::kLink: return fmt::format("the link from {} ({})", leader, rate);
     case Limit::kFollowerNetwork: return fmt::format("its network interface ({})", rate);

@@ -77,8 +77,8 @@ TEST_CASE("a broker that asks again makes a topic that already exists, or one th
 
 TEST_CASE("an acknowledgement of what is not committed is caught by the next commit") {
   const kraft::TopicId id{0, 1};
-  const Operation make{.id = 1, .kind = Kind::kCreateTopic, .topic = "t", .via = NodeId(101)};
-  const Operation drop{.id = 2, .kind = Kind::kDeleteTopic, .topic = "t", .via = NodeId(101)};
+  const Operation make{.id = 1, .kind = Kind::kCreateTopic, .topic = "t"};
+  const Operation drop{.id = 2, .kind = Kind::kDeleteTopic, .topic = "t"};
   const records::TopicRecord topic{"t", id};
   const auto created = committed({topic});
 
@@ -112,9 +112,9 @@ TEST_CASE("an acknowledgement of what is not committed is caught by the next com
   again.call(drop, at_nanos(3));
   CHECK_FALSE(again.answer(2, "", at_nanos(4), committed({topic, gone})));
   const auto anew = committed({topic, gone, records::TopicRecord{"t", next}});
-  again.call({.id = 3, .kind = Kind::kCreateTopic, .topic = "t", .via = NodeId(101)}, at_nanos(5));
+  again.call({.id = 3, .kind = Kind::kCreateTopic, .topic = "t"}, at_nanos(5));
   CHECK_FALSE(again.answer(3, "", at_nanos(6), anew));
-  again.call({.id = 4, .kind = Kind::kDeleteTopic, .topic = "t", .via = NodeId(101)}, at_nanos(7));
+  again.call({.id = 4, .kind = Kind::kDeleteTopic, .topic = "t"}, at_nanos(7));
   CHECK_FALSE(again.answer(4, "", at_nanos(8), anew));
   CHECK_FALSE(again.judge(anew));
   CHECK(again.judge(committed({topic, gone, records::TopicRecord{"t", next}, records::NoOpRecord{}}))->invariant ==
@@ -125,7 +125,7 @@ TEST_CASE("an acknowledgement of what is not committed is caught by the next com
   late.call(make, at_nanos(1));
   CHECK_FALSE(late.answer(1, "", at_nanos(2), created));
   late.call(drop, at_nanos(3));
-  late.call({.id = 3, .kind = Kind::kDeleteTopic, .topic = "t", .via = NodeId(101)}, at_nanos(3));
+  late.call({.id = 3, .kind = Kind::kDeleteTopic, .topic = "t"}, at_nanos(3));
   CHECK_FALSE(late.answer(3, "UNKNOWN_TOPIC_OR_PARTITION", at_nanos(4), created));
   CHECK_FALSE(late.judge(created));
   CHECK(late.judge(committed({topic, records::NoOpRecord{}}))->invariant == "MetadataLinearizable");

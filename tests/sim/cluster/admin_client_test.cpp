@@ -1,64 +1,168 @@
-// Whom an administration client asks when, with Kafka's defaults.
+// The admin client's choice of a broker and its retries, against brokers that only answer Metadata requests.
 #include "sim/cluster/admin_client.hpp"
 
-#include <doctest/doctest.h>
+#include <set>
+
+#include "sim/cluster/channels.hpp"
+#include "sim/cluster/connections.hpp"
+#include "tests/sim/world/lab.hpp"
 
 namespace kraftsim::cluster {
 namespace {
 
 using namespace std::chrono_literals;
-using kraft::Duration;
-using kraft::NodeId;
-using kraft::Time;
-using Asks = std::vector<std::pair<AdminClient::Call, NodeId>>;
+using Route = AdminClient::Route;
+using world::at;
 
-constexpr Time at(Duration d) { return Time{} + d; }
 const NodeId a{101};
 const NodeId b{102};
+const NodeId c{103};
 
-TEST_CASE("a call that is told to try again goes to the next broker after pauses that double, up to a second") {
-  AdminClient client({a, b});
-  client.submit(at(0s), 7, a);
-  CHECK(client.due(at(0s)).ask == Asks{{7, a}});
-  Time now = at(0s);
-  NodeId next = b;
-  for (const Duration pause : {100ms, 200ms, 400ms, 800ms, 1000ms, 1000ms}) {
-    client.retry(now, 7, std::nullopt);
-    CHECK(client.wake_at() == now + pause);
-    CHECK(client.due(now + pause - 1ns).ask.empty());
-    now += pause;
-    CHECK(client.due(now).ask == Asks{{7, next}});
-    next = next == a ? b : a;
+ClusterSpec three_brokers() {
+  ClusterSpec spec;
+  spec.link = world::plain_options().link;
+  for (const NodeId id : {a, b, c}) spec.brokers.emplace_back().id = id;
+  return spec;
+}
+
+struct Rig {
+  struct Sent {
+    Time at;
+    NodeId broker;
+  };
+  world::Channel channel;
+  world::World world;
+  AdminClient client;
+  ClusterMetadata metadata{.brokers = {a, b, c}, .controller = b};
+  std::vector<Sent> sent;
+  std::vector<Time> failed;
+
+  explicit Rig(world::Channel on, std::uint64_t seed = 1, world::Backoff retry_backoff = {100ms, 1s})
+      : channel(on),
+        world(with_network({.seed = seed}, three_brokers())),
+        client(three_brokers(), on, {.retry_backoff = retry_backoff}, seed) {
+    for (const NodeId node : {kClientNode, a, b, c}) {
+      world.add_node(node, {});
+      world.start(node);
+    }
   }
-  client.retry(now, 7, a);  // who answered knew whom to ask
-  CHECK(client.due(now + 1s).ask == Asks{{7, a}});
-  CHECK(client.end(7) == at(0s));
-  CHECK(client.end(7) == std::nullopt);
-  CHECK(client.wake_at() == kraft::kNever);
+
+  void run(Duration until) {
+    poll();
+    while (const world::Happening* happening = world.advance(at(until))) {
+      const world::What what = happening->what;
+      if (const auto* arrived = get_if<world::Arrived>(&what)) receive(*arrived);
+      const auto* lost = get_if<world::ConnectionLost>(&what);
+      if (lost != nullptr && lost->as_client) client.connection_lost(world.now(), *lost);
+      poll();
+    }
+  }
+  /// Submits a call, lets 1 s pass and ends it. Returns its last attempt.
+  Sent call(Route route) {
+    client.submit(world.now(), 1, route);
+    run(world.now() - Time{} + 1s);
+    client.end(1);
+    return sent.back();
+  }
+
+ private:
+  void receive(const world::Arrived& arrived) {
+    const MetadataMessage* message = metadata_message(arrived);
+    if (message == nullptr) return;
+    if (!message->response()) return answer_metadata_request(world, arrived, metadata);
+    client.receive(world, arrived.from, *message->response());
+  }
+  void poll() {
+    const AdminClient::Due due = client.poll(world);
+    for (const auto& [call, broker] : due.send) {
+      sent.push_back({world.now(), broker});
+      world.request(kClientNode, broker, world::text("call"), channel);
+    }
+    for (const AdminClient::Call call : due.failed) {
+      failed.push_back(world.now());
+      client.end(call);
+    }
+    world.set_timer(kClientNode, client.wake_at());
+  }
+};
+
+TEST_CASE("in ZooKeeper mode, every call goes straight to the controller of the last Metadata response") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rig rig(channel::kZookeeperAdmin, seed);
+    CHECK(rig.call(Route::kController).broker == b);
+    const Time submitted = rig.world.now();
+    const Rig::Sent second = rig.call(Route::kController);
+    CHECK(second.broker == b);
+    CHECK(second.at == submitted);
+    CHECK(rig.sent.size() == 2);
+  }
 }
 
-TEST_CASE("silence ends a request after 30 s, and the connection with it; a call after 60 s") {
-  AdminClient client({a, b});
-  client.submit(at(0s), 1, a);
-  static_cast<void>(client.due(at(0s)));
-  client.submit(at(10s), 2, a);
-  static_cast<void>(client.due(at(10s)));
-  AdminClient::Due due = client.due(at(30s));
-  CHECK(due.ask.empty());
-  CHECK(due.silent == std::vector{a});
-  CHECK(client.due(at(30100ms)).ask == Asks{{1, b}, {2, b}});  // the other call was on that connection, too
-  due = client.due(at(60s));
-  CHECK(due.failed == std::vector<AdminClient::Call>{1});
-  CHECK(client.end(1) == at(0s));
+TEST_CASE("after NOT_CONTROLLER, the client refreshes its metadata and retries at the new controller") {
+  Rig rig(channel::kZookeeperAdmin);
+  rig.client.submit(at(0s), 1, Route::kController);
+  rig.run(1s);
+  rig.metadata.controller = c;
+  rig.client.retry(at(1s), 1);
+  rig.run(2s);
+  REQUIRE(rig.sent.size() == 2);
+  CHECK(rig.sent[1].broker == c);
+  CHECK(rig.sent[1].at >= at(1080ms));
+  CHECK(rig.sent[1].at <= at(1120ms));
 }
 
-TEST_CASE("a client that knows one broker asks it again, once") {
-  AdminClient client({a});
-  client.submit(at(0s), 1, a);
-  CHECK(client.due(at(0s)).ask == Asks{{1, a}});
-  CHECK(client.due(at(30s)).ask.empty());
-  CHECK(client.due(at(30100ms)).ask == Asks{{1, a}});
-  CHECK(client.wake_at() == at(60s));
+TEST_CASE("in KRaft mode, a client keeps the random broker that was named to it as the controller") {
+  std::set<NodeId> chosen;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rig rig(channel::kKraftAdmin, seed);
+    const NodeId first = rig.call(Route::kController).broker;
+    for (int i = 0; i < 5; ++i) CHECK(rig.call(Route::kController).broker == first);
+    chosen.insert(first);
+  }
+  CHECK(chosen == std::set{a, b, c});
+}
+
+TEST_CASE("the least loaded broker is one with an idle connection, and never one that refuses connections") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rig rig(channel::kKraftAdmin, seed);
+    const NodeId first = rig.call(Route::kLeastLoaded).broker;
+    CHECK(rig.call(Route::kLeastLoaded).broker == first);
+    rig.world.crash(first);
+    CHECK(rig.call(Route::kLeastLoaded).broker != first);
+  }
+}
+
+TEST_CASE("the retry backoff doubles up to its maximum; before KIP-580 it is constant") {
+  const auto pauses = [](world::Backoff backoff) {
+    Rig rig(channel::kZookeeperAdmin, 1, backoff);
+    rig.client.submit(at(0s), 1, Route::kController);
+    std::vector<Duration> found;
+    for (Duration now = 2s; now <= 12s; now += 2s) {
+      rig.run(now);
+      rig.client.retry(at(now), 1);
+      rig.run(now + 1500ms);
+      found.push_back(rig.sent.back().at - at(now));
+    }
+    return found;
+  };
+  CHECK(pauses({100ms, 100ms}) == std::vector<Duration>(6, 100ms));
+  const std::vector<Duration> nominal{100ms, 200ms, 400ms, 800ms, 1s, 1s};
+  const std::vector<Duration> growing = pauses({100ms, 1s});
+  for (std::size_t i = 0; i < nominal.size(); ++i) {
+    CHECK(growing[i] >= nominal[i] * 4 / 5);
+    CHECK(growing[i] <= std::min(nominal[i] * 6 / 5, Duration(1s)));
+  }
+}
+
+TEST_CASE("a request without a response is retried after 30 s on a new connection, and the call fails after 60 s") {
+  Rig rig(channel::kZookeeperAdmin);
+  rig.client.submit(at(0s), 1, Route::kController);
+  rig.run(29s);
+  CHECK(rig.sent.size() == 1);
+  rig.run(31s);
+  CHECK(rig.sent.size() == 2);
+  rig.run(100s);
+  CHECK(rig.failed == std::vector{at(60s)});
 }
 
 }  // namespace

@@ -124,7 +124,7 @@ TEST_CASE("a client's topic is created through any broker and reported when it i
   Driver driver(spec_of(3, 3));
   driver.run_for(20s);
   driver.seen.clear();
-  driver.cluster.submit({.id = 7, .topic = "orders", .partitions = 3, .replication = 3, .via = cluster::broker_id(2)});
+  driver.cluster.submit({.id = 7, .topic = "orders", .partitions = 3, .replication = 3});
   driver.run_for(2s);
   CHECK(driver.count<cluster::OperationDone>() == 1);
   for (const auto& o : driver.seen) {

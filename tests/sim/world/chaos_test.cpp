@@ -43,7 +43,7 @@ WorldOptions rough_options(std::uint64_t seed, bool shuffle_ties) {
           .link = {.latency = Quantiles::uniform(1ms, 4ms),
                    .bandwidth_bytes_per_s = 1'000'000,
                    .loss_millionths = 20'000},
-          .connection = {.negotiation = Quantiles::uniform(0ms, 3ms), .setup_timeout = 500ms}};
+          .connection = {.negotiation = Quantiles::uniform(0ms, 3ms), .limits = {.setup_timeout = {500ms, 500ms}}}};
 }
 
 /// World and host in one value: copying it forks both.

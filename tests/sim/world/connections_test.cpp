@@ -55,13 +55,74 @@ TEST_CASE("no machine, or a cut in either direction, and the attempt times out")
   CHECK(attempt([](World& world) { world.crash(n(1), true); }) == Log{"0s 1 crashed", "10s 0 lost server 1"});
 }
 
-TEST_CASE("RFC 6298: an unanswered SYN is sent again after 1 s, 3 s, 7 s; the first one answered makes it") {
-  Lab lab(2);
+TEST_CASE("an unanswered SYN is sent again after 1, 2, 3, 4, 5 and 7 s, or after 1, 3 and 7 s before Linux 6.5") {
+  const auto arrival = [](std::uint32_t linear_timeouts, Duration healed) {
+    WorldOptions options = plain_options();
+    options.connection.syn_linear_timeouts = linear_timeouts;
+    Lab lab(2, options);
+    lab.world.cut(n(0), n(1));
+    lab.world.request(n(0), n(1), text("a"));
+    lab.run(healed);
+    lab.world.heal(n(0), n(1));
+    return lab.run(60s);
+  };
+  CHECK(arrival(4, 1500ms) == Log{"2.003s 1<-0 a"});
+  CHECK(arrival(4, 4500ms) == Log{"5.003s 1<-0 a"});
+  CHECK(arrival(4, 5500ms) == Log{"7.003s 1<-0 a"});
+  CHECK(arrival(0, 1500ms) == Log{"3.003s 1<-0 a"});
+  CHECK(arrival(0, 3500ms) == Log{"7.003s 1<-0 a"});
+}
+
+TEST_CASE("the setup timeout doubles with each failed attempt up to its maximum, and starts again after a success") {
+  WorldOptions options = plain_options();
+  options.connection.channels[0].setup_timeout_grows = true;
+  Lab lab(2, options);
+  Time began{};
+  std::vector<Duration> waits;
+  const auto react = [&](const What& what) {
+    const auto* lost = get_if<ConnectionLost>(&what);
+    if (lost == nullptr || !lost->as_client) return;
+    waits.push_back(lab.world.now() - std::exchange(began, lab.world.now()));
+    lab.world.request(n(0), n(1), text("a"));
+  };
   lab.world.cut(n(0), n(1));
   lab.world.request(n(0), n(1), text("a"));
-  lab.run(2s);
+  lab.run(100s, react);
+  const std::vector<Duration> nominal{10s, 20s, 30s, 30s};
+  REQUIRE(waits.size() >= nominal.size());
+  for (std::size_t i = 0; i < nominal.size(); ++i) {
+    CHECK(waits[i] >= nominal[i] * 4 / 5);
+    CHECK(waits[i] <= std::min(nominal[i] * 6 / 5, Duration(30s)));
+  }
   lab.world.heal(n(0), n(1));
-  CHECK(lab.run(60s) == Log{"3.003s 1<-0 a"});
+  CHECK(lab.run(200s, react).back().ends_with("1<-0 a"));
+  lab.world.cut(n(0), n(1));
+  lab.world.disconnect(n(0), n(1));
+  waits.clear();
+  began = lab.world.now();
+  lab.world.request(n(0), n(1), text("a"));
+  lab.run(212s, react);
+  CHECK(waits.size() == 1);
+}
+
+TEST_CASE("a connection that was idle for connections.max.idle.ms at either end has to be made again") {
+  const auto delay = [](Duration idle, auto configure) {
+    Lab lab(2);
+    configure(lab.world);
+    lab.connect({{0, 1}});
+    lab.run(idle);
+    lab.world.request(n(0), n(1), text("a"));
+    Time arrived{};
+    lab.run(idle + 1s, [&](const What& what) { arrived = holds_alternative<Arrived>(what) ? lab.world.now() : arrived; });
+    return arrived - at(idle);
+  };
+  const auto defaults = [](World&) {};
+  CHECK(delay(9min, defaults) == 1ms);
+  CHECK(delay(11min, defaults) == 3ms);
+  CHECK(delay(41s, [](World& world) { world.set_limits(n(0), {.max_idle = 40s}); }) == 3ms);
+  CHECK(delay(41s, [](World& world) { world.set_limits(n(1), {.max_idle = 40s}); }) == 3ms);
+  CHECK(delay(1s, [](World& world) { world.age_connections(at(500ms), 9min); }) == 1ms);
+  CHECK(delay(1s, [](World& world) { world.age_connections(at(500ms), 11min); }) == 3ms);
 }
 
 TEST_CASE("a paused server's kernel accepts, but negotiation waits for the process") {
@@ -121,8 +182,7 @@ TEST_CASE("two channels to one peer are two connections: each is made, and answe
 
 TEST_CASE("a client that lost its connection waits before it tries again, twice as long each time, up to a limit") {
   WorldOptions options = plain_options();
-  options.connection.reconnect_backoff = 50ms;
-  options.connection.reconnect_backoff_max.fill(200ms);
+  options.connection.channels[0].reconnect = {50ms, 200ms};
   Lab lab(2, options);
   lab.world.stop(n(1));
   Time last{};
@@ -155,9 +215,8 @@ TEST_CASE("a client that lost its connection waits before it tries again, twice 
 
 TEST_CASE("a client that hung up waits as well; what it asks meanwhile waits too, or fails as the wait ends") {
   WorldOptions options = plain_options();
-  options.connection.reconnect_backoff = 50ms;  // and no more: nothing is drawn
-  options.connection.reconnect_backoff_max.fill(50ms);
-  options.connection.fails_in_backoff[1] = true;
+  options.connection.channels.fill({.reconnect = {50ms, 50ms}});  // and no more: nothing is drawn
+  options.connection.channels[1].fails_in_backoff = true;
   Lab lab(2, options);
   for (const Channel channel : {Channel{0}, Channel{1}}) lab.world.request(n(0), n(1), text("asked"), channel);
   lab.run(10ms);

@@ -317,8 +317,7 @@ TEST_CASE("topics are created and deleted through the controller, whomever the c
                         .kind = kind,
                         .topic = topic,
                         .partitions = 7,
-                        .replication = replication,
-                        .via = cluster::broker_id(static_cast<std::int32_t>(id % 5) + 1)});
+                        .replication = replication});
     run.for_(2s);
     for (const auto& o : run.seen) {
       if (const auto* done = get_if<cluster::OperationDone>(&o.fact)) return done->ok ? "ok" : done->error;
@@ -343,7 +342,7 @@ TEST_CASE("an operation that finds no controller ends with a timeout") {
   run.until_ready();
   for (std::int32_t i = 1; i <= 3; ++i) run.cluster.world().crash(cluster::broker_id(i));
   run.seen.clear();
-  run.cluster.submit({.id = 1, .topic = "x", .partitions = 1, .replication = 1, .via = cluster::broker_id(1)});
+  run.cluster.submit({.id = 1, .topic = "x", .partitions = 1, .replication = 1});
   run.for_(70s);
   std::vector<cluster::OperationDone> done;
   for (const auto& o : run.seen) {

@@ -208,7 +208,8 @@ class StrimziNodes {
                              .origin = section(spec, {"replicas"}).origin,
                              .ephemeral_storage = read_strimzi_storage(section(spec, {"storage"})).ephemeral,
                              .runtime = strimzi_zookeeper_runtime(spec)};
-    for (const auto& [key, value] : {std::pair{"tickTime", "2000"}, {"initLimit", "5"}, {"syncLimit", "2"}}) {
+    for (const auto& [key, value] :
+         {std::pair{"tickTime", "2000"}, {"initLimit", "5"}, {"syncLimit", "2"}, {"electionPortBindRetry", "0"}}) {
       result.settings.set(key, value, strimzi_default());
     }
     result.settings.overlay(strimzi_zookeeper_config(cluster_, deployment_));

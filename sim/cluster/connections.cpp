@@ -1,0 +1,77 @@
+// Each policy follows the arguments with which Kafka creates that NetworkClient and its Selector.
+#include "sim/cluster/connections.hpp"
+
+#include "sim/cluster/channels.hpp"
+
+namespace kraftsim::cluster {
+namespace {
+
+constexpr const char* kSetupTimeoutKey = "socket.connection.setup.timeout.ms";
+constexpr const char* kSetupTimeoutMaxKey = "socket.connection.setup.timeout.max.ms";
+constexpr const char* kMaxIdleKey = "connections.max.idle.ms";
+
+world::ChannelPolicy policy_of(world::Channel of) {
+  using namespace std::chrono_literals;
+  constexpr world::Backoff kClientReconnectBackoff{50ms, 1s};  // reconnect.backoff.ms and reconnect.backoff.max.ms
+  switch (of) {
+    case channel::kRaft:
+    case channel::kRaftBootstrap:  // KafkaRaftManager; InterBrokerSendThread.checkDisconnects fails unsent requests
+      return {.reconnect = {50ms, 500ms}, .fails_in_backoff = true, .setup_timeout_grows = true};
+    case channel::kHeartbeat:
+    case channel::kForwarding:
+    case channel::kAlterPartition:
+    case channel::kDirectories:
+    case channel::kBrokerToController:  // NodeToControllerChannelManager
+      return {.reconnect = {50ms, 50ms}, .setup_timeout_grows = true};
+    case channel::kKraftAdmin:
+    case channel::kZookeeperAdmin:
+      return {.reconnect = kClientReconnectBackoff, .setup_timeout_grows = true, .max_idle = 5min};
+    case channel::kSession:
+    case channel::kQuorum:  // ClientCnxn and Learner end an attempt by their own timers
+      return {.is_kafka = false, .connect_timeout = kKernelConnectTimeout};
+    case channel::kElection:  // zookeeper.cnxTimeout
+      return {.is_kafka = false, .connect_timeout = 5s};
+    case channel::kControllerToBroker:
+    case channel::kControlledShutdown:  // NetworkClient.close after each failure forgets the earlier attempts
+      return {.negotiates = false};
+    case channel::kCatchUp:
+    case channel::kReplicaFetch:  // BrokerBlockingSender, which does the same
+      return {.negotiates = false};
+    default: return {.reconnect = kClientReconnectBackoff, .setup_timeout_grows = true, .max_idle = 9min};
+  }
+}
+
+}  // namespace
+
+std::vector<ConfigKey> connection_keys(KeyRole role) {
+  constexpr std::int64_t kDayMs = 86'400'000;
+  return {
+      {kSetupTimeoutKey, role, 10'000, 1, kDayMs,
+       "Timeout of a connection attempt; replaces the network's setup_timeout for this node. It doubles after each "
+       "failed attempt, including a refused one."},
+      {kSetupTimeoutMaxKey, role, 30'000, 1, kDayMs, "Upper limit of the connection setup timeout."},
+      {kMaxIdleKey, role, 600'000, -1, 365 * kDayMs,
+       "A connection that has not been used for this long is closed, so the next request needs a new one. -1: never."},
+  };
+}
+
+world::ConnectionLimits connection_limits(const ClusterSpec& spec, const ConfigValues& config) {
+  world::ConnectionLimits limits = spec.connection.limits;
+  const auto replace = [&](const char* key, Duration& limit) {
+    const auto own = config.find(key);
+    if (own != config.end()) limit = own->second < 0 ? Duration::max() : std::chrono::milliseconds(own->second);
+  };
+  replace(kSetupTimeoutKey, limits.setup_timeout.initial);
+  replace(kSetupTimeoutMaxKey, limits.setup_timeout.max);
+  replace(kMaxIdleKey, limits.max_idle);
+  return limits;
+}
+
+world::WorldOptions with_network(world::WorldOptions options, const ClusterSpec& spec) {
+  options.link = spec.link;
+  options.connection = spec.connection;
+  for (world::Channel each = 0; each < world::kChannels; ++each) options.connection.channels[each] = policy_of(each);
+  return options;
+}
+
+}  // namespace kraftsim::cluster

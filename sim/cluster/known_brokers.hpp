@@ -1,0 +1,43 @@
+// The brokers that a client can contact: those of its last Metadata response (NetworkClient.leastLoadedNode), or its
+// bootstrap servers. Every broker of the scenario is a bootstrap server.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "core/base/ids.hpp"
+#include "core/base/time.hpp"
+
+namespace kraftsim::cluster {
+
+class KnownBrokers {
+ public:
+  /// `rebootstraps`: metadata.recovery.strategy is rebootstrap.
+  KnownBrokers(const std::vector<kraft::NodeId>& bootstrap, bool rebootstraps)
+      : bootstrap_(bootstrap), listed_(bootstrap), rebootstraps_(rebootstraps) {}
+
+  /// In ascending order.
+  [[nodiscard]] const std::vector<kraft::NodeId>& all() const { return listed_; }
+  [[nodiscard]] bool contains(kraft::NodeId broker) const;
+
+  /// A Metadata request is about to be sent. After five minutes without a response, the client rebootstraps (KIP-1102).
+  void before_request(kraft::Time now);
+  /// The live brokers of a Metadata response; not empty.
+  void update(const std::vector<kraft::NodeId>& live);
+  /// An error response has named this leader (KIP-951).
+  void add(kraft::NodeId broker);
+  void heard_from(kraft::NodeId broker) { refusing_.erase(broker); }
+  /// The connection has failed; `timed_out`: after a wait. If no other broker is left to try, the client rebootstraps
+  /// (KIP-899). Returns true if it has bootstrap servers that it does not try instead.
+  bool failed(kraft::NodeId broker, bool timed_out);
+
+ private:
+  std::vector<kraft::NodeId> bootstrap_;
+  std::vector<kraft::NodeId> listed_;
+  std::set<kraft::NodeId> refusing_;  // attempts to connect to these fail at once
+  bool rebootstraps_;
+  std::optional<kraft::Time> unanswered_since_;
+};
+
+}  // namespace kraftsim::cluster

@@ -1,0 +1,140 @@
+// What a ZooKeeper-mode broker does with administrative requests (ZkAdminManager, AdminZkClient and AclAuthorizer of
+// Kafka 3.9): one synchronous ZooKeeper request after the other, in the order of data/kafka_admin_steps.json.
+#include <span>
+
+#include "core/base/check.hpp"
+#include "sim/zookeeper/broker.hpp"
+
+namespace kraftsim::zookeeper {
+namespace {
+
+using Step = AdminStep;
+
+std::span<const Step> steps_of(const AdminRequest& request) {
+  static constexpr Step kCreate[] = {Step::kCheckMarker, Step::kCheckTopic,      Step::kReadController, Step::kSetEntity,
+                                     Step::kCreateEntity, Step::kWriteAssignment, Step::kAwaitMetadata};
+  static constexpr Step kDelete[] = {Step::kCheckTopic, Step::kMarkTopic, Step::kAwaitMetadata};
+  static constexpr Step kTopicConfig[] = {Step::kReadEntity, Step::kCheckTopic,   Step::kCheckTopic,
+                                          Step::kReadController, Step::kSetEntity, Step::kCreateEntity,
+                                          Step::kCreateChangesParent, Step::kNotify};
+  static constexpr Step kBrokerConfig[] = {Step::kReadEntity,   Step::kReadController,      Step::kSetEntity,
+                                           Step::kCreateEntity, Step::kCreateChangesParent, Step::kNotify};
+  static constexpr Step kAcl[] = {Step::kSetEntity, Step::kCreateEntity, Step::kNotify};
+  switch (request.kind) {
+    case AdminRequest::Kind::kCreateTopic: return kCreate;
+    case AdminRequest::Kind::kDeleteTopic: return kDelete;
+    case AdminRequest::Kind::kTopicConfig: return kTopicConfig;
+    case AdminRequest::Kind::kBrokerConfig: return kBrokerConfig;
+    case AdminRequest::Kind::kAcl: return kAcl;
+  }
+  return {};
+}
+
+/// The znode that holds the configuration or the ACLs.
+Path entity_of(const AdminRequest& request) {
+  if (request.kind == AdminRequest::Kind::kAcl) return path(Path::Kind::kAcl);
+  if (request.kind == AdminRequest::Kind::kBrokerConfig) return path(Path::Kind::kBrokerDefaults);
+  return topic_path(Path::Kind::kTopicConfig, request.topic);
+}
+
+/// The error with which this result ends the operation; kNone: it goes on.
+kraft::Error failure_of(const AdminRequest& request, Step step, const Result& result) {
+  const bool succeeded = result.error == Error::kNone;
+  if (request.kind != AdminRequest::Kind::kCreateTopic) {
+    return step == Step::kCheckTopic && !succeeded ? kraft::Error::kUnknownTopicOrPartition : kraft::Error::kNone;
+  }
+  const bool exists = step == Step::kWriteAssignment ? !succeeded
+                                                     : succeeded && (step == Step::kCheckMarker || step == Step::kCheckTopic);
+  return exists ? kraft::Error::kTopicAlreadyExists : kraft::Error::kNone;
+}
+
+Request create_empty(const Path& where) { return Write{{Create{where, kraft::share<Data>(NoData{})}}}; }
+
+}  // namespace
+
+void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effects& fx) {
+  // A new controller knows the live brokers once it has told itself of them.
+  const bool is_controller = controller_.is_active() && known_epoch_ == controller_.epoch();
+  if (!has_started() || is_closing() || (request.needs_controller() && !is_controller)) {
+    fx.respond(from, AdminReply{request.operation, kraft::Error::kNotController});
+    return;
+  }
+  const std::int64_t id = ++last_admin_id_;
+  admin_[id] = {.client = from, .request = request, .entity = kraft::share<Data>(NoData{})};
+  fx.compute(costs_.take(Service::kBrokerAdminRequest));
+  if (request.kind == AdminRequest::Kind::kCreateTopic &&
+      controller_.assign(request.topic, request.partitions, request.replication).empty()) {
+    return answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
+  }
+  continue_admin(now, id, fx);
+}
+
+void Broker::continue_admin(Time now, std::int64_t id, Effects& fx) {
+  const AdminOperation& op = admin_.at(id);
+  const AdminRequest& request = op.request;
+  const auto send_step = [&](Request step) { ask(now, {std::move(step)}, ForAdmin{id}, fx); };
+  if (op.step == steps_of(request).size()) return answer_admin(id, kraft::Error::kNone, fx);
+  switch (steps_of(request)[op.step]) {
+    case Step::kCheckMarker: return send_step(exists(topic_path(Path::Kind::kDeleteTopic, request.topic)));
+    case Step::kCheckTopic: return send_step(exists(topic_path(request.topic)));
+    case Step::kReadController: return send_step(get(path(Path::Kind::kController)));
+    case Step::kReadEntity: return send_step(get(entity_of(request)));
+    case Step::kSetEntity: return send_step(Write{{SetData{entity_of(request), op.entity}}});
+    case Step::kCreateEntity: return send_step(Write{{Create{entity_of(request), op.entity}}});
+    case Step::kCreateChangesParent: return send_step(create_empty(path(Path::Kind::kChanges)));
+    case Step::kNotify:
+      return send_step(create_empty({Path::Kind::kChange, static_cast<std::int32_t>(request.operation)}));
+    case Step::kMarkTopic: return send_step(create_empty(topic_path(Path::Kind::kDeleteTopic, request.topic)));
+    case Step::kWriteAssignment: {
+      auto assignment = controller_.assign(request.topic, request.partitions, request.replication);
+      if (assignment.empty()) return answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
+      return send_step(
+          Write{{Create{topic_path(request.topic), kraft::share<Data>(AssignmentData{std::move(assignment)})}}});
+    }
+    case Step::kAwaitMetadata: return;
+  }
+}
+
+void Broker::administration_answered(Time now, std::int64_t id, const Result& result, Effects& fx) {
+  const auto found = admin_.find(id);
+  if (found == admin_.end()) return;
+  AdminOperation& op = found->second;
+  const Step step = steps_of(op.request)[op.step];
+  if (const kraft::Error error = failure_of(op.request, step, result); error != kraft::Error::kNone) {
+    return answer_admin(id, error, fx);
+  }
+  // The values that a change sets have no effect on the simulation, so the znode is written back as it was read.
+  if (step == Step::kReadEntity && result.data) op.entity = result.data;
+  op.step += step == Step::kSetEntity && result.error == Error::kNone ? 2 : 1;  // no need to create it
+  if (step == Step::kMarkTopic && result.error == Error::kNodeExists && !controller_.has_topic(op.request.topic)) {
+    return answer_admin(id, kraft::Error::kNone, fx);  // an earlier attempt has removed it from the metadata
+  }
+  continue_admin(now, id, fx);
+}
+
+/// DelayedCreatePartitions and DelayedDeleteTopics, which look at the broker's metadata cache.
+void Broker::finish_admin(AdminRequest::Kind kind, TopicNumber topic, Effects& fx) {
+  for (auto it = admin_.begin(); it != admin_.end();) {
+    const auto& [id, op] = *it++;
+    if (op.request.kind == kind && op.request.topic == topic) answer_admin(id, kraft::Error::kNone, fx);
+  }
+}
+
+void Broker::answer_admin(std::int64_t id, kraft::Error error, Effects& fx) {
+  const auto op = admin_.extract(id);
+  ENSURE(!op.empty());
+  fx.respond(op.mapped().client, AdminReply{op.mapped().request.operation, error});
+}
+
+void Broker::abandon_admin(bool session_expired, Effects& fx) {
+  for (auto it = admin_.begin(); it != admin_.end();) {
+    const auto& [id, op] = *it++;
+    if (op.request.needs_controller()) {
+      answer_admin(id, kraft::Error::kNotController, fx);
+    } else if (session_expired) {
+      answer_admin(id, kraft::Error::kUnknownServerError, fx);  // ZooKeeperClientExpiredException
+    }
+  }
+}
+
+}  // namespace kraftsim::zookeeper
