@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/validation"))
-from figures import ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
+from figures import admin_latency, ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge, ks_distance, quantile  # noqa: E402
 
 THESIS_SEEDS = 1_000
@@ -52,6 +52,14 @@ def test_raft_refloated(tmp_path):
     means = {(curve.variant, curve.label): curve.ours.mean() for curve in curves}
     assert means["fixed", "150-155"] < means["org", "150-155"] / 2  # the paper's point
     raft_refloated.plot(curves, tmp_path / "raft_refloated.png")
+
+
+def test_admin_latency(tmp_path):
+    judge = Judge()
+    found = admin_latency.run(judge, admin_latency.SEEDS, jobs=2)
+    assert len(found) == 4
+    assert missed(judge) == ""
+    admin_latency.plot(found, tmp_path / "admin_latency.png")
 
 
 @pytest.mark.nightly

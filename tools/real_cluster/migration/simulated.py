@@ -21,7 +21,7 @@ MUCH = 0.3  # of the CPUs: a trial counts for nothing while others took so much 
 SCENARIO = {"version": 1, "name": "real_migration", "description": "What tools/real_cluster/migration does to a real cluster.",
             "duration": "120s", "coordination": "migration", "profile": "loopback-kafka-3.9.1",
             "migration": {"last_step": "migrating_brokers", "restart": {"uniform": ["10s", "13s"]}},
-            "cluster": {"machines": [{"nodes": ["*"], "cores": 2}],
+            "cluster": {"uptime": "0s", "machines": [{"nodes": ["*"], "cores": 2}],
                         "controllers": {"count": 3, "kraft_version": 1}, "zookeeper": {"count": 3}, "brokers": {"count": 3},
                         "topics": [{"count": 300, "partitions": 4, "replication": 3}, {"replication": 3}]}}
 

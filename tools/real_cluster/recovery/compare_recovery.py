@@ -94,11 +94,13 @@ def simulate(data: Json, size: float, faults: list[Json], seeds: int) -> list[Js
         "availability": True,
         "recovery": calibrate(data),
         "cluster": {
+            "uptime": "0s",
             "controllers": {"count": 1},
             "brokers": {"count": 3, "config": config},
             "topics": [topic | {"min_insync_replicas": data["settings"]["min.insync.replicas"]}],
         },
-        "workload": [{"clients": {"producers": 1, "every": "100ms", "rate": f"{data['produce_bytes_per_s']}B/s"}}],
+        # The real producer sends a batch every 40 ms (linger.ms).
+        "workload": [{"clients": {"producers": 1, "every": "40ms", "rate": f"{data['produce_bytes_per_s']}B/s"}}],
         "faults": faults,
     }
     program = os.environ.get("KRAFTSIM_BIN", f"{ROOT}/build/release/sim/cli/kraftsim")

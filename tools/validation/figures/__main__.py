@@ -13,12 +13,12 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from figures import ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
+from figures import admin_latency, ensemble_pause, kafka_data, kafka_loopback, kafka_zookeeper, outcome_matrix, published, raft_paper_lan, raft_refloated, thesis_wan  # noqa: E402  found only after the line above
 from figures.judge import Judge  # noqa: E402
 from figures.simulate import ROOT, kraftsim  # noqa: E402
 
 FIGURES = {figure.NAME: figure for figure in (thesis_wan, raft_paper_lan, raft_refloated, kafka_loopback,
-                                              kafka_data, kafka_zookeeper, ensemble_pause, published,
+                                              kafka_data, kafka_zookeeper, admin_latency, ensemble_pause, published,
                                               outcome_matrix)}
 
 

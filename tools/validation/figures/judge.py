@@ -89,9 +89,9 @@ class Judge:
     def missed(self) -> list[Row]:
         return [row for row in self.rows if not row.ok]
 
-    def table(self, figure: str | None = None) -> str:
+    def table(self, figure: str | None = None, sides: tuple[str, str] = ("theirs", "ours")) -> str:
         rows = [row for row in self.rows if figure in (None, row.figure)]
-        cells = [("", "theirs", "ours", "off by", "bound", "")]
+        cells = [("", *sides, "off by", "bound", "")]
         cells += [(row.what, row.theirs, row.ours, row.off, row.bound, verdict(row)) for row in rows]
         widths = [max(len(cell[column]) for cell in cells) for column in range(5)]
         return "\n".join(
