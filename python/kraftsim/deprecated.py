@@ -68,12 +68,10 @@ def batches(sweep: Sweep) -> Table:
 
 
 def operations(sweep: Sweep) -> Table:
-    """`Sweep.operations`: the operations that have a latency."""
+    """`Sweep.operations`."""
     _warn("Sweep.operations", "Sweep.timeline.operations")
     table = sweep.timeline.operations
-    latency = table["operation_latency"]
-    runs = [run for run, value in zip(_run_numbers(sweep, table), latency, strict=True) if value is not None]
-    return Table("operations", table.what, [_run_column(runs), latency.drop_missing()])
+    return Table("operations", table.what, [_run_column(_run_numbers(sweep, table)), table["operation_latency"]])
 
 
 def failover_runs(sweep: Sweep) -> Column:

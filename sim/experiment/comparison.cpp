@@ -150,14 +150,7 @@ std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Compar
 measure::Censored compared_on(const Side& side, const Metric& metric) {
   std::vector<measure::Sample> all;
   for (const RunResult* run : side.runs) {
-    if (metric.per != "operation") {
-      std::ranges::copy(compared_samples(run->measures, metric), std::back_inserter(all));
-      continue;
-    }
-    for (std::size_t row = 0; row < run->measures.operations.asked.size(); ++row) {
-      const auto sample = metric.sample(run->measures, row);
-      if (sample) all.push_back({sample->value, run->measures.operations.asked[row].in_vain()});
-    }
+    std::ranges::copy(compared_samples(run->measures, metric), std::back_inserter(all));
   }
   return measure::Censored(all);
 }

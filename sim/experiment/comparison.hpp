@@ -95,7 +95,7 @@ inline constexpr std::uint64_t kMostComparedSeeds = 1000;
 /// One for each side that has runs, by what is judged first. Its command has the random start that `compare` adds.
 [[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
 
-/// The samples of all runs of a side that it is compared by. An operation that timed out is a lower bound, too.
+/// The samples of all runs of a side that it is compared by.
 [[nodiscard]] measure::Censored compared_on(const Side& side, const measure::Metric& metric);
 
 }  // namespace kraftsim::report

@@ -10,7 +10,6 @@
 #include <string_view>
 
 #include "sim/measure/availability_effects.hpp"
-#include "sim/measure/changes.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/narrative.hpp"
@@ -60,7 +59,6 @@ Clauses failed_operation_effects(const Operations& operations) {
   std::int64_t timed_out = 0;
   Clauses errors;
   for (const auto& [error, count] : operations.errors) {
-    if (outcome(error) != Outcome::kFailed) continue;
     if (error == "REQUEST_TIMED_OUT") {
       timed_out = count;
     } else {
@@ -94,6 +92,15 @@ Clauses commit_slowdowns(const Measures& measures) {
   return clauses;
 }
 
+Clauses slowest_operation(const Measures& measures) {
+  const Censored took(find_metric("operation_latency")->observed(measures));
+  const auto longest = took.max();
+  const auto median = took.quantile(500'000);
+  if (!longest || Duration(longest->value) < std::chrono::seconds(1) || longest->value < 10 * median->value) return {};
+  return {fmt::format("the slowest metadata operation took {}{} (median {})", longest->open ? "at least " : "",
+                      about(Duration(longest->value)), about(Duration(median->value)))};
+}
+
 Clauses operation_effects(const Measures& measures) {
   const Unavailable& unavailable = measures.unavailable;
   Clauses clauses;
@@ -114,18 +121,10 @@ Clauses operation_effects(const Measures& measures) {
                                   plural(stalled, "metadata operation", "metadata operations"),
                                   stalled == 1 ? "" : "up to ", about(longest_stall)));
   }
+  const Clauses slowdowns = commit_slowdowns(measures);
+  if (clauses.empty() && slowdowns.empty()) clauses = slowest_operation(measures);
   append_clauses(clauses, failed_operation_effects(measures.operations));
-  append_clauses(clauses, commit_slowdowns(measures));
-  if (!clauses.empty()) return clauses;
-
-  const Censored took(find_metric("operation_latency")->observed(measures));
-  const auto longest = took.max();
-  const auto median = took.quantile(500'000);
-  if (longest && Duration(longest->value) >= std::chrono::seconds(1) && longest->value >= 10 * median->value) {
-    clauses.push_back(fmt::format("the slowest metadata operation took {}{} (median {})",
-                                  longest->open ? "at least " : "", about(Duration(longest->value)),
-                                  about(Duration(median->value))));
-  }
+  append_clauses(clauses, slowdowns);
   return clauses;
 }
 

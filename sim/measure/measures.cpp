@@ -5,14 +5,6 @@
 
 namespace kraftsim::measure {
 
-std::vector<std::int64_t> Operations::latency_ns() const {
-  std::vector<std::int64_t> result;
-  for (const Asked& one : asked) {
-    if (one.tells_latency()) result.push_back(one.took.count());
-  }
-  return result;
-}
-
 std::int64_t Measures::brokers_fenced() const {
   return std::ranges::count(fencings, false, &Fenced::asked);
 }

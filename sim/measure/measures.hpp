@@ -74,10 +74,6 @@ struct Asked {
   Duration took{};      // until it had its answer, or gave up
   std::string error{};  // Kafka's name of it; empty if the change succeeded
   bool answered = true;  // false: not by the end of the run
-  /// Nobody answered, for as long as the client waited.
-  [[nodiscard]] bool in_vain() const { return !answered || error == "REQUEST_TIMED_OUT"; }
-  /// A refusal is quick, and says nothing of how long changes take.
-  [[nodiscard]] bool tells_latency() const { return error.empty() || in_vain(); }
 };
 struct Operations {
   std::int64_t ok = 0;
@@ -85,8 +81,6 @@ struct Operations {
   std::int64_t unanswered = 0;                 // when the run ended
   std::map<std::string, std::int64_t> errors;  // of those that failed, by Kafka's name
   std::vector<Asked> asked;                    // in the order in which they ended; those without an answer last
-  /// How long those took that succeeded, and how long clients waited in vain for the others.
-  [[nodiscard]] std::vector<std::int64_t> latency_ns() const;
 };
 
 /// A node was something for a while: "candidate", "paused".

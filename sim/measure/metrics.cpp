@@ -138,12 +138,10 @@ constexpr std::array kMetrics{
            "commit stage: fetch, fsync and acknowledgement by a majority", "",
            [](const Measures& m, std::size_t i) { return Value(m.commit.replicated_ns[i]); }},
     Metric{"operation_latency", Unit::kNanoseconds, "operation",
-           "latency of a metadata operation that succeeded, timed out or got no response",
+           "time from the request of a metadata operation until it succeeded, failed or timed out",
            "kafka.network:type=RequestMetrics,name=TotalTimeMs",
-           [](const Measures& m, std::size_t i) {
-             const Asked& asked = m.operations.asked[i];
-             return asked.tells_latency() ? Value(asked.took.count()) : Value();
-           }}.open_if(so_far::operation),
+           [](const Measures& m, std::size_t i) { return Value(m.operations.asked[i].took.count()); }}
+        .open_if(so_far::operation),
     Metric{"operations_ok", Unit::kCount, "run", "metadata operations that succeeded", "",
            [](const Measures& m, std::size_t) { return Value(m.operations.ok); }, {}, /*more_is_better=*/true},
     Metric{"operations_failed", Unit::kCount, "run", "metadata operations that failed or had no effect", "",

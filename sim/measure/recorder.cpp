@@ -918,7 +918,10 @@ std::vector<Fenced> Recorder::fencings() const {
 /// that succeeded before the first fault, and no hiccup. Later ones may have waited for what is to be found:
 /// if there are no others, the quickest tenth of them tells.
 Duration Recorder::floor_of(const Operations& operations) const {
-  std::vector<std::int64_t> latencies = operations.latency_ns();
+  std::vector<std::int64_t> latencies;
+  for (const Asked& asked : operations.asked) {
+    if (asked.error.empty()) latencies.push_back(asked.took.count());
+  }
   constexpr std::size_t kFirstOperations = 50;  // later ones must not change what counted as an outage before them
   latencies.resize(
       std::min({latencies.size(), kFirstOperations, usual_operations_ > 0 ? usual_operations_ : SIZE_MAX}));

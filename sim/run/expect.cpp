@@ -99,6 +99,9 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
 void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
   if (result.held || !result.lower_bound) return;
   const auto bound = measure::find_metric(expected.metric)->so_far;
+  if (bound == measure::so_far::operation && measures.operations.ok == 0) {
+    result.observed = "no metadata operation succeeded";
+  }
   const measure::NotModelled* stopped = measure::stopped_load(measures);
   if (stopped != nullptr && bound == measure::so_far::changes) result.observed = "not modelled: " + stopped->text;
   const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
@@ -114,6 +117,10 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   const measure::Metric* metric = measure::find_metric(expected.metric);
   ENSURE(metric != nullptr, "the reader lets no other metric pass");
   std::vector<measure::Sample> samples = metric->observed(measures);
+  // Quick errors must not meet a latency limit if nothing succeeded.
+  if (metric->per == "operation" && measures.operations.ok == 0) {
+    for (measure::Sample& sample : samples) sample.open = true;
+  }
   // A batch has a row only once it is committed. Without a controller at the end, one may be waiting.
   if (metric->per == "batch" && !samples.empty() && measures.is_open(measure::Missed::What::kController)) {
     samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});

@@ -144,7 +144,7 @@ def test_the_timeline_tells_what_happened_to_whom(leader_killed):
     lost = [stretch for stretch in run.timeline.unavailable.to_dicts() if stretch["what"] == "controller"]
     assert sum(stretch["to_ns"] - stretch["from_ns"] for stretch in lost) == run.unavailable_ns["controller"]
     asked = run.timeline.operations.to_dicts()
-    assert [one["took_ns"] for one in asked if not one["error"]] == list(run.samples("operation_latency"))
+    assert [one["took_ns"] for one in asked] == list(run.samples("operation_latency"))
 
 
 def test_a_run_can_be_sent_elsewhere(leader_killed):

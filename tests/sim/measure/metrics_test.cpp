@@ -81,7 +81,7 @@ TEST_CASE("what the others extract") {
   CHECK(samples("commit_leader_durable") == Samples{2});
   CHECK(samples("commit_replicated") == Samples{3});
   CHECK(samples("commit_latency") == Samples{6});
-  CHECK(samples("operation_latency") == Samples{9, 30'000'000'000});  // waited in vain, but not refused
+  CHECK(samples("operation_latency") == Samples{9, 30'000'000'000, 1});
   CHECK(samples("operations_ok") == Samples{1});
   CHECK(samples("operations_failed") == Samples{4});
   CHECK(samples("unavailable_controller") == Samples{10});

@@ -489,9 +489,17 @@ TEST_CASE("what happens before measuring begins does not count, even when that i
   CHECK(measures.commit.replicated_ns == std::vector<std::int64_t>{4'000'000});
   CHECK(measures.commit.total_ns == std::vector<std::int64_t>{30'000'000});
   CHECK(measures.operations.ok == 1);
-  CHECK(measures.operations.latency_ns() == std::vector<std::int64_t>{8'000'000'000});
+  CHECK(measures.operations.asked.at(0).took == 8s);
   CHECK(measures.unavailable.controller == 3s);
   CHECK(measures.unavailable.partitions == 4s);
+}
+
+TEST_CASE("operations that time out do not raise the threshold of a metadata outage") {
+  Story story(kKraft);
+  story.start();
+  story.recorder.operation_asked(Time(11s));
+  story.at(41s).tell(101, cluster::OperationDone{.submitted = Time(11s), .error = "REQUEST_TIMED_OUT"});
+  CHECK(story.recorder.finish(Time(50s)).unavailable.changes_longest == 39s);
 }
 
 TEST_CASE("a day of two million partitions without a leader does not overflow") {

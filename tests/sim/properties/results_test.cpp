@@ -7,7 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 #include <tuple>
+#include <utility>
 
+#include "sim/measure/impact.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/swarm/draw.hpp"
@@ -153,6 +155,25 @@ TEST_CASE("outage figures equal a naive recomputation") {
     CHECK(metric(measures, "unavailable_controller").value == controller.count());
     CHECK(controller >= naive.without_running_controller);
     CHECK(metric(measures, "unavailable_changes").value == changes.count());
+  });
+}
+
+TEST_CASE("every metadata operation has a latency, and the impact table names every error") {
+  for_each_case(30, faulty_scenario, [](const Document& document, Coordination mode, std::uint64_t seed) {
+    const scenario::Scenario scenario = read(document);
+    const Measures measures = scenario::run(scenario, mode, seed, {}).measures;
+    const measure::Operations& operations = measures.operations;
+    const measure::Censored latency(measure::find_metric("operation_latency")->observed(measures));
+    CHECK(std::cmp_equal(latency.count(), operations.ok + operations.failed + operations.unanswered));
+    CHECK(std::cmp_equal(latency.open(), operations.unanswered));
+    std::string impact;
+    for (const measure::ImpactRow& row : impact_table(measures, scenario.spec(mode))) {
+      if (row.area == measure::ImpactArea::kMetadataOperations) impact = row.text;
+    }
+    INFO(impact);
+    for (const auto& [error, count] : operations.errors) {
+      CHECK(impact.find(error == "REQUEST_TIMED_OUT" ? "timed out" : error) != std::string::npos);
+    }
   });
 }
 
