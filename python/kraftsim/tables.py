@@ -110,6 +110,7 @@ class Timeline(Mapping[str, Table]):
     fencings: Table
     unavailable: Table
     commits: Table
+    propagations: Table
     migration: Table
     jmx: Table
     operations: Table

@@ -48,6 +48,7 @@ KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
 KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
 KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
+KRAFTSIM_KEPT(measure::Propagation, committed, took);
 KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, nodes, processes, restarted, steps, waits, node,
               before_restart, obstacle, waited, reason, planned);
 KRAFTSIM_KEPT(measure::RecoveryTimes, log_recovery, catch_up, log_recovery_open, catch_up_open);
@@ -61,9 +62,10 @@ KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, cha
 KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
-              ensemble, commit, operations, unavailable, data, sessions, recovery, voters_behind, shutdown_ns, terms,
-              roles, processes, faults, rolls, fencings, missed, disks, jmx, migration, zookeeper_behind, topics_lost,
-              metadata_lost, supervisor_restarts, probe_kills, summary, story, availability);
+              ensemble, commit, propagations, operations, unavailable, data, sessions, recovery, voters_behind,
+              shutdown_ns, terms, roles, processes, faults, rolls, fencings, missed, disks, jmx, migration,
+              zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary, story,
+              availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,

@@ -68,6 +68,12 @@ struct CommitStages {
   std::vector<Time> at;  // when it was known to be committed
 };
 
+/// A committed metadata change that every live broker has applied.
+struct Propagation {
+  Time committed{};
+  Duration took{};  // from the commit until the last broker applied it
+};
+
 /// A change of the metadata that a client asked for.
 struct Asked {
   Time at{};
@@ -221,6 +227,7 @@ struct Measures {
   std::vector<Failover> failovers;
   std::vector<Failover> ensemble;  // ZooKeeper's own
   CommitStages commit;
+  std::vector<Propagation> propagations;  // in the order in which they ended
   Operations operations;
   Unavailable unavailable;
   Data data;

@@ -64,6 +64,7 @@ void count_from_zero(Measures& measures, Duration zero) {
     if (fault.to) *fault.to -= zero;
   }
   for (Time& at : measures.commit.at) at -= zero;
+  for (Propagation& propagation : measures.propagations) propagation.committed -= zero;
   for (Asked& asked : measures.operations.asked) asked.at -= zero;
   for (Entry& entry : measures.story) entry.at -= zero;
 }
@@ -420,6 +421,11 @@ void Recorder::on(const Observation& observation, const cluster::BatchCommitted&
   commit.total_ns.push_back((batch.committed - batch.queued).count());
   commit.when.push_back(when());
   commit.at.push_back(observation.at);
+}
+
+void Recorder::on(const Observation& observation, const cluster::MetadataPropagated& propagated) {
+  if (propagated.committed < began_) return;
+  measures_.propagations.push_back({.committed = propagated.committed, .took = observation.at - propagated.committed});
 }
 
 void Recorder::on(const Observation& observation, const cluster::OperationDone& done) {

@@ -106,7 +106,7 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::SessionConnected& connected);
   void on(const cluster::Observation& observation, const cluster::SessionWrote& wrote);
   void on(const cluster::Observation& observation, const cluster::CommitAdvanced& advanced);
-  void on(const cluster::Observation&, const cluster::MetadataPropagated&) {}
+  void on(const cluster::Observation& observation, const cluster::MetadataPropagated& propagated);
   void on(const cluster::Observation& observation, const cluster::PartitionStands& stands);
   void on(const cluster::Observation& observation, const cluster::PartitionFlows& flows);
   void on(const cluster::Observation& observation, const cluster::ClientError& error);

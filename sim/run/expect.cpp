@@ -95,6 +95,14 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
   }
 }
 
+/// A batch has a row only once it is committed, and a propagation once the last broker has applied the change.
+/// One may still be waiting if the run ended without a controller, or with a failed broker that still has its session.
+bool may_lack_a_row(const measure::Metric& metric, const measure::Measures& measures) {
+  const bool no_controller = measures.is_open(measure::Missed::What::kController);
+  if (metric.per == "propagation") return no_controller || measures.unfinished.silent_broker;
+  return metric.per == "batch" && no_controller;
+}
+
 /// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
 void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
   if (result.held || !result.lower_bound) return;
@@ -121,8 +129,7 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   if (metric->per == "operation" && measures.operations.ok == 0) {
     for (measure::Sample& sample : samples) sample.open = true;
   }
-  // A batch has a row only once it is committed. Without a controller at the end, one may be waiting.
-  if (metric->per == "batch" && !samples.empty() && measures.is_open(measure::Missed::What::kController)) {
+  if (!samples.empty() && may_lack_a_row(*metric, measures)) {
     samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
   }
   return samples;

@@ -214,6 +214,7 @@ Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
            {{"lingered", quantiles(measures.commit.lingered_ns)},
             {"leader_durable", quantiles(measures.commit.leader_durable_ns)},
             {"replicated", quantiles(measures.commit.replicated_ns)}}},
+          {"metadata_propagation_ns", quantiles(measure::find_metric("metadata_propagation")->samples(measures))},
           {"operations",
            {{"ok", measures.operations.ok},
             {"failed", measures.operations.failed},

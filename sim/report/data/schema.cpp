@@ -179,6 +179,7 @@ Json run() {
       {"commit_stages_ns", object({{"lingered", ref("quantiles")},
                                    {"leader_durable", ref("quantiles")},
                                    {"replicated", ref("quantiles")}})},
+      {"metadata_propagation_ns", ref("quantiles")},
       {"operations",
        object({{"ok", count()},
                {"failed", count()},

@@ -17,6 +17,8 @@ function numbersOf(runs) {
     ["Offline partitions, peak", within("partitions", (run) => count(run.partitions_unserved_most ?? 0))],
     ["Commit latency, p50", time((run) => run.commit_latency_ns?.p50)],
     ["Commit latency, p99", time((run) => run.commit_latency_ns?.p99)],
+    ["Metadata propagation, p50", time((run) => run.metadata_propagation_ns?.p50)],
+    ["Metadata propagation, p99", time((run) => run.metadata_propagation_ns?.p99)],
     ["Successful metadata operations", operations("ok")],
     ["Failed metadata operations", operations("failed")],
     ["Simulated events", (run) => count(run.events)],

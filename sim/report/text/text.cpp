@@ -82,6 +82,7 @@ std::string latencies_text(const measure::Measures& measures) {
     row("  during faults", during);
     row("  after faults", after);
   }
+  row("metadata_propagation", measure::Sorted(measure::find_metric("metadata_propagation")->samples(measures)));
   if (const measure::Censored took(measure::find_metric("operation_latency")->observed(measures)); took.count() > 0) {
     const auto cell = [&](std::uint32_t millionths) {
       const measure::Sample sample = *took.quantile(millionths);

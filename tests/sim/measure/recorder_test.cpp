@@ -1,6 +1,7 @@
 // The recorder against observation sequences written by hand, each a story with a known moral.
 #include <doctest/doctest.h>
 
+#include "sim/measure/metrics.hpp"
 #include "sim/measure/recorder.hpp"
 #include "tests/sim/measure/spec.hpp"
 
@@ -500,6 +501,16 @@ TEST_CASE("operations that time out do not raise the threshold of a metadata out
   story.recorder.operation_asked(Time(11s));
   story.at(41s).tell(101, cluster::OperationDone{.submitted = Time(11s), .error = "REQUEST_TIMED_OUT"});
   CHECK(story.recorder.finish(Time(50s)).unavailable.changes_longest == 39s);
+}
+
+TEST_CASE("propagation is timed from the commit, for commits after measuring begins") {
+  Story story(kKraft);
+  story.start();
+  story.at(10200ms).tell(1, cluster::MetadataPropagated{.committed = Time(9900ms)});
+  story.at(12500ms).tell(1, cluster::MetadataPropagated{.committed = Time(12s)});
+  const Measures measures = story.recorder.finish(Time(20s));
+  CHECK(measure::find_metric("metadata_propagation")->samples(measures) == std::vector<std::int64_t>{500'000'000});
+  CHECK(measures.propagations.at(0).committed == Time(2s));
 }
 
 TEST_CASE("a day of two million partitions without a leader does not overflow") {

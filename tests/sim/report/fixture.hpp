@@ -78,6 +78,8 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
                            .total_ns = {25'660'000, 20'800'000},
                            .when = {measure::When::kBefore, measure::When::kAfter},
                            .at = {kraft::Time(10s), kraft::Time(40s)}};
+    run.measures.propagations = {{.committed = kraft::Time(10s), .took = 2ms},
+                                 {.committed = kraft::Time(40s), .took = 480ms}};
     run.measures.unavailable.controller = run.measures.unavailable.controller_longest = 2050ms + late + extra;
   } else {
     failover.fault = "crash broker:1";
@@ -89,6 +91,7 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
     reach(failover, Phase::kActive, 7500ms + late);
     reach(failover, Phase::kLastBrokerTold, 7600ms + late);
     reach(failover, Phase::kBrokersServed, 7601ms + late);
+    run.measures.propagations = {{.committed = kraft::Time(10s), .took = 7ms}};
     run.measures.unavailable.controller = run.measures.unavailable.controller_longest = 7500ms + late;
   }
   const kraft::Duration lost = run.measures.unavailable.controller;
