@@ -48,22 +48,24 @@ class DetailTable {
 };
 
 // The rows of each table, from the seed on.
-using CaveatRow = std::tuple<std::uint64_t, std::string, std::string, bool, std::int64_t>;
+using CaveatRow = std::tuple<std::uint64_t, std::string, std::string, std::string, bool, std::int64_t>;
 using RolesRow = std::array<std::uint64_t, 6>;
 using SampleRow = std::tuple<std::uint64_t, std::size_t, std::int64_t, bool>;
 
-std::vector<std::pair<bool, std::string>> caveat_texts(const std::vector<CaveatRow>& rows, const std::string& label,
-                                                       std::uint64_t runs) {
-  std::vector<report::Caveat> caveats;
-  caveats.reserve(rows.size());
-  for (const auto& [seed, name, text, is_loss, amount] : rows) {
-    caveats.push_back({is_loss, name, text, amount > 0 ? std::optional(amount) : std::nullopt, seed});
+/// Each side is its label, its number of runs and its rows.
+std::vector<std::string> caveat_texts(
+    const std::vector<std::tuple<std::string, std::uint64_t, std::vector<CaveatRow>>>& sides) {
+  std::vector<report::SideCaveats> all;
+  all.reserve(sides.size());
+  for (const auto& [label, runs, rows] : sides) {
+    std::vector<report::Caveat> caveats;
+    caveats.reserve(rows.size());
+    for (const auto& [seed, name, text, general_text, is_loss, amount] : rows) {
+      caveats.push_back({is_loss, name, text, amount > 0 ? std::optional(amount) : std::nullopt, seed, 1, general_text});
+    }
+    all.push_back({label, runs, report::summarise_caveats(caveats)});
   }
-  std::vector<std::pair<bool, std::string>> texts;
-  for (const report::Caveat& caveat : report::summarise_caveats(caveats)) {
-    texts.emplace_back(caveat.is_loss, caveat_text(caveat, label, runs));
-  }
-  return texts;
+  return report::caveat_texts(all);
 }
 
 std::vector<report::RolesHit> roles_from(const std::vector<RolesRow>& rows) {
@@ -102,7 +104,7 @@ py::list judge_sweep(const ScenarioPtr& scenario, const std::string& coordinatio
 
 std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
                                          const std::vector<scenario::RunResult>& runs) {
-  DetailTable caveats("_caveats", {"_name", "_text"}, {"_is_loss", "_amount"});
+  DetailTable caveats("_caveats", {"_name", "_text", "_general_text"}, {"_is_loss", "_amount"});
   DetailTable roles("_roles", {}, {"_fault", "_times", "_broker", "_dedicated_controller", "_active_controller"});
   DetailTable samples("_expectation_samples", {}, {"_expectation", "_value", "_open"});
   DetailTable values("_run_values", {"_values"}, {});
@@ -113,7 +115,7 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
     engines.add(run, {report::engine_name(scenario.spec(run.coordination)), run.engine_release, bugs});
     values.add(run, {encode_run_values(run)});
     for (const report::Caveat& caveat : report::caveats_of(run.measures, run.seed)) {
-      caveats.add(run, {caveat.name, caveat.text}, caveat.is_loss, caveat.amount.value_or(0));
+      caveats.add(run, {caveat.name, caveat.text, caveat.general_text}, caveat.is_loss, caveat.amount.value_or(0));
     }
     for (const report::RolesHit& hit : report::roles_hit(scenario, run)) {
       roles.add(run, {}, hit.fault, hit.times, hit.broker, hit.dedicated_controller, hit.active_controller);
@@ -129,8 +131,7 @@ std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
 }
 
 void bind_details(py::module_& module) {
-  module.def("caveats", &caveat_texts, py::arg("rows"), py::arg("label"), py::arg("runs"),
-             "For each loss and each gap of the model: whether it is a loss, and a sentence.");
+  module.def("caveats", &caveat_texts, py::arg("sides"), "A sentence for each loss and each gap of the model.");
   module.def("different_roles", &role_texts, py::arg("scenario"), py::arg("baseline"), py::arg("baseline_rows"),
              py::arg("variant"), py::arg("variant_rows"), "A sentence for each fault that hits different roles.");
   module.def("judge_sweep", &judge_sweep, py::arg("scenario"), py::arg("coordination"), py::arg("rows"),

@@ -41,7 +41,8 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
                         report::reproduce_line(scenario, result), shown(std::move(frames)),
                         report::paragraph(report::assumptions_text(scenario)) +
-                            report::not_modelled_text(result.measures) + report::story_text(result.measures.story),
+                            report::not_modelled_text(result.measures.not_modelled) +
+                            report::story_text(result.measures.story),
                         result.trace.enabled() ? report::packed_events(result) : "", engine_facts(result));
 }
 

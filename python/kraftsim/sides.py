@@ -67,9 +67,10 @@ class Side:
             raise ValueError("this sweep was saved by an earlier version of kraftsim; run it again")
         return self.scenario._checked, self.coordination, label, values
 
-    def caveats(self, label: str) -> list[tuple[bool, str]]:
-        """Whether it is a loss, and a sentence."""
-        return _core.caveats(self.rows("_caveats"), label, self.runs)
+    def caveat_rows(self) -> list[tuple[Any, ...]]:
+        """The rows of `_caveats`. A sweep pickled by an earlier version lacks the column `_general_text`."""
+        is_current = all("_general_text" in table for table in self._tables if table.name == "_caveats")
+        return [row if is_current else (*row[:3], "", *row[3:]) for row in self.rows("_caveats")]
 
     def engine_notes(self, label: str) -> list[str]:
         """The Kafka releases that ran and the known bugs that they triggered. Empty for native runs."""
@@ -112,8 +113,7 @@ def sides_of(sweep: Sweep) -> list[Side]:
 
 def caveats(sides: Iterable[tuple[str, Side]]) -> list[str]:
     """Lost data first, then what is not modelled. Each side comes with its label."""
-    found = [caveat for label, side in sides for caveat in side.caveats(label)]
-    return [text for _, text in sorted(found, key=lambda caveat: not caveat[0])]
+    return _core.caveats([(label, side.runs, side.caveat_rows()) for label, side in sides])
 
 
 def engine_notes(sides: Iterable[tuple[str, Side]]) -> list[str]:

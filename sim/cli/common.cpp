@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <set>
 #include <span>
 #include <unistd.h>
 
@@ -255,9 +256,15 @@ void announce(const Arguments& arguments, const std::string& text) {
   std::fprintf(stderr, "%s\n", text.c_str());
 }
 
-void warn(const Arguments& arguments, const scenario::Scenario& scenario) {
-  for (const scenario::Diagnostic& warning : scenario.warnings) {
-    announce(arguments, line(with_engine_option(warning, arguments)));
+void warn(const Arguments& arguments, const scenario::Scenario& scenario) { warn(arguments, std::vector{&scenario}); }
+
+void warn(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios) {
+  std::set<std::string> printed;
+  for (const scenario::Scenario* scenario : scenarios) {
+    for (const scenario::Diagnostic& warning : scenario->warnings) {
+      const std::string text = line(with_engine_option(warning, arguments));
+      if (printed.insert(text).second) announce(arguments, text);
+    }
   }
 }
 

@@ -71,6 +71,8 @@ void print(const std::string& text);
 void announce(const Arguments& arguments, const std::string& text);
 /// Then what is odd about the scenario, unless --quiet.
 void warn(const Arguments& arguments, const scenario::Scenario& scenario);
+/// Prints a warning that several of the scenarios have once.
+void warn(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios);
 
 /// The exit code of some runs: violated before inconclusive before held.
 [[nodiscard]] int exit_code(const std::vector<scenario::RunResult>& runs);

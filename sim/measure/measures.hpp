@@ -193,6 +193,7 @@ struct NotModelled {
   std::string mechanism;  // a stable identifier, such as "log_recovery"
   std::string text;
   bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
+  std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
 
 /// Waits that had not ended when the run did, with their length so far.

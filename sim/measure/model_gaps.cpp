@@ -159,7 +159,8 @@ std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end) {
     brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
     gaps.push_back({.mechanism = mechanism,
                     .text = what + cluster::names(brokers, seen.coordination) + ". " + consequence,
-                    .hides_client_outages = hides_client_outages});
+                    .hides_client_outages = hides_client_outages,
+                    .general_text = what + "a broker. " + consequence});
   };
   if (seen.recovery.is_modelled) {
     note("file_system_stall", brokers_with_absorbed_stalls(seen, end),

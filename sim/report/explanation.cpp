@@ -132,7 +132,7 @@ std::string explanation_text(const scenario::Scenario& scenario, const Explanati
   const Paint paint(options.colour);
   const std::string engine = engine_lines(scenario, explanation.run);
   if (!explanation.effect)
-    return "This run has no symptom to explain.\n" + engine + not_modelled_text(explanation.run.measures);
+    return "This run has no symptom to explain.\n" + engine + not_modelled_text(explanation.run.measures.not_modelled);
   std::string text = paragraph("Symptom: " + explanation.effect->text) + engine;
   if (!explanation.causes.empty()) {
     text += explanation.causes.size() == 1 ? "Cause:\n" : "Causes:\n";
@@ -141,7 +141,7 @@ std::string explanation_text(const scenario::Scenario& scenario, const Explanati
     text += paragraph("No fault or setting was identified as the cause" +
                       (explanation.doubt.empty() ? "." : "; " + explanation.doubt + "."));
   }
-  text += not_modelled_text(explanation.run.measures);
+  text += not_modelled_text(explanation.run.measures.not_modelled);
   if (!explanation.steps.empty()) text += "\n" + heading("Causal chain", paint) + steps_text(explanation);
   if (explanation.luck.runs > 0) {
     text += "\n" + heading("Counterfactual reruns", paint);

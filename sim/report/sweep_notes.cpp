@@ -13,22 +13,21 @@ std::string shown_label(const Side& side) { return side.point.empty() ? shown_ti
 std::string shown_title(const Side& side) { return side.label == "as it is" ? "baseline" : title_of(side); }
 
 std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
-  std::vector<std::string> sentences;
-  for (const bool losses : {true, false}) {
-    for (const Summary& summary : sides) {
-      for (const Caveat& caveat : summary.caveats) {
-        if (caveat.is_loss != losses) continue;
-        sentences.push_back(caveat_text(caveat, shown_label(*summary.side), summary.side->runs.size()));
-      }
-    }
+  std::vector<SideCaveats> all;
+  all.reserve(sides.size());
+  for (const Summary& summary : sides) {
+    all.push_back({shown_label(*summary.side), summary.side->runs.size(), summary.caveats});
   }
+  return caveat_texts(all);
+}
+
+std::string assumptions_sentence(const std::vector<Summary>& sides) {
   const auto assumed = [](const Summary& summary) { return assumptions_text(*summary.side->scenario); };
   const auto first = std::ranges::find_if(sides, [&](const Summary& summary) { return !assumed(summary).empty(); });
-  if (first == sides.end()) return sentences;
+  if (first == sides.end()) return {};
   const std::string text = assumed(*first);
   const bool is_shared = std::ranges::all_of(sides, [&](const Summary& summary) { return assumed(summary) == text; });
-  sentences.push_back(is_shared ? text : text + " These are the values of " + shown_label(*first->side) + ".");
-  return sentences;
+  return is_shared ? text : text + " These are the values of " + shown_label(*first->side) + ".";
 }
 
 std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {

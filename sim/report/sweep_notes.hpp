@@ -19,8 +19,10 @@ inline constexpr std::string_view kLowerBoundNote =
 /// The same with the values of the side's grid point.
 [[nodiscard]] std::string shown_label(const Side& side);
 
-/// The caveats of all sides, losses first, and then the sizes that they assume.
+/// The caveats of all sides, losses first.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);
+/// The sizes and rates that the sides assume; empty without the recovery model.
+[[nodiscard]] std::string assumptions_sentence(const std::vector<Summary>& sides);
 
 struct SidesDiffer {
   std::size_t baseline = 0;  // indices of sides

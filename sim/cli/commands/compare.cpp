@@ -338,10 +338,8 @@ int compare_main(const Arguments& arguments) {
   announce(arguments, again);
   if (!set_note.empty()) announce(arguments, set_note);
   std::vector<const Scenario*> scenarios;
-  for (const Design& design : designs) {
-    warn(arguments, design.scenario);
-    scenarios.push_back(&design.scenario);
-  }
+  for (const Design& design : designs) scenarios.push_back(&design.scenario);
+  warn(arguments, scenarios);
   prepare_engines(arguments, scenarios);
 
   std::vector<SweepResult> results(designs.size());

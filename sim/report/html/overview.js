@@ -27,8 +27,11 @@ function failureOf(run) {
   return [noteOf(VERDICTS[run.verdict].tone, title, run.detail ?? "", {failure: run.invariant ?? run.verdict})];
 }
 
-function gapsOf(run) {
-  return (run.not_modelled ?? []).map(({mechanism, text}) => noteOf("warn", "Not modelled", text, {gap: mechanism}));
+/// A gap that the report's first run has too is named, but not repeated.
+function gapsOf(run, first = run) {
+  const isRepeated = (text) => run !== first && first.not_modelled?.some((gap) => gap.text === text);
+  return (run.not_modelled ?? []).map(({mechanism, text}) => noteOf("warn", "Not modelled",
+      isRepeated(text) ? `${mechanism}, as stated for ${titleOf(first)}.` : text, {gap: mechanism}));
 }
 
 function assumptionsOf(assumptions) {
@@ -127,7 +130,7 @@ function impactOf(run) {
       element("tbody", {}, ...rows));
 }
 
-function overviewOf(run, cluster, seed, metrics, assumptions) {
+function overviewOf(run, first, cluster, seed, metrics, assumptions) {
   const verdict = VERDICTS[run.verdict];
   return element("section", {className: "overview card", data: {verdict: run.verdict}},
       element("div", {className: "overview-head", data: {tone: verdict.tone}},
@@ -137,6 +140,6 @@ function overviewOf(run, cluster, seed, metrics, assumptions) {
           factsOf(run, cluster, run.seed ?? seed)),
       element("div", {className: "notes"}, ...failureOf(run), ...knownBugsOf(run)),
       figuresOf(run, metrics), impactOf(run),
-      element("div", {className: "notes"}, ...assumptionsOf(assumptions), ...gapsOf(run),
+      element("div", {className: "notes"}, ...run === first ? assumptionsOf(assumptions) : [], ...gapsOf(run, first),
           ...lowerBoundsOf(run, metrics)));
 }

@@ -197,6 +197,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
                     .notes = caveat_sentences(sides),
                     .stopped = stopped};
+  if (std::string assumed = assumptions_sentence(sides); !assumed.empty()) source.notes.push_back(std::move(assumed));
   for (const std::string& sentence : engine_sentences(sides)) source.notes.push_back(sentence);
   for (const Summary& side : sides) {
     for (const auto& result : side.expect) source.notes.push_back(expectation_sentence(side, result));

@@ -120,7 +120,8 @@ function tell(next, stay = false) {
   document.getElementById("again")?.toggleAttribute("hidden", !about.command);
   document.documentElement.classList.toggle("report", Boolean(about.details));
   document.getElementById("overview")?.replaceChildren(...(about.details ?? []).map((details, i) =>
-      overviewOf(result.runs[i], details.cluster, result.seed, about.metrics, result.scenario?.assumptions)));
+      overviewOf(result.runs[i], result.runs[0], details.cluster, result.seed, about.metrics,
+          result.scenario?.assumptions)));
   const main = document.getElementById("runs"), wasOpen = main.querySelector("details")?.open ?? false;
   main.replaceChildren(...result.runs.map((run, i) => sectionOf(run, about.details?.[i])),
       ...about.details ? [] : [keyOf()], Object.assign(numbersOf(result.runs), {open: wasOpen}));

@@ -210,9 +210,9 @@ std::string story_text(const std::vector<Entry>& entries, bool complete) {
   return text;
 }
 
-std::string not_modelled_text(const measure::Measures& measures) {
+std::string not_modelled_text(const std::vector<measure::NotModelled>& gaps) {
   std::string text;
-  for (const measure::NotModelled& gap : measures.not_modelled) text += paragraph("Not modelled: " + gap.text);
+  for (const measure::NotModelled& gap : gaps) text += paragraph("Not modelled: " + gap.text);
   return text;
 }
 

@@ -17,6 +17,6 @@ namespace kraftsim::report {
 [[nodiscard]] std::string story_text(const std::vector<measure::Entry>& entries, bool complete = false);
 
 /// A paragraph for each mechanism that the run depends on and the model lacks.
-[[nodiscard]] std::string not_modelled_text(const measure::Measures& measures);
+[[nodiscard]] std::string not_modelled_text(const std::vector<measure::NotModelled>& gaps);
 
 }  // namespace kraftsim::report

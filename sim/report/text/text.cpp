@@ -3,6 +3,7 @@
 #include "sim/report/text/text.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -204,7 +205,24 @@ std::string verdict_section(const RunResult& run, const Paint& paint) {
   return text + paragraph(run.detail, 2);
 }
 
-std::string impact_section(const scenario::Scenario& scenario, const RunResult& run, const Paint& paint) {
+/// The assumptions follow only the first run of a report, and a gap of the model that it has too is not repeated.
+std::string run_caveats_text(const scenario::Scenario& scenario, const RunResult& run, const RunResult& first) {
+  if (&run == &first) return paragraph(assumptions_text(scenario)) + not_modelled_text(run.measures.not_modelled);
+  std::vector<measure::NotModelled> own;
+  std::vector<std::string> shared;
+  for (const measure::NotModelled& gap : run.measures.not_modelled) {
+    if (std::ranges::count(first.measures.not_modelled, gap.text, &measure::NotModelled::text) > 0) {
+      shared.push_back(gap.mechanism);
+    } else {
+      own.push_back(gap);
+    }
+  }
+  if (shared.empty()) return not_modelled_text(own);
+  return paragraph(fmt::format("Not modelled, as stated above: {}.", fmt::join(shared, ", "))) + not_modelled_text(own);
+}
+
+std::string impact_section(const scenario::Scenario& scenario, const RunResult& run, const RunResult& first,
+                           const Paint& paint) {
   const auto rows = measure::impact_table(run.measures, scenario.spec(run.coordination));
   std::size_t width = 0;
   for (const measure::ImpactRow& row : rows) width = std::max(width, title(row.area).size());
@@ -214,14 +232,16 @@ std::string impact_section(const scenario::Scenario& scenario, const RunResult& 
     const bool affected = row.status == measure::ImpactStatus::kAffected;
     text += "  " + (affected ? paint.doubtful(label) : label) + paragraph(row.text, width + 4).substr(2 + label.size());
   }
-  const std::string caveats = paragraph(assumptions_text(scenario)) + not_modelled_text(run.measures);
+  const std::string caveats = run_caveats_text(scenario, run, first);
   return caveats.empty() ? text : text + '\n' + caveats;
 }
 
-std::string one_run_text(const scenario::Scenario& scenario, const RunResult& run, const TextOptions& options) {
+std::string one_run_text(const scenario::Scenario& scenario, const RunResult& run, const RunResult& first,
+                         const TextOptions& options) {
   const Paint paint(options.colour);
   const measure::Measures& measures = run.measures;
-  std::string text = verdict_section(run, paint) + engine_lines(scenario, run) + impact_section(scenario, run, paint);
+  std::string text =
+      verdict_section(run, paint) + engine_lines(scenario, run) + impact_section(scenario, run, first, paint);
   if (!measures.story.empty()) {
     text += '\n' + paint.bold("Timeline") + '\n' + story_text(measures.story, options.verbose);
   }
@@ -277,7 +297,7 @@ std::string run_text(const Build& build, const scenario::Scenario& scenario, con
   const Paint paint(options.colour);
   std::string text = fmt::format("seed {}\n{}\n", runs.front().seed, paint.bold(scenario.name));
   text += paragraph(scenario.description);
-  for (const RunResult& run : runs) text += '\n' + one_run_text(scenario, run, options);
+  for (const RunResult& run : runs) text += '\n' + one_run_text(scenario, run, runs.front(), options);
   for (const RunResult& run : runs) {
     if (run.verdict != Verdict::kHeld) text += '\n' + failure_text(build, scenario, run, options);
   }

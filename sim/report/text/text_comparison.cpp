@@ -260,6 +260,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
   for (std::string& sentence : role_sentences(sides)) caveats.push_back(std::move(sentence));
   text += list_text("Caveats:", caveats) + list_text("Trade-offs:", to_be_weighed(sides, names)) +
           outcomes_text(comparison, names) + also_text(comparison, names);
+  if (const std::string assumed = assumptions_sentence(sides); !assumed.empty()) text += '\n' + paragraph(assumed);
   text += '\n' + heading("Metrics", paint) + numbers_text(sides, comparison, names, paint) + '\n';
   if (std::ranges::any_of(comparison.versus, [](const Versus& versus) { return versus.judged.has_lower_bounds(); })) {
     text += paragraph(kLowerBoundNote);

@@ -352,9 +352,10 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   ENSURE(!sides.empty());
   const Paint paint(options.colour);
   std::string text = head_text(facts, sides, paint) + '\n' + verdicts_text(facts, sides, options) + '\n';
-  const std::vector<std::string> caveats = caveat_sentences(sides);
-  for (const std::string& sentence : caveats) text += paragraph(sentence);
-  if (!caveats.empty()) text += '\n';
+  std::string caveats;
+  for (const std::string& sentence : caveat_sentences(sides)) caveats += paragraph(sentence);
+  caveats += paragraph(assumptions_sentence(sides));
+  if (!caveats.empty()) text += caveats + '\n';
   for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence) + '\n';
   const bool grid = !sides.front().side->point.empty();
   if (grid) text += grid_text(facts, sides, paint) + '\n';

@@ -35,6 +35,35 @@ TEST_CASE("lost metadata precedes what is not modelled, and both precede the fig
   CHECK(json["sides"][1]["losses"][0]["most"] == 7);
 }
 
+TEST_CASE("equal caveats of several configurations share a sentence, which names nodes only if they are the same") {
+  const auto gap = [](const std::string& broker) {
+    return Caveat{.name = "log_recovery", .text = "recovery of " + broker, .general_text = "recovery of a broker"};
+  };
+  const auto loss = [](std::int64_t amount) {
+    return Caveat{.is_loss = true, .name = "records_lost", .text = "records were lost", .amount = amount, .seed = 1};
+  };
+  using Sides = std::vector<SideCaveats>;
+  using Texts = std::vector<std::string>;
+  CHECK(caveat_texts(Sides{{"A", 2, {gap("broker 1")}}, {"B", 2, {gap("broker 1")}}, {"C", 2, {}}}) ==
+        Texts{"A and B, not modelled in 2 of 4 runs: recovery of broker 1."});
+  CHECK(caveat_texts(Sides{{"A", 1, {gap("broker 1")}}, {"B", 1, {gap("broker 2")}}, {"C", 1, {gap("broker 1")}}}) ==
+        Texts{"all 3 configurations, not modelled in 3 of 3 runs: recovery of a broker."});
+  CHECK(summarise_caveats(std::vector{gap("broker 1"), gap("broker 2")}).at(0).text == "recovery of a broker");
+  CHECK(caveat_texts(Sides{{"A", 1, {loss(3)}}, {"B", 1, {loss(4)}}, {"C", 1, {loss(3)}}}) ==
+        Texts{"A and C: records were lost in 1 of 1 run each, up to 3 (seed 1).",
+              "B: records were lost in 1 of 1 run, up to 4 (seed 1)."});
+  const Caveat other{.name = "log_recovery", .text = "something else"};
+  CHECK(caveat_texts(Sides{{"A", 1, {gap("broker 1")}}, {"B", 1, {other}}}).size() == 2);
+}
+
+TEST_CASE("the report of a run in two modes states an equal caveat once") {
+  std::vector<scenario::RunResult> runs = fixture::sweep(1).runs;
+  for (scenario::RunResult& run : runs) run.measures.not_modelled = {{.mechanism = "gap", .text = "a shared gap"}};
+  const std::string text = run_text(fixture::build(), fixture::scenario(), runs, {});
+  CHECK(text.find("a shared gap") == text.rfind("a shared gap"));
+  CHECK(text.find("Not modelled, as stated above: gap.") != std::string::npos);
+}
+
 TEST_CASE("tune shows a failover that did not end as a lower bound") {
   const std::vector<measure::Sample> samples{{1'000'000'000, false}, {90'000'000'000, true}};
   scenario::Tuned tuned;
