@@ -71,8 +71,9 @@ bool kraft_brokers_read(std::string_view key) {
 
 class ConfigWarner {
  public:
-  ConfigWarner(const ObjectView& root, const Scenario& scenario, Problems& problems)
-      : root_(root), scenario_(scenario), problems_(problems) {}
+  ConfigWarner(const ObjectView& root, const Scenario& scenario, std::span<const cluster::ClusterSpec> listed,
+               Problems& problems)
+      : root_(root), scenario_(scenario), listed_(listed), problems_(problems) {}
 
   void of_role(const ObjectView& view, KeyRole role) {
     of_nodes(view, [&](kraft::NodeId node, const cluster::ClusterSpec& spec) {
@@ -90,23 +91,17 @@ class ConfigWarner {
   }
 
   void of_clients(const ObjectView& view) {
-    if (!view.has("config")) return;
-    std::vector<Configured> all;
-    all.reserve(scenario_.clusters.size());
-    for (const cluster::ClusterSpec& spec : scenario_.clusters) {
+    report(view, [&](const cluster::ClusterSpec& spec, std::vector<Configured>& all) {
       all.push_back({.spec = &spec,
                      .role = KeyRole::kClient,
                      .has_producers = view.count("producers") > 0,
                      .has_consumers = view.count("consumers") > 0});
-    }
-    report(view, std::move(all));
+    });
   }
 
  private:
   template <class Selects> void of_nodes(const ObjectView& view, Selects selects) {
-    if (!view.has("config")) return;
-    std::vector<Configured> all;
-    for (const cluster::ClusterSpec& spec : scenario_.clusters) {
+    report(view, [&](const cluster::ClusterSpec& spec, std::vector<Configured>& all) {
       for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
         for (const cluster::NodeSpec& node : *nodes) {
           if (!selects(node.id, spec)) continue;
@@ -114,12 +109,15 @@ class ConfigWarner {
           if (all.empty() || all.back() != next) all.push_back(std::move(next));
         }
       }
-    }
-    report(view, std::move(all));
+    });
   }
 
-  void report(const ObjectView& view, std::vector<Configured> all) {
-    const std::vector<Member>& stated = view.find("config")->members;
+  /// `collect(spec, all)` appends what the view configures in one cluster.
+  template <class Collect>
+  static std::vector<Configured> configured(const std::vector<Member>& stated,
+                                            std::span<const cluster::ClusterSpec> clusters, Collect collect) {
+    std::vector<Configured> all;
+    for (const cluster::ClusterSpec& spec : clusters) collect(spec, all);
     for (Configured& each : all) {
       for (const Member& member : stated) {
         const cluster::ConfigKey* key = each.find(member.name);
@@ -127,8 +125,22 @@ class ConfigWarner {
         if (value) each.values[member.name] = *value;
       }
     }
+    return all;
+  }
+
+  template <class Collect> void report(const ObjectView& view, Collect collect) {
+    if (!view.has("config")) return;
+    const std::vector<Member>& stated = view.find("config")->members;
+    const std::vector<Configured> all = configured(stated, scenario_.clusters, collect);
+    const std::vector<Configured> listed = configured(stated, listed_, collect);
     for (const Member& member : stated) {
-      for (const std::string& message : {no_effect(all, member.name), unlike_kafka(all, member.name)}) {
+      // An override is meant for the mode that runs.
+      const bool serves_a_listed_mode =
+          problems_.sources()[member.value.place.source].is_file &&
+          std::ranges::any_of(listed, [&](const Configured& each) { return why_no_effect(each, member.name).empty(); });
+      const std::string unused =
+          serves_a_listed_mode ? read_by_controllers(all, member.name) : no_effect(all, member.name);
+      for (const std::string& message : {unused, unlike_kafka(all, member.name)}) {
         if (!message.empty())
           problems_.add(member.value.place, pointer_to(view.pointer("config"), member.name), message);
       }
@@ -173,13 +185,15 @@ class ConfigWarner {
 
   const ObjectView& root_;
   const Scenario& scenario_;
+  std::span<const cluster::ClusterSpec> listed_;
   Problems& problems_;
 };
 
 }  // namespace
 
-void warn_of_config(const ObjectView& root, const Scenario& scenario, Problems& problems) {
-  ConfigWarner warner(root, scenario, problems);
+void warn_of_config(const ObjectView& root, const Scenario& scenario, std::span<const cluster::ClusterSpec> listed,
+                    Problems& problems) {
+  ConfigWarner warner(root, scenario, listed, problems);
   const ObjectView nodes = root.object("cluster");
   warner.of_role(nodes.object("controllers"), KeyRole::kController);
   warner.of_role(nodes.object("zookeeper"), KeyRole::kZookeeperServer);

@@ -2,6 +2,8 @@
 // clients or in a restart. `root` is the valid document from which `scenario` was built.
 #pragma once
 
+#include <span>
+
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/problems.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -9,6 +11,9 @@
 namespace kraftsim::scenario {
 
 /// Reports keys without effect in the modes that run, and combinations of values that Kafka rejects.
-void warn_of_config(const ObjectView& root, const Scenario& scenario, Problems& problems);
+/// `listed` has the clusters of all modes that the file lists, if only one of them runs. The file may then have keys
+/// for the others.
+void warn_of_config(const ObjectView& root, const Scenario& scenario, std::span<const cluster::ClusterSpec> listed,
+                    Problems& problems);
 
 }  // namespace kraftsim::scenario

@@ -96,6 +96,16 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   return scenario;
 }
 
+/// The clusters of the modes that the file lists, if `options` selects one of several; otherwise none.
+std::vector<cluster::ClusterSpec> listed_clusters(const Value& root, const Value* surroundings, const std::string& path,
+                                                  ReadOptions options, const Problems& problems) {
+  const Value* modes = root.find("coordination");
+  if (!options.only || modes == nullptr || modes->items.size() < 2) return {};
+  options.only.reset();
+  Problems ignored = problems;  // errors of a mode that does not run
+  return assemble(root, surroundings, path, options, ignored).clusters;
+}
+
 void flatten(const Value& value, const std::string& pointer, std::map<std::string, std::string>& stated) {
   for (const Member& member : value.members) flatten(member.value, pointer_to(pointer, member.name), stated);
   for (std::size_t i = 0; i < value.items.size(); ++i) flatten(value.items[i], pointer_to(pointer, i), stated);
@@ -142,7 +152,7 @@ Scenario read_text(std::string_view text, const std::string& path, const ReadOpt
   warn(*root, scenario, problems);
   if (options.simulation_warnings) {
     const ObjectView view(object_type("scenario"), &*root, {}, root->place);
-    warn_of_config(view, scenario, problems);
+    warn_of_config(view, scenario, listed_clusters(*root, surroundings.get(), path, options, problems), problems);
     warn_of_release(view, scenario, problems);
     warn_of_engines(view, scenario, problems);
     warn_of_usage(view, scenario, problems);
