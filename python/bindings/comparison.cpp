@@ -11,6 +11,7 @@
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
+#include "sim/report/comparison_notes.hpp"
 #include "sim/report/html/page.hpp"
 
 namespace kraftsim::python {
@@ -22,8 +23,8 @@ using ValuesJson = nlohmann::json;
 /// The scenario, the coordination, the label, and the encoded values of each run.
 using SideData = std::tuple<ScenarioPtr, std::string, std::string, std::vector<std::string>>;
 using Looks = std::vector<std::pair<std::uint64_t, double>>;
-/// The smallest relevant difference, the earlier interim analyses, and whether this is the last one.
-using Analysis = std::tuple<double, Looks, bool>;
+/// The smallest relevant difference, the earlier interim analyses, whether this is the last one, and the metrics.
+using Analysis = std::tuple<double, Looks, bool, std::vector<std::string>>;
 /// A metric, the baseline's values, the design's for the same seeds, and how many of each are lower bounds.
 using Pairs = std::tuple<std::string, std::vector<double>, std::vector<double>, std::uint64_t, std::uint64_t>;
 
@@ -116,13 +117,46 @@ py::tuple judged_for_python(const measure::Judged& judged) {
                         part_of(judged.difference, &measure::Estimate::high), judged.better, judged.wanted);
 }
 
-report::Comparison analyse(const DecodedSides& sides, const Analysis& analysis) {
-  const auto& [matters, before, last] = analysis;
-  return report::compare(sides.summaries(), {.matters = matters}, looks_of(before), last);
+/// `samples(side, metric)` returns (value, open) pairs. If it is None, the result has no quantiles.
+report::Comparison analyse(const DecodedSides& sides, const Analysis& analysis, const py::object& samples) {
+  const auto& [matters, before, last, names] = analysis;
+  report::Question question{.matters = matters};
+  for (const std::string& name : names) {
+    const measure::Metric* metric = &metric_named(name);
+    if (std::ranges::count(question.metrics, metric) == 0) question.metrics.push_back(metric);
+  }
+  const auto lookup = [&](std::size_t side, const measure::Metric& metric) {
+    std::vector<measure::Sample> all;
+    if (samples.is_none()) return measure::Censored();
+    for (const auto& [value, open] : samples(side, metric.name).cast<std::vector<std::pair<std::int64_t, bool>>>()) {
+      all.push_back({value, open});
+    }
+    return measure::Censored(all);
+  };
+  return report::compare(sides.summaries(), question, looks_of(before), last, lookup);
+}
+
+py::list compared_quantiles(const std::vector<SideData>& data, const Analysis& analysis, const py::object& samples) {
+  const auto value = [](const std::optional<measure::Sample>& sample, bool open) {
+    return sample && sample->open == open ? std::optional(sample->value) : std::nullopt;
+  };
+  const report::Comparison comparison = analyse(DecodedSides(data), analysis, samples);
+  py::list rows;
+  for (const report::MetricQuantiles& row : comparison.quantiles) {
+    rows.append(py::make_tuple(row.side, row.metric->name, row.missing ? reason_name(*row.missing) : "", row.count,
+                               value(row.p50, false), value(row.p99, false), value(row.p50, true),
+                               value(row.p99, true)));
+  }
+  return rows;
+}
+
+std::vector<std::string> compared_notes(const std::vector<SideData>& data, const Analysis& analysis) {
+  const DecodedSides sides(data);
+  return report::comparison_notes(sides.summaries(), analyse(sides, analysis, py::none()));
 }
 
 py::tuple compare_sides(const std::vector<SideData>& data, const Analysis& analysis) {
-  const report::Comparison comparison = analyse(DecodedSides(data), analysis);
+  const report::Comparison comparison = analyse(DecodedSides(data), analysis, py::none());
   py::list findings;
   for (const report::Versus& versus : comparison.versus) {
     findings.append(py::make_tuple(versus.metric->name, versus.side, judged_for_python(versus.judged.known()),
@@ -141,9 +175,10 @@ py::dict mean_differences(const SideData& a, const SideData& b, double error) {
   py::dict all;
   for (const measure::Metric& metric : measure::metrics()) {
     const report::Difference found = mean_difference(sides.summaries()[0], sides.summaries()[1], metric, error);
-    all[py::cast(metric.name)] = py::make_tuple(found.pairs, part_of(found.mean, &measure::Estimate::mean),
-                                                part_of(found.mean, &measure::Estimate::low),
-                                                part_of(found.mean, &measure::Estimate::high), found.open);
+    all[py::cast(metric.name)] =
+        py::make_tuple(found.pairs, part_of(found.mean, &measure::Estimate::mean),
+                       part_of(found.mean, &measure::Estimate::low), part_of(found.mean, &measure::Estimate::high),
+                       found.open, why_unpaired(sides.summaries()[0], sides.summaries()[1], metric));
   }
   return all;
 }
@@ -157,15 +192,16 @@ std::optional<bool> within_limit(const SideData& a, const SideData& b, const std
 }
 
 std::string sweep_page(const std::vector<SideData>& data, const std::vector<std::string>& notes,
-                       const std::vector<std::string>& code, const std::optional<Analysis>& analysis) {
+                       const std::vector<std::string>& code, const std::optional<Analysis>& analysis,
+                       const py::object& samples) {
+  const DecodedSides sides(data);
+  const report::Comparison comparison = analysis ? analyse(sides, *analysis, samples) : report::Comparison();
   return away_from_python(
       [&](const std::atomic<bool>& going) {
         const auto rerun = [&](const report::Summary& summary, std::size_t place) {
           return scenario::run(*summary.side->scenario, summary.side->coordination, summary.values[place].seed,
                                {.keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); }});
         };
-        const DecodedSides sides(data);
-        const report::Comparison comparison = analysis ? analyse(sides, *analysis) : report::Comparison();
         return report::page(sides.summaries(), "", analysis ? &comparison : nullptr, {rerun, notes, code});
       },
       [] {});
@@ -206,12 +242,17 @@ void bind_comparison(py::module_& module) {
              "The number of seeds at the next interim analysis.");
   module.def("compare", &compare_sides, py::arg("sides"), py::arg("analysis"),
              "Findings, outcomes, interim analyses, whether to stop, and the error rate of the intervals.");
+  module.def("compared_quantiles", &compared_quantiles, py::arg("sides"), py::arg("analysis"), py::arg("samples"),
+             "By metric and side: why it is missing, the count, p50, p99 and their lower bounds.");
+  module.def("comparison_notes", &compared_notes, py::arg("sides"), py::arg("analysis"),
+             "The sentences that explain the metrics of a comparison.");
   module.def("mean_differences", &mean_differences, py::arg("a"), py::arg("b"), py::arg("error"),
-             "By metric: pairs, the mean difference and its interval, and the seeds with a lower bound.");
+             "By metric: pairs, the mean difference and its interval, the seeds with a lower bound, and why "
+             "there is no pair.");
   module.def("within_limit", &within_limit, py::arg("a"), py::arg("b"), py::arg("metric"), py::arg("share"),
              py::arg("error"), "Whether b is worse than a by at most this fraction; None if that is inconclusive.");
   module.def("sweep_page", &sweep_page, py::arg("sides"), py::arg("notes"), py::arg("code"), py::arg("analysis"),
-             "The HTML report of a sweep, or of a comparison if `analysis` is given.");
+             py::arg("samples") = py::none(), "The HTML report of a sweep, or of a comparison if `analysis` is given.");
   module.def("judge", &judge, py::arg("family"), py::arg("looks"), py::arg("seeds"), py::arg("matters"),
              py::arg("last"), "Evaluates paired numbers: findings, the interim analyses, and whether to stop.");
   module.def(

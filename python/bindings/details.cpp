@@ -61,7 +61,8 @@ std::vector<std::string> caveat_texts(
     std::vector<report::Caveat> caveats;
     caveats.reserve(rows.size());
     for (const auto& [seed, name, text, general_text, is_loss, amount] : rows) {
-      caveats.push_back({is_loss, name, text, amount > 0 ? std::optional(amount) : std::nullopt, seed, 1, general_text});
+      caveats.push_back(
+          {is_loss, name, text, amount > 0 ? std::optional(amount) : std::nullopt, seed, 1, general_text});
     }
     all.push_back({label, runs, report::summarise_caveats(caveats)});
   }

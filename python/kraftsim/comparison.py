@@ -8,13 +8,14 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from . import _core, deprecated, sides
+from .bounds import Observed, observed
 from .engine_choice import all_modes, choose, engine_for, one_mode
 from .kafka_home import Directory
 from .results import Shown
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
 from .sweeps import Sweep
-from .tables import Table
+from .tables import Table, known_metric
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -40,16 +41,29 @@ class Difference(NamedTuple):
         """
         return True
 
+    @property
+    def missing(self) -> str | None:
+        """Why the configurations cannot be compared in this metric, or None if they can."""
+        return None
 
-class _InexactDifference(Difference):
+
+class _QualifiedDifference(Difference):
     """A subclass, so that the tuple keeps its fields."""
+
+    _exact: bool
+    _missing: str | None
 
     @property
     def exact(self) -> bool:
-        return False
+        return self._exact
+
+    @property
+    def missing(self) -> str | None:
+        return self._missing
 
     def __repr__(self) -> str:
-        return f"{Difference(*self)!r}, not exact: some values are only lower bounds"
+        why = f"not comparable: {self._missing}" if self._missing else "not exact: some values are only lower bounds"
+        return f"{Difference(*self)!r}, {why}"
 
 
 class Comparison:
@@ -58,6 +72,7 @@ class Comparison:
         comparison.findings.to_pandas()              better, worse, equivalent or inconclusive, by metric
         comparison["controller_failover"]            the Difference in one metric, for the first variant
         comparison["controller_failover", "five"]    the same for the variant named "five"
+        comparison.quantiles.to_pandas()             p50 and p99 of these metrics, and of each commit stage
         comparison.differences.to_pandas()           the differences in all metrics that have values
         comparison.outcomes.to_pandas()              the number of runs with and without a failover
         assert comparison.within("unavailable_controller", 0.1)    the first variant is at most 10 % worse
@@ -66,15 +81,15 @@ class Comparison:
     """
 
     def __init__(self, designs: Mapping[str, Sweep], matters: float = 0.1, looks: Iterable[tuple[int, float]] = (),
-                 last: bool = True) -> None:
+                 last: bool = True, metrics: Iterable[str] = ()) -> None:
         self.designs = dict(designs)
         self.a, self.b = [*self.designs.values()][:2]  #: the sweeps of the baseline and the first variant
         self.matters = matters
-        self._analysis = (matters, [*looks], last)
+        self._analysis = (matters, [*looks], last, [*metrics])
         #: `looks`: the interim analyses, each as the number of seeds and the information fraction
         self._findings, self._outcomes, self.looks, self.enough, self._error = _core.compare(
             [*map(self._data, self.designs)], self._analysis)
-        self._differences: dict[str, dict[str, tuple[int, float | None, float | None, float | None, int]]] = {}
+        self._differences: dict[str, dict[str, _core.MeanDifference]] = {}
 
     def _data(self, name: str | None = None) -> _core.SideData:
         name = [*self.designs][0] if name is None else name
@@ -82,13 +97,17 @@ class Comparison:
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, [*self.designs][1])
-        a, b = (side.timeline.table_of(metric)[metric].drop_missing() for side in (self.a, self.designs[name]))
         if name not in self._differences:
             self._differences[name] = _core.mean_differences(self._data(), self._data(name), self._error)
-        pairs, mean, low, high, bounded = self._differences[name][metric]
+        pairs, mean, low, high, bounded, reason = self._differences[name][known_metric(metric)]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
-        kind = _InexactDifference if bounded else Difference
-        return kind(metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
+        a, b = (side.timeline.table_of(metric)[metric].drop_missing() for side in (self.a, self.designs[name]))
+        fields = (metric, unit, pairs, mean, low, high, _core.ks_distance([*a], [*b]))
+        if not bounded and not reason:
+            return Difference(*fields)
+        qualified = _QualifiedDifference(*fields)
+        qualified._exact, qualified._missing = not bounded, reason
+        return qualified
 
     def within(self, metric: str, share: float, design: str | None = None) -> bool | None:
         """Checks that a variant is worse than the baseline by at most the fraction `share` of the baseline's mean, as
@@ -108,6 +127,35 @@ class Comparison:
     def caveats(self) -> list[str]:
         """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
         return sides.caveats(self._sides())
+
+    @cached_property
+    def notes(self) -> list[str]:
+        """Why metrics were not compared, what one commit is in each metadata mode, and how many operations failed."""
+        return _core.comparison_notes([*map(self._data, self.designs)], self._analysis)
+
+    def _samples(self, side: int, metric: str) -> list[Observed]:
+        table = [*self.designs.values()][side].timeline.table_of(metric)
+        compared = table.get("compared", [1] * table.rows)
+        return [sample for sample, counts in zip(observed(table, metric), compared) if sample and counts]
+
+    @cached_property
+    def quantiles(self) -> Table:
+        """One row per metric and configuration, with the p50 and p99 over all runs. It has the metrics of `findings`,
+        the stages of a commit, and the metrics that could not be compared.
+        """
+        units = {name: unit for name, unit, *_ in _core.metrics()}
+        rows = _core.compared_quantiles([*map(self._data, self.designs)], self._analysis, self._samples)
+        return Table("quantiles", "the distribution of each metric in each configuration", [
+            _core.column("design", "", "the configuration's name", [[*self.designs][row[0]] for row in rows]),
+            _core.column("metric", "", "the metric's name", [row[1] for row in rows]),
+            _core.column("unit", "", "the unit of the quantiles", [units[row[1]] for row in rows]),
+            *(_core.column(column, "", what, [row[i] for row in rows])
+              for i, column, what in ((3, "count", "the number of samples"),
+                                      (4, "p50", "the median"),
+                                      (5, "p99", "the 99th percentile"),
+                                      (6, "p50_at_least", "p50, if it is only a lower bound"),
+                                      (7, "p99_at_least", "p99, if it is only a lower bound"),
+                                      (2, "missing", "other_mode or no_samples; empty if there are values")))])
 
     @property
     def different_roles(self) -> list[str]:
@@ -131,7 +179,7 @@ class Comparison:
 
     @cached_property
     def findings(self) -> Table:
-        """One row per variant and client-visible metric, with the finding relative to the baseline.
+        """One row per variant and compared metric, with the finding relative to the baseline.
 
         The column `finding` is "better", "worse", "alike" (equivalent) or "open" (inconclusive). The family-wise error
         rate over all rows is at most 5 % (Holm 1979).
@@ -196,7 +244,7 @@ class Comparison:
         notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
                  *self.different_roles, *sides.engine_notes(self._sides())]
         with engine_for(*(one_mode(side.scenario, side.coordination) for _, side in self._sides())):
-            return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis)
+            return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis, self._samples)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -204,7 +252,7 @@ class Comparison:
 
     @property
     def _notes(self) -> list[str]:
-        return [*sides.engine_notes(self._sides()), *self.caveats, *self.different_roles]
+        return [*sides.engine_notes(self._sides()), *self.caveats, *self.different_roles, *self.notes]
 
     def __repr__(self) -> str:
         return "\n".join([*self._notes,
@@ -218,7 +266,7 @@ class Comparison:
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
             coordination: str | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None, engine: str | None = None,
-            kafka_home: Directory | None = None) -> Comparison:
+            kafka_home: Directory | None = None, metrics: Iterable[str] | str = ()) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
         kraftsim.compare("demo")["controller_failover"].mean
@@ -231,6 +279,7 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
       power.
     - find: the smallest relevant difference, as a fraction of the mean.
     - coordination: the metadata mode, "kraft" or "zookeeper", for scenarios that list both.
+    - metrics: the metrics to compare. Default: client-visible impact, and latencies if there are metadata writes.
     - jobs, executor, progress: as for `sweep`. `progress` counts each configuration separately.
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
       with `Scenario.with_engine`.
@@ -239,6 +288,7 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     exception that `sweep` raises.
     """
     a = load(a)
+    metrics = [known_metric(name) for name in ([metrics] if isinstance(metrics, str) else metrics)]
     if not find >= 0:
         raise ValueError(f"find: expected a non-negative fraction such as 0.1, got {find!r}")
     if isinstance(b, Mapping) and not b:
@@ -268,12 +318,12 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
                 for name, (one, of) in designs.items()}
 
     if stated is not None:
-        return Comparison(more(stated, None), find)
+        return Comparison(more(stated, None), find, metrics=metrics)
     comparison, count, most = None, 0, _core.MOST_COMPARED_SEEDS
     while comparison is None or not (comparison.enough or count == most):
         count = _core.next_look(count, most)
         comparison = Comparison(more(f"1-{count}", comparison), find, comparison.looks if comparison else (),
-                                last=count == most)
+                                last=count == most, metrics=metrics)
     return comparison
 
 

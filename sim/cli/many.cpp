@@ -9,6 +9,7 @@
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/cli/seed.hpp"
 
 namespace kraftsim::cli {
@@ -47,9 +48,18 @@ std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments) {
   std::vector<const measure::Metric*> metrics;
   if (arguments.count("metric") == 0) return metrics;
   for (const std::string& name : arguments["metric"].as<std::vector<std::string>>()) {
-    metrics.push_back(&metric_named("metric", name));
+    const measure::Metric* metric = &metric_named("metric", name);
+    if (std::ranges::count(metrics, metric) == 0) metrics.push_back(metric);
   }
   return metrics;
+}
+
+void announce_missing_samples(const std::vector<report::Summary>& sides,
+                              const std::vector<const measure::Metric*>& metrics, const Arguments& arguments) {
+  if (format(arguments) != Format::kCsv || !flag(arguments, "samples")) return;
+  for (const std::string& sentence : report::missing_metric_sentences(sides, metrics)) {
+    announce(arguments, "note: " + sentence);
+  }
 }
 
 int exit_code(const std::vector<report::Summary>& sides) {

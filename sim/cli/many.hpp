@@ -22,6 +22,9 @@ void add_metric_option(Options& options, const char* what);
 [[nodiscard]] const measure::Metric& metric_named(const char* option, const std::string& name);
 /// What --metric says.
 [[nodiscard]] std::vector<const measure::Metric*> chosen_metrics(const Arguments& arguments);
+/// A CSV of samples has no row that could say why one of these metrics is missing, so this goes to stderr.
+void announce_missing_samples(const std::vector<report::Summary>& sides,
+                              const std::vector<const measure::Metric*>& metrics, const Arguments& arguments);
 [[nodiscard]] scenario::SeedRange seeds(const Arguments& arguments);
 /// What --jobs says.
 [[nodiscard]] int jobs(const Arguments& arguments);

@@ -107,12 +107,14 @@ SweepReport::SweepReport(const Plan& plan, const std::vector<Point>& points) : p
   summaries_ = summaries_of(sides_);
 }
 
-std::string SweepReport::page(const std::string& command, bool stopped) const {
-  return report::page(summaries_, command, nullptr, stopped);
+std::string SweepReport::page(const std::string& command, bool stopped, const Arguments& arguments) const {
+  return report::page(summaries_, command, nullptr, stopped, chosen_metrics(arguments));
 }
 
 std::string SweepReport::text(report::SweepFacts facts, const Arguments& arguments) const {
+  facts.metrics = chosen_metrics(arguments);
   if (arguments.count("table") > 0) {
+    if (!facts.metrics.empty()) announce(arguments, "note: --table prints the whole table and ignores --metric");
     std::string all;
     for (const Point& point : points_) {
       const std::string text = *table_text(arguments, point.result.runs, point.values);
@@ -120,7 +122,7 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
     }
     return all;
   }
-  facts.metrics = chosen_metrics(arguments);
+  announce_missing_samples(summaries_, facts.metrics, arguments);
   switch (format(arguments)) {
     case Format::kText: return report::sweep_text(report::this_build(), facts, summaries_, text_options(arguments));
     case Format::kJson: return report::sweep_json(report::this_build(), facts, summaries_);

@@ -46,7 +46,7 @@ class SweepReport {
   /// As --table, --metric, --format and --samples want it.
   [[nodiscard]] std::string text(report::SweepFacts facts, const Arguments& arguments) const;
   /// `command` makes these runs again. `stopped`: by Ctrl-C or a failure of the engine.
-  [[nodiscard]] std::string page(const std::string& command, bool stopped) const;
+  [[nodiscard]] std::string page(const std::string& command, bool stopped, const Arguments& arguments) const;
   /// Also `inconclusive` if a marker that the scenario asks for was never met.
   [[nodiscard]] int exit_code() const;
 

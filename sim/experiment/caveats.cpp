@@ -45,8 +45,8 @@ bool is_equal(const SharedCaveat& shared, const Caveat& caveat, std::uint64_t ru
   const Caveat& known = shared.caveat;
   if (known.name != caveat.name || general_text_of(known) != general_text_of(caveat)) return false;
   // The figures of a loss are results, and are never added up over configurations.
-  return !caveat.is_loss ||
-         (shared.runs == runs && known.runs == caveat.runs && known.amount == caveat.amount && known.seed == caveat.seed);
+  return !caveat.is_loss || (shared.runs == runs && known.runs == caveat.runs && known.amount == caveat.amount &&
+                             known.seed == caveat.seed);
 }
 
 std::string shared_caveat_text(const SharedCaveat& shared, std::size_t sides) {

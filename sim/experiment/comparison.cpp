@@ -2,7 +2,6 @@
 #include "sim/experiment/comparison.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <iterator>
 
@@ -14,29 +13,36 @@ namespace {
 using measure::Metric;
 using scenario::RunResult;
 
-struct Felt {
-  std::string_view metric;
-  std::string_view words;
-};
-constexpr std::array kFelt{
-    Felt{"metadata_lost", "metadata lost"},
-    Felt{"records_lost", "records lost"},
-    Felt{"unavailable_controller", "controller unavailability"},
-    Felt{"unavailable_changes", "metadata write unavailability"},
-    Felt{"unavailable_partitions_longest", "longest partition outage"},
-    Felt{"unavailable_writing_longest", "longest produce outage"},
-    Felt{"unavailable_reading_longest", "longest consume outage"},
-    Felt{"operation_latency", "metadata operation latency"},
-};
-
 std::optional<measure::RunValue> value_of(const RunResult& run, const Metric& metric) {
   return measure::run_value(compared_samples(run.measures, metric));
 }
 
-bool is_zero(const measure::Pairs& pairs) {
-  const auto zero = [](double value) { return value == 0; };
-  return pairs.baseline_open + pairs.design_open == 0 && std::ranges::all_of(pairs.baseline, zero) &&
-         std::ranges::all_of(pairs.design, zero);
+std::vector<const Metric*> with_stages(const std::vector<const Metric*>& metrics) {
+  std::vector<const Metric*> all;
+  for (const Metric* metric : metrics) {
+    all.push_back(metric);
+    for (const Metric* stage : stages_of(*metric)) {
+      if (std::ranges::count(metrics, stage) == 0) all.push_back(stage);
+    }
+  }
+  return all;
+}
+
+std::vector<MetricQuantiles> quantiles_of(const std::vector<Summary>& sides, const std::vector<const Metric*>& metrics,
+                                          const SampleLookup& lookup) {
+  std::vector<MetricQuantiles> rows;
+  for (const Metric* metric : with_stages(metrics)) {
+    for (std::size_t i = 0; i < sides.size(); ++i) {
+      rows.push_back({.side = i, .metric = metric, .missing = why_missing(sides[i], *metric)});
+      MetricQuantiles& row = rows.back();
+      if (row.missing) continue;
+      const measure::Censored samples = lookup ? lookup(i, *metric) : compared_on(*sides[i].side, *metric);
+      row.count = samples.count();
+      row.p50 = samples.quantile(500'000);
+      row.p99 = samples.quantile(990'000);
+    }
+  }
+  return rows;
 }
 
 Outcomes outcomes_of(const Summary& side) {
@@ -49,18 +55,8 @@ Outcomes outcomes_of(const Summary& side) {
 
 }  // namespace
 
-std::vector<const Metric*> felt() {
-  std::vector<const Metric*> metrics;
-  for (const Felt& one : kFelt) metrics.push_back(measure::find_metric(one.metric));
-  return metrics;
-}
-
-std::string words(const Metric& metric) {
-  const auto known = std::ranges::find(kFelt, metric.name, &Felt::metric);
-  return std::string(known == kFelt.end() ? metric.name : known->words);
-}
-
 measure::Pairs pairs_of(const Summary& a, const Summary& b, const Metric& metric) {
+  if (is_of_other_mode(metric, a.side->coordination) || is_of_other_mode(metric, b.side->coordination)) return {};
   measure::Pairs pairs = pairs_by(a.values, b.values, [&](const RunValues& run) { return run.of(metric).compared; });
   pairs.more_is_better = metric.more_is_better;
   return pairs;
@@ -86,17 +82,21 @@ std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double
 }
 
 Comparison compare(const std::vector<Summary>& sides, const Question& question, std::vector<measure::Look> before,
-                   bool last) {
+                   bool last, const SampleLookup& samples) {
   ENSURE_GE(sides.size(), 2U);
   const Side& baseline = *sides.front().side;
   Comparison comparison;
   comparison.question = question;
+  comparison.metrics = question.metrics.empty() ? default_metrics(sides) : question.metrics;
+  comparison.quantiles = quantiles_of(sides, comparison.metrics, samples);
   std::vector<measure::Pairs> family;
-  for (const Metric* metric : question.metrics.empty() ? felt() : question.metrics) {
+  for (const Metric* metric : comparison.metrics) {
     for (std::size_t i = 1; i < sides.size(); ++i) {
-      if (!exists(*metric, baseline) || !exists(*metric, *sides[i].side)) continue;
+      if (is_of_other_mode(*metric, baseline.coordination)) continue;
+      if (is_of_other_mode(*metric, sides[i].side->coordination)) continue;
       measure::Pairs pairs = pairs_of(sides.front(), sides[i], *metric);
-      if (question.metrics.empty() && is_zero(pairs)) continue;  // nothing of the kind happened
+      // Seeds are added in search of the first pair only if the metric was requested.
+      if (question.metrics.empty() && pairs.baseline.empty()) continue;
       family.push_back(std::move(pairs));
       comparison.versus.push_back({.side = i, .metric = metric, .judged = {}});
     }
@@ -125,6 +125,12 @@ Comparison compare(const std::vector<Summary>& sides, const Question& question, 
     }
   }
   return comparison;
+}
+
+const Versus* find_versus(const Comparison& comparison, std::size_t side, const Metric& metric) {
+  const auto found = std::ranges::find_if(
+      comparison.versus, [&](const Versus& versus) { return versus.side == side && versus.metric == &metric; });
+  return found == comparison.versus.end() ? nullptr : &*found;
 }
 
 double error_of(const Comparison& comparison) { return measure::error_of_last(comparison.looks, 0.05); }

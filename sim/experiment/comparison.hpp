@@ -6,11 +6,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/experiment/compared_metrics.hpp"
 #include "sim/experiment/contrast.hpp"
+#include "sim/experiment/missing_metrics.hpp"
 #include "sim/experiment/summary.hpp"
 #include "sim/stats/paired.hpp"
 
@@ -26,15 +29,10 @@ struct Limit {
 
 struct Question {
   double matters = 0.1;                           // the least difference that is to be found, as a share of the mean
-  std::vector<const measure::Metric*> metrics{};  // none: what clients feel
+  std::vector<const measure::Metric*> metrics{};  // none: default_metrics()
   std::vector<Limit> limits{};
   std::vector<std::vector<std::string>> named{};  // by side: pointers to what is meant to differ
 };
-
-/// What clients feel, in the order of importance.
-[[nodiscard]] std::vector<const measure::Metric*> felt();
-/// "time without a controller"; of most metrics their name.
-[[nodiscard]] std::string words(const measure::Metric& metric);
 
 /// A run of a side that is worth a look, with the metric by which it is the worst.
 struct WorstRun {
@@ -70,8 +68,20 @@ struct LimitKept {
 /// sides, there are too few pairs to say that a limit is kept, or lower bounds leave it undecided.
 [[nodiscard]] std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error);
 
+/// The distribution of one metric over all runs of one side.
+struct MetricQuantiles {
+  std::size_t side = 0;
+  const measure::Metric* metric = nullptr;
+  std::optional<Missing> missing{};
+  std::uint64_t count = 0;
+  std::optional<measure::Sample> p50{};
+  std::optional<measure::Sample> p99{};
+};
+
 struct Comparison {
   Question question;
+  std::vector<const measure::Metric*> metrics;  // the requested or default ones, even if they cannot be compared
+  std::vector<MetricQuantiles> quantiles;       // of these and their stages: by metric, then by side
   std::vector<Outcomes> outcomes;  // by side
   std::vector<Versus> versus;      // by metric, then by side; the baseline has none
   std::vector<LimitKept> limits;
@@ -85,10 +95,16 @@ inline constexpr std::uint64_t kMostComparedSeeds = 1000;
 /// The number of seeds at the next interim analysis, after `done` seeds. The caller stops at Comparison::enough.
 [[nodiscard]] std::uint64_t next_look(std::uint64_t done, std::uint64_t most);
 
+/// Returns the samples of all runs of a side that it is compared by.
+using SampleLookup = std::function<measure::Censored(std::size_t side, const measure::Metric& metric)>;
+
 /// At least two sides. `before`: the looks at fewer seeds of the same runs. `last`: see measure::judge.
-/// Of the runs it reads only Summary::values.
+/// `samples` replaces Side::runs for a caller that has kept only Summary::values.
 [[nodiscard]] Comparison compare(const std::vector<Summary>& sides, const Question& question,
-                                 std::vector<measure::Look> before = {}, bool last = true);
+                                 std::vector<measure::Look> before = {}, bool last = true,
+                                 const SampleLookup& samples = {});
+/// The finding for this side and metric; null if there is none.
+[[nodiscard]] const Versus* find_versus(const Comparison& comparison, std::size_t side, const measure::Metric& metric);
 /// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
 [[nodiscard]] double error_of(const Comparison& comparison);
 

@@ -45,6 +45,20 @@ Patience patience(const cluster::ClusterSpec& spec) {
   return {granted, granted, key, key};
 }
 
+/// ZooKeeper proposes a transaction at once.
+Contrast append_linger(const cluster::ClusterSpec& a, const cluster::ClusterSpec& b) {
+  Contrast linger{"append linger", "none", "none"};
+  const auto set = [](const cluster::ClusterSpec& spec, std::string& value, std::string& key) {
+    if (spec.coordination != Coordination::kKraft) return;
+    const Duration length = kraft_host::controller_config(spec, spec.coordinators.front()).raft.append_linger;
+    if (length > Duration::zero()) value = kraft::line(length);
+    key = "controller.quorum.append.linger.ms";
+  };
+  set(a, linger.a, linger.key_a);
+  set(b, linger.b, linger.key_b);
+  return linger;
+}
+
 }  // namespace
 
 std::vector<Contrast> contrast(const Design& a, const Design& b, const std::vector<std::string>& named) {
@@ -79,6 +93,8 @@ std::vector<Contrast> contrast(const Design& a, const Design& b, const std::vect
        of_spec_a.controller_key, of_spec_b.controller_key});
   add({"broker session timeout", kraft::line(of_spec_a.broker), kraft::line(of_spec_b.broker), of_spec_a.broker_key,
        of_spec_b.broker_key});
+  const bool migrates = a.coordination == Coordination::kMigration || b.coordination == Coordination::kMigration;
+  if (!migrates) add(append_linger(spec_a, spec_b));
   return found;
 }
 

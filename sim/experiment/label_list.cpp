@@ -8,7 +8,8 @@
 namespace kraftsim::report {
 
 std::string label_list(const std::vector<std::string>& labels, std::size_t configurations) {
-  if (configurations > 2 && labels.size() == configurations) return fmt::format("all {} configurations", configurations);
+  if (configurations > 2 && labels.size() == configurations)
+    return fmt::format("all {} configurations", configurations);
   const bool has_commas =
       std::ranges::any_of(labels, [](const std::string& label) { return label.find(',') != std::string::npos; });
   std::string text;

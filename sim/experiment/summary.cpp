@@ -25,10 +25,6 @@ constexpr std::array kEnsemblePhases{Phase::kDetected, Phase::kElected, Phase::k
 
 }  // namespace
 
-bool exists(const measure::Metric& metric, const Side& side) {
-  return metric.only.value_or(side.coordination) == side.coordination;
-}
-
 std::vector<Side> sides_of(const scenario::Scenario& scenario, const scenario::SweepResult& result) {
   std::vector<Side> sides;
   for (const Coordination coordination : scenario.coordination) {

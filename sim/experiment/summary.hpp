@@ -39,8 +39,6 @@ struct Side {
   std::vector<PointValue> point{};               // of a grid
   bool complete = true;                          // it has a run for every seed of the sweep
 };
-/// Whether the side's coordination has the metric at all: no session expires under KRaft.
-[[nodiscard]] bool exists(const measure::Metric& metric, const Side& side);
 /// One side per coordination of the scenario. Scenario and result must outlive the sides.
 [[nodiscard]] std::vector<Side> sides_of(const scenario::Scenario& scenario, const scenario::SweepResult& result);
 

@@ -233,7 +233,15 @@ class Tuner {
 
   void influences(Tuned& tuned) {
     const std::vector<Override> chosen = tuned.fresh->settings;
+    if (report::is_of_other_mode(*how_.metric, coordination_)) {
+      tuned.metric_missing = report::Missing::kOtherMode;
+      return;
+    }
     const Values usual = values(chosen);
+    if (usual.of_metric.empty() && going()) {
+      tuned.metric_missing = report::Missing::kNoSamples;
+      return;
+    }
     tuned.influence_runs = kInfluenceRuns;
     tuned.influence_length = kBeforeKill + kForRecovery;
     std::vector<measure::Pairs> family;

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/experiment/missing_metrics.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader.hpp"
@@ -57,6 +58,7 @@ struct Tuned {
   std::optional<Trade> fresh;           // the chosen one with fresh seeds
   std::optional<Trade> fresh_smaller;   // the next smaller one with the same; none: there is none
   std::vector<Influence> influences;    // the strongest first
+  std::optional<report::Missing> metric_missing{};  // why there are none
   std::uint64_t influence_runs = 0;     // with each value
   Duration influence_length{};          // of each of them
   bool interrupted = false;             // by keep_going, or by `engine_error`

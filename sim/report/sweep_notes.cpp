@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "sim/experiment/label_list.hpp"
+#include "sim/experiment/missing_metrics.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/run/sweep_expect.hpp"
 
@@ -28,6 +30,21 @@ std::string assumptions_sentence(const std::vector<Summary>& sides) {
   const std::string text = assumed(*first);
   const bool is_shared = std::ranges::all_of(sides, [&](const Summary& summary) { return assumed(summary) == text; });
   return is_shared ? text : text + " These are the values of " + shown_label(*first->side) + ".";
+}
+
+std::vector<std::string> missing_metric_sentences(const std::vector<Summary>& sides,
+                                                  const std::vector<const measure::Metric*>& metrics) {
+  std::vector<std::string> sentences;
+  for (const measure::Metric* metric : metrics) {
+    for (const Missing reason : kMissingReasons) {
+      std::vector<std::string> labels;
+      for (const Summary& summary : sides) {
+        if (why_missing(summary, *metric) == reason) labels.push_back(shown_label(*summary.side));
+      }
+      if (!labels.empty()) sentences.push_back(missing_text(*metric, reason, label_list(labels, sides.size())) + ".");
+    }
+  }
+  return sentences;
 }
 
 std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {

@@ -24,6 +24,10 @@ inline constexpr std::string_view kLowerBoundNote =
 /// The sizes and rates that the sides assume; empty without the recovery model.
 [[nodiscard]] std::string assumptions_sentence(const std::vector<Summary>& sides);
 
+/// Why sides have no values for these metrics.
+[[nodiscard]] std::vector<std::string> missing_metric_sentences(const std::vector<Summary>& sides,
+                                                                const std::vector<const measure::Metric*>& metrics);
+
 struct SidesDiffer {
   std::size_t baseline = 0;  // indices of sides
   std::size_t variant = 0;

@@ -53,8 +53,13 @@ std::string check_text(const Trade& trade, double wanted, const Paint& paint) {
                      below ? paint.good("meets the target") : paint.bad("misses the target"));
 }
 
+std::string missing_metric_text(const Tuned& tuned, const measure::Metric& metric) {
+  return missing_text(metric, *tuned.metric_missing, "these runs");
+}
+
 std::string influences_text(const Tuned& tuned, const measure::Metric& metric, const Paint& paint) {
   std::string text = heading(fmt::format("Settings with the largest effect on {}", metric.name), paint);
+  if (tuned.metric_missing) return text + paragraph("Not ranked: " + missing_metric_text(tuned, metric) + ".");
   Table table({kLeft, kRight, kLeft, kRight});
   table.row({"", "", "", "false"});
   table.row({"", "from, to", "mean difference [95 % CI]", "failovers"});
@@ -175,6 +180,10 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
                   {"metric", how.metric->name},
                   {"influences", std::move(influences)},
                   {"interrupted", tuned.interrupted}};
+  if (tuned.metric_missing) {
+    result["missing_metric"] = {{"reason", reason_name(*tuned.metric_missing)},
+                                {"text", missing_metric_text(tuned, *how.metric)}};
+  }
   if (!tuned.engine_release.empty()) {
     result["engine"] = engine_name(scenario.clusters.front());
     result["engine_release"] = tuned.engine_release;

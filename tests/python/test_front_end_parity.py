@@ -74,7 +74,25 @@ def test_compare_with_runs_that_end_during_a_failover(command: Path, path: Path,
 
     in_python, on_disk = page_data(pickle.loads(pickle.dumps(ours)).to_html()), page_data(page.read_text())
     assert in_python["comparison"]["findings"] == on_disk["comparison"]["findings"]
+    assert in_python["comparison"]["quantiles"][1::2] == on_disk["comparison"]["quantiles"][1::2]
     assert [side["values"] for side in in_python["sides"]] == [side["values"] for side in on_disk["sides"]]
+
+
+@pytest.mark.parametrize("metrics", [[], ["sessions_expired", "controller_failover", "commit_latency", "log_recovery"]])
+def test_quantiles_and_notes(command: Path, path: Path, metrics: list[str]) -> None:
+    writes = {"coordination": ["kraft", "zookeeper"], "workload": [{"create_topics": {"every": "200ms"}}]}
+    path.write_text(json.dumps(SHORT | writes | {"cluster": {"brokers": {"count": 3}}}))
+    options = [f"--metric={name}" for name in metrics]
+    theirs = json.loads(output(command, "compare", path, "--seeds", "1-3", *options, "--format", "json"))["comparison"]
+    ours = kraftsim.compare(path, seeds="1-3", metrics=metrics)
+    assert ours.notes == theirs["notes"] and all(note in repr(ours) for note in ours.notes)
+    same = ("metric", "count", "p50", "p99", "p50_at_least", "p99_at_least")
+    for row, expected in zip(ours.quantiles.to_dicts(), theirs["quantiles"], strict=True):
+        assert [row[key] for key in same] == [expected[key] for key in same]
+        assert (row["missing"] or None) == expected["missing"]
+    assert page_data(ours.to_html())["comparison"]["quantiles"] == theirs["quantiles"]
+    assert ours["sessions_expired"].missing == "sessions_expired exists only in ZooKeeper mode"
+    assert ours["commit_latency"].missing is None
 
 
 def test_the_report_of_a_sweep_embeds_the_first_failing_run(command: Path, path: Path) -> None:

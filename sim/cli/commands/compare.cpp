@@ -137,7 +137,7 @@ void compare_options(Options& options) {
       ("limit", po::value<Texts>()->value_name("METRIC=LIMIT")->composing(),
        "exit with code 1 if a variant is worse than the baseline by more than this (10%, 500ms or a count), or with "
        "code 4 if that is inconclusive, as it always is with fewer than 20 seeds; may be repeated");
-  add_metric_option(options, "compare this metric instead of the client-visible impact metrics; may be repeated");
+  add_metric_option(options, "compare this metric instead of the default impact and latency metrics; may be repeated");
   add_sweep_options(options, {{1, report::kMostComparedSeeds}}, "1-1000, with early stopping");
   add_verbose_option(options);
 }
@@ -375,6 +375,7 @@ int compare_main(const Arguments& arguments) {
   range.last = range.first + done - 1;
   report::SweepFacts what = facts(arguments, interrupted);
   what.seeds = range;
+  announce_missing_samples(summaries, question.metrics, arguments);
   print(result_text(sides, summaries, what, comparison, arguments));
   if (page) page->write(report::page(summaries, again, &comparison, interrupted));
   if (engine_failed(engine_error)) {
@@ -405,13 +406,13 @@ Command compare_command() {
           "--set has two meanings, and a note on stderr states which one applies. With one file, one metadata\n"
           "mode and no --variant, it defines the variant. Otherwise it applies to every configuration. In\n"
           "the same case without --set, --engine defines the variant, which compares two engines.\n\n"
-          "  kraftsim compare demo\n"
-          "  kraftsim compare demo --html comparison.html   # interactive report with one point per run\n"
+          "  kraftsim compare demo_like_for_like\n"
+          "  kraftsim compare demo_like_for_like --html comparison.html   # interactive report\n"
           "  kraftsim compare thesis_wan_same_f0 thesis_wan_same_f2\n"
-          "  kraftsim compare demo --coordination kraft \\\n"
+          "  kraftsim compare demo_like_for_like --coordination kraft \\\n"
           "      --variant \"five controllers: /cluster/controllers/count=5\" \\\n"
           "      --variant \"short timeout: /cluster/controllers/config/controller.quorum.fetch.timeout.ms=500\"\n"
-          "  kraftsim compare demo --coordination kraft --set /cluster/controllers/count=5 \\\n"
+          "  kraftsim compare demo_like_for_like --coordination kraft --set /cluster/controllers/count=5 \\\n"
           "      --limit unavailable_controller=10%   # for CI: exit code 1 if more than 10% worse",
       .options = compare_options,
       .run = compare_main,

@@ -11,6 +11,7 @@
 #include "sim/cli/many.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/experiment/missing_metrics.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -64,6 +65,13 @@ scenario::Question question(const Arguments& arguments) {
   return question;
 }
 
+void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario& scenario) {
+  if (arguments.count("metric") == 0) return;
+  const measure::Metric& metric = metric_named("metric", arguments["metric"].as<std::string>());
+  if (!report::is_of_other_mode(metric, scenario.coordination.front())) return;
+  throw UsageError("--metric: " + report::missing_text(metric, report::Missing::kOtherMode, {}));
+}
+
 /// The scenario as it is run: with --set, and on one coordination.
 scenario::Document document(const Arguments& arguments, const std::string& path, const scenario::Scenario& scenario) {
   scenario::Document document = scenario::Document::parse(scenario::scenario_text(path));
@@ -89,6 +97,7 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
   scenario::Scenario scenario = load(arguments, path);
   scenario.coordination.resize(1);
   scenario.clusters.resize(1);
+  expect_metric_of_mode(arguments, scenario);
   const std::string said = fmt::format("{} --coordination {}{}", scenario::shell_word(path),
                                        line(scenario.coordination.front()), scenario.arguments);
   announce(arguments, fmt::format("kraftsim explain sweep {} --seeds {}-{}", said, seeds(arguments).first,
@@ -127,6 +136,7 @@ int explain_main(const Arguments& arguments) {
   const std::string path = given.front();
   const scenario::Question asked = question(arguments);
   const scenario::Scenario scenario = load(arguments, path);
+  expect_metric_of_mode(arguments, scenario);
   scenario::ExplainOptions options;
   const bool as_saved = arguments["seed"].defaulted();  // the run that the file is about, if it is about one
   options.seed = as_saved ? scenario.replay.seed : arguments["seed"].as<Seed>().value;
@@ -182,8 +192,8 @@ Command explain_command() {
           "timing-dependent.\n\n"
           "On the Kafka engine every rerun starts from the beginning; fewer --reruns save time.\n\n"
           "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"
-          "  kraftsim explain demo --coordination kraft\n"
-          "  kraftsim explain demo --seed 7 --at 11.9s --reruns 50\n"
+          "  kraftsim explain demo_like_for_like --coordination kraft\n"
+          "  kraftsim explain demo_like_for_like --seed 7 --at 11.9s --reruns 50\n"
           "  kraftsim explain clients_broker_paused --event records_lost\n"
           "  kraftsim explain election_split_vote_r5 --seed 3 --metric active\n"
           "  kraftsim explain sweep election_leader_killed --seeds 1-1000",

@@ -119,7 +119,7 @@ int sweep_main(const Arguments& arguments) {
   if (engine_failed(engine_error) && std::ranges::none_of(points, has_runs)) return report_engine_error(*engine_error);
   const SweepReport result(plan, points);
   print(result.text(facts(arguments, stopped), arguments));
-  if (page) page->write(result.page(command, stopped));
+  if (page) page->write(result.page(command, stopped, arguments));
   if (file) file->close();
   if (stopped) {
     const std::string progress =
@@ -148,11 +148,11 @@ Command sweep_command() {
           "Expectations with \"over\": \"sweep\" are evaluated across all seeds. A single shard cannot pass them\n"
           "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
           "  kraftsim sweep election_leader_killed --seeds 1-1000\n"
-          "  kraftsim sweep demo --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
+          "  kraftsim sweep demo_like_for_like --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
           "  kraftsim sweep crash_leader_60s_r3 --seeds 1-100000 --jobs 2 --fail-fast\n"
-          "  kraftsim sweep demo --html sweep.html   # interactive report with one point per run\n"
-          "  kraftsim sweep demo --seeds 1-50 --table failovers > failovers.csv\n"
-          "  kraftsim sweep demo --seeds 1-1600 --shard 3/16 --save part-3.runs",
+          "  kraftsim sweep demo_like_for_like --html sweep.html   # interactive report with one point per run\n"
+          "  kraftsim sweep demo_like_for_like --seeds 1-50 --table failovers > failovers.csv\n"
+          "  kraftsim sweep demo_like_for_like --seeds 1-1600 --shard 3/16 --save part-3.runs",
       .options = sweep_options,
       .run = sweep_main,
   };

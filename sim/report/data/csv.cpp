@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/experiment/missing_metrics.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -27,10 +28,13 @@ std::string qualifier_names(const std::string& prefix) {
   return names;
 }
 
-std::string qualifiers(const Samples& samples) {
+std::string qualifiers(const Samples& samples, const Side& side) {
   const std::size_t open = samples.observed.open();
-  std::string fields =
-      !samples.recorded ? ",not recorded," : fmt::format(",{},{}", open > 0 ? "lower bound" : "", open);
+  std::string fields = fmt::format(",{},{}", open > 0 ? "lower bound" : "", open);
+  if (!samples.recorded) fields = fmt::format(",{},", missing_label(Missing::kNotRecorded));
+  if (is_of_other_mode(*samples.metric, side.coordination)) {
+    fields = fmt::format(",{},{}", missing_label(Missing::kOtherMode), open);
+  }
   for (const AtLeast& one : lower_bounds_of(samples.observed)) fields += "," + (one.bound ? mean_data(*one.bound) : "");
   return fields;
 }
@@ -81,11 +85,12 @@ std::string sweep_csv(const std::vector<Summary>& sides, const SweepFacts& facts
     std::string point;
     for (const PointValue& value : summary.side->point) point += csv_field(value.value) + ",";
     for (const Samples& samples : summary.metrics) {
-      if (!exists(*samples.metric, *summary.side) || !facts.shows(*samples.metric)) continue;
+      const bool other_mode = is_of_other_mode(*samples.metric, summary.side->coordination);
+      if (!facts.shows(*samples.metric) || (other_mode && facts.metrics.empty())) continue;
       csv += fmt::format("{}{},{},{},{},{},{}\n", point, csv_field(summary.side->label),
                          line(summary.side->coordination),
                          samples.metric->name, line(samples.metric->unit), samples.metric->per,
-                         quantiles(samples.all) + qualifiers(samples));
+                         quantiles(other_mode ? measure::Sorted() : samples.all) + qualifiers(samples, *summary.side));
     }
   }
   return csv;
@@ -117,7 +122,7 @@ std::string compare_csv(const std::vector<Summary>& sides, double error) {
                     : ",,,";
       csv += d.ks ? fmt::format(",{:.6f}", *d.ks) : ",";
     }
-    for (const Summary& summary : sides) csv += qualifiers(summary.of(metric.name));
+    for (const Summary& summary : sides) csv += qualifiers(summary.of(metric.name), *summary.side);
     csv += '\n';
   }
   return csv;

@@ -11,6 +11,7 @@
 #include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/assumptions.hpp"
+#include "sim/report/comparison_notes.hpp"
 #include "sim/report/data/availability_json.hpp"
 #include "sim/report/data/disk_json.hpp"
 #include "sim/report/data/engine_json.hpp"
@@ -236,7 +237,7 @@ Json mean_json(const std::optional<double>& mean) { return mean ? Json::parse(me
 
 /// The first release listed the metrics of failovers for both modes, so they keep their keys even without samples.
 bool has_key(const measure::Metric& metric, const Side& side) {
-  return metric.per == "failover" || exists(metric, side);
+  return metric.per == "failover" || !is_of_other_mode(metric, side.coordination);
 }
 
 Json metric_json(const Samples& samples, const Side& side, bool raw) {
@@ -317,6 +318,18 @@ Json different_roles_json(const std::vector<Summary>& sides) {
   return list;
 }
 
+Json missing_metrics_json(const Summary& summary, const SweepFacts& facts) {
+  Json list = Json::array();
+  for (const measure::Metric* metric : facts.metrics) {
+    const std::optional<Missing> reason = why_missing(summary, *metric);
+    if (!reason) continue;
+    list.push_back({{"metric", metric->name},
+                    {"reason", reason_name(*reason)},
+                    {"text", missing_text(*metric, *reason, shown_label(*summary.side))}});
+  }
+  return list;
+}
+
 Json side_json(const Summary& summary, const SweepFacts& facts) {
   const bool raw = facts.samples;
   const Side& side = *summary.side;
@@ -367,6 +380,7 @@ Json side_json(const Summary& summary, const SweepFacts& facts) {
             {"unmet", std::move(unmet)}};
   if (raw) json["sample_seeds"] = std::move(seeds);  // whose samples the lists are, in their order
   json["metrics"] = std::move(metrics);
+  if (!facts.metrics.empty()) json["missing_metrics"] = missing_metrics_json(summary, facts);
   add_caveats(json, summary.caveats);
   json["expect"] = sweep_expectations_json(summary);
   add_engine_keys(side, json);
@@ -381,6 +395,20 @@ Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector
           {"interrupted", facts.interrupted},
           {"sides", std::move(list)},
           {"recorded_by", text_or_null(facts.recorded_by)}};
+}
+
+Json compared_quantiles_json(const MetricQuantiles& row, const std::string& design) {
+  const auto value = [](const std::optional<measure::Sample>& sample, bool open) {
+    return sample && sample->open == open ? Json(sample->value) : Json();
+  };
+  return {{"design", design},
+          {"metric", row.metric->name},
+          {"count", row.count},
+          {"p50", value(row.p50, false)},
+          {"p99", value(row.p99, false)},
+          {"p50_at_least", value(row.p50, true)},
+          {"p99_at_least", value(row.p99, true)},
+          {"missing", row.missing ? Json(reason_name(*row.missing)) : Json()}};
 }
 
 Json difference_json(const Difference& difference) {
@@ -473,6 +501,10 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
     const Json held = kept.held ? Json(*kept.held) : Json();
     limits.push_back({{"design", label(kept.side)}, {"limit", kept.limit}, {"kept", held}});
   }
+  Json quantiles = Json::array();
+  for (const MetricQuantiles& row : comparison.quantiles) {
+    quantiles.push_back(compared_quantiles_json(row, label(row.side)));
+  }
   Json worst = Json::array();
   for (const WorstRun& one : worst_runs(sides, comparison)) {
     worst.push_back({{"design", label(one.side)},
@@ -485,7 +517,9 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
           {"limits", std::move(limits)},  {"also_different", std::move(also)},
           {"to_be_weighed", to_be_weighed(sides, labels)},
           {"worst", std::move(worst)},
-          {"different_roles", different_roles_json(sides)}};
+          {"different_roles", different_roles_json(sides)},
+          {"quantiles", std::move(quantiles)},
+          {"notes", comparison_notes(sides, comparison)}};
 }
 
 std::string compare_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,

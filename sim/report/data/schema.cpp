@@ -289,6 +289,12 @@ Json metric() {
                 {"at_least", "samples", "open_samples"});
 }
 
+Json missing_reasons() {
+  Json names = Json::array();
+  for (const Missing reason : kMissingReasons) names.push_back(reason_name(reason));
+  return names;
+}
+
 Json side() {
   Json failure = object({{"seed", ref("seed")},
                          {"verdict", verdicts()},
@@ -322,10 +328,12 @@ Json side() {
                  {"unmet", list_of(text())},
                  {"sample_seeds", list_of(ref("seed"))},
                  {"metrics", by_name(metrics(), ref("metric"))},
+                 {"missing_metrics",
+                  list_of(object({{"metric", text()}, {"reason", {{"enum", missing_reasons()}}}, {"text", text()}}))},
                  {"losses", list_of(std::move(loss))},
                  {"not_modelled", list_of(object({{"mechanism", text()}, {"text", text()}, {"runs", count()}}))},
                  {"expect", list_of(std::move(expectation))}},
-                {"sample_seeds"});
+                {"sample_seeds", "missing_metrics"});
 }
 
 Json different_roles_schema() {
@@ -344,6 +352,8 @@ Json comparison() {
        {measure::Finding::kBetter, measure::Finding::kWorse, measure::Finding::kAlike, measure::Finding::kOpen}) {
     findings.push_back(line(finding));
   }
+  Json missing = missing_reasons();
+  missing.push_back(nullptr);
   return object(
       {{"baseline", text()},
        {"matters", {{"type", "number"}}},
@@ -370,7 +380,16 @@ Json comparison() {
                                  {"metric", {{"enum", metrics()}}},
                                  {"seed", ref("seed")},
                                  {"reproduce", text()}}))},
-       {"different_roles", different_roles_schema()}});
+       {"different_roles", different_roles_schema()},
+       {"quantiles", list_of(object({{"design", text()},
+                                     {"metric", text()},
+                                     {"count", count()},
+                                     {"p50", value()},
+                                     {"p99", value()},
+                                     {"p50_at_least", value()},
+                                     {"p99_at_least", value()},
+                                     {"missing", {{"enum", std::move(missing)}}}}))},
+       {"notes", list_of(text())}});
 }
 
 /// Of a sweep or, with what follows from it, of a comparison.

@@ -103,10 +103,31 @@ function findingsOf(rows, {baseline, looks}) {
       element("p", {className: "method faint"}, keepUnits(method.join(" "))));
 }
 
+const MISSING = {other_mode: "not in this mode", not_recorded: "not recorded", no_samples: "no samples"};
+
+/// The p50 and p99 of every metric in every configuration, including stages and metrics that were not compared.
+function quantilesOf({quantiles, outcomes}, metrics) {
+  const cell = (row, quantile, {unit}) => {
+    if (row.missing) return MISSING[row.missing];
+    const bound = row[`${quantile}_at_least`];
+    if (bound !== null) return `at least ${amount(bound, unit)}`;
+    return row[quantile] === null ? "–" : amount(row[quantile], unit);
+  };
+  const rows = [...new Set(quantiles.map(({metric}) => metric))].map((name) => {
+    const metric = metrics.find((one) => one.name === name);
+    return [labelOf(metric), ...quantiles.filter((row) => row.metric === name)
+        .flatMap((row) => [cell(row, "p50", metric), cell(row, "p99", metric)])];
+  });
+  return element("section", {className: "card", id: "quantiles"},
+      element("h2", {className: "card-title"}, "Quantiles over all runs"),
+      tableOf(outcomes.flatMap(({design}) => [`${design} p50`, `${design} p99`]), rows));
+}
+
 /// Trade-offs and other differences between the configurations that the findings do not show.
-function contextOf({baseline, to_be_weighed, outcomes, also_different}) {
+function contextOf({baseline, notes, to_be_weighed, outcomes, also_different}) {
   const designs = [...new Set(also_different.map(({design}) => design))];
   return [
+    ...notes.map((text) => noteOf("neutral", "Note", text)),
     ...to_be_weighed.map((text) => noteOf("warn", "Trade-off", text)),
     ...outcomes.filter(({none, unfinished}) => none + unfinished > 0).map(({design, failover, none, unfinished}) =>
         noteOf("neutral", design, `failover in ${failover + unfinished} of ${failover + none + unfinished} runs` +
@@ -125,5 +146,6 @@ function comparisonOf({comparison, means, metrics, sides}, notes) {
       conclusionOf(design, rows.filter((row) => row.design === design), comparison, sides[0].seeds.length));
   return [element("div", {className: "conclusions"}, ...conclusions),
           ...caveatsOf([...notes, ...contextOf(comparison)]),
-          ...rows.length ? [findingsOf(rows, comparison)] : []];
+          ...rows.length ? [findingsOf(rows, comparison)] : [],
+          ...comparison.quantiles.length ? [quantilesOf(comparison, metrics)] : []];
 }

@@ -144,7 +144,7 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, bool wit
     if (run.failure) broken[std::to_string(run.seed)] = *run.failure;
   }
   for (const measure::Metric& metric : measure::metrics()) {
-    if (!exists(metric, side)) continue;
+    if (is_of_other_mode(metric, side.coordination)) continue;
     Document means = Document::array(), bounds = Document::array();
     for (const RunValues& run : summary.values) {
       const auto& mean = run.of(metric).observed;
@@ -193,7 +193,7 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
 }
 
 std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
-                 bool stopped) {
+                 bool stopped, const std::vector<const measure::Metric*>& requested) {
   PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
                     .notes = caveat_sentences(sides),
                     .stopped = stopped};
@@ -203,6 +203,8 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
     for (const auto& result : side.expect) source.notes.push_back(expectation_sentence(side, result));
   }
   for (const std::string& sentence : role_sentences(sides)) source.notes.push_back(sentence);
+  for (const std::string& sentence : missing_metric_sentences(sides, requested)) source.notes.push_back(sentence);
+  for (const measure::Metric* metric : requested) source.preferred.emplace_back(metric->name);
   return page(sides, command, comparison, source);
 }
 
@@ -225,6 +227,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
   many["notes"] = source.notes;
+  many["preferred"] = source.preferred;
   if (comparison != nullptr) {
     many["comparison"] = comparison_for_page(sides, *comparison);
     many["means"] = compared_means(sides, *comparison);

@@ -21,9 +21,11 @@ namespace kraftsim::report {
                                const std::string& command, const std::vector<std::string>& events = {});
 
 /// Many runs: how they are distributed, and of each side the one in the middle, the worst, and the first that failed.
-/// With a comparison, what was found of each side. `stopped` is as in PageSource.
+/// With a comparison, what was found of each side. `stopped` is as in PageSource. `requested`: the metrics that a
+/// sweep was asked to show.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
-                               const Comparison* comparison = nullptr, bool stopped = false);
+                               const Comparison* comparison = nullptr, bool stopped = false,
+                               const std::vector<const measure::Metric*>& requested = {});
 
 /// Returns the run of one entry of Summary::values.
 using RunLookup = std::function<scenario::RunResult(const Summary& side, std::size_t place)>;
@@ -32,6 +34,7 @@ struct PageSource {
   std::vector<std::string> notes;
   std::vector<std::string> code{};  // by side: shows the run of "{seed}"; empty: the page names a shell command
   bool stopped = false;             // by Ctrl-C or an engine failure: no Kafka engine is started for the charts
+  std::vector<std::string> preferred{};  // the metrics that the distribution opens with
 };
 /// The same for a caller that has kept only Summary::values of the runs.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,

@@ -22,7 +22,8 @@ function failuresOf(sides) {
   });
 }
 
-/// `many`: {metrics, sides, examples, notes}, and for a comparison {comparison, means}. Examples are complete runs.
+/// `many`: {metrics, sides, examples, notes, preferred}, and for a comparison {comparison, means}.
+/// Examples are complete runs.
 function tellMany(about, many) {
   const {metrics, sides, examples, comparison} = many;
   const status = element("p", {role: "status"});
@@ -46,8 +47,8 @@ function tellMany(about, many) {
     if (embedded) open(embedded);
     else status.replaceChildren(`Seed ${seed} is not embedded in this report. To view it: `, commandOf(side, seed));
   });
-  spread.preferred = (comparison?.findings ?? []).filter(({finding}) => ["better", "worse"].includes(finding))
-      .map(({metric}) => metric);
+  const differing = (comparison?.findings ?? []).filter(({finding}) => ["better", "worse"].includes(finding));
+  spread.preferred = [...many.preferred, ...differing.map(({metric}) => metric)];
 
   const notes = [...failuresOf(sides), ...many.notes.map((note) => noteOf("warn", "", note))];
   document.getElementById("kind").textContent = comparison ? "Comparison report" : "Sweep report";

@@ -1,12 +1,12 @@
 // What is shown of designs side by side: the answer, a sentence for each design, then the numbers that it rests on.
 #include <algorithm>
-#include <array>
 #include <cmath>
 
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
 #include "sim/experiment/comparison.hpp"
+#include "sim/report/comparison_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/support/layout.hpp"
@@ -67,29 +67,24 @@ std::string finding_text(Finding finding, const Paint& paint) {
   return {};
 }
 
-std::string numbers_text(const std::vector<Summary>& sides, const Comparison& comparison,
-                         const std::vector<std::string>& names, const Paint& paint) {
+std::string numbers_text(const Comparison& comparison, const std::vector<std::string>& names, const Paint& paint) {
   Table table({kLeft, kRight, kRight, kLeft, kRight, kLeft});
   table.row({"", "p50", "p99", "mean difference [95 % CI]", "wins", ""});
-  const Metric* shown = nullptr;
-  const auto quantiles = [&](std::size_t side, const Metric& metric) {
-    const measure::Censored samples = compared_on(*sides[side].side, metric);
-    return std::array{"  " + names[side], sample_text(samples.quantile(500'000), metric.unit),
-                      sample_text(samples.quantile(990'000), metric.unit)};
-  };
-  for (const Versus& versus : comparison.versus) {
-    const Metric& metric = *versus.metric;
-    if (shown != &metric) {
-      table.row({words(metric)});
-      const auto [name, p50, p99] = quantiles(0, metric);
-      table.row({name, p50, p99});
-      shown = &metric;
+  for (const MetricQuantiles& row : comparison.quantiles) {
+    const Metric& metric = *row.metric;
+    if (row.side == 0) table.row({words(metric)});
+    std::vector<std::string> cells{"  " + names[row.side], sample_text(row.p50, metric.unit),
+                                   sample_text(row.p99, metric.unit)};
+    if (row.missing) {
+      cells.push_back(missing_label(*row.missing));
+    } else if (const Versus* versus = find_versus(comparison, row.side, metric)) {
+      const measure::Judged& judged = versus->judged;
+      const bool has_wins = judged.better && !judged.has_lower_bounds();
+      cells.push_back(difference_text(judged, metric.unit));
+      cells.push_back(has_wins ? fmt::format("{:.0f} %", 100 * *judged.better) : "-");
+      cells.push_back(finding_text(judged.finding, paint));
     }
-    const auto [name, p50, p99] = quantiles(versus.side, metric);
-    const measure::Judged& judged = versus.judged;
-    table.row({name, p50, p99, difference_text(judged, metric.unit),
-               judged.better && !judged.has_lower_bounds() ? fmt::format("{:.0f} %", 100 * *judged.better) : "-",
-               finding_text(judged.finding, paint)});
+    table.row(std::move(cells));
   }
   return table.text();
 }
@@ -104,28 +99,32 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
   };
   const double percent = 100 * comparison.question.matters;
   Table table({kLeft, kRight, kLeft});
-  bool has_rows = false;
   double seeds = 0;  // that it takes
-  for (const Finding finding : {Finding::kBetter, Finding::kWorse, Finding::kAlike, Finding::kOpen}) {
-    for (const Versus& versus : comparison.versus) {
-      const measure::Judged& judged = versus.judged;
-      if (versus.side != side || judged.finding != finding) continue;
-      has_rows = true;
-      table.row({words(*versus.metric), judged.difference ? mean_difference_text(judged, versus.metric->unit) : "-",
-                 finding_text(finding, paint) +
-                     (finding == Finding::kAlike ? fmt::format(" (within {:g} %)", percent) : "")});
-      if (finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
-      const double runs_per_pair =
-          static_cast<double>(sides.front().side->runs.size()) / static_cast<double>(judged.pairs);
-      seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
+  bool has_uncompared = false;
+  for (const Metric* metric : comparison.metrics) {
+    const Versus* versus = find_versus(comparison, side, *metric);
+    if (versus == nullptr) {
+      has_uncompared = true;
+      table.row({words(*metric), "-", paint.doubtful("not compared")});
+      continue;
     }
+    const measure::Judged& judged = versus->judged;
+    table.row({words(*metric), judged.difference ? mean_difference_text(judged, metric->unit) : "-",
+               finding_text(judged.finding, paint) +
+                   (judged.finding == Finding::kAlike ? fmt::format(" (within {:g} %)", percent) : "")});
+    if (judged.finding != Finding::kOpen || judged.pairs == 0 || judged.has_lower_bounds()) continue;
+    const double runs_per_pair =
+        static_cast<double>(sides.front().side->runs.size()) / static_cast<double>(judged.pairs);
+    seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
   }
   std::string text = paragraph(fmt::format("{} compared with {}:", names[side], baseline_of(names)));
-  if (!has_rows) {
-    text += paragraph("No metric could be compared.", 2);
-  } else if (std::ranges::all_of(comparison.versus, same)) {
+  if (comparison.metrics.empty()) {
+    text += paragraph("No metric could be compared: no run has an outage, a loss or a metadata write.", 2);
+  } else if (!has_uncompared && std::ranges::all_of(comparison.versus, same)) {
     const bool is_decided = seeds == 0;  // no row is open
-    text += paragraph(is_decided ? "No difference in any run: the change has no effect in this scenario."
+    const char* const consequence = comparison.question.metrics.empty() ? "the change has no effect in this scenario"
+                                                                        : "the requested metrics are unchanged";
+    text += paragraph(is_decided ? fmt::format("No difference in any run: {}.", consequence)
                                  : "Inconclusive: no run differs, but there are too few runs to show equivalence.",
                       2);
   } else {
@@ -258,10 +257,11 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
   if (!comparison.limits.empty()) text += '\n' + limits_text(comparison, names, paint);
   std::vector<std::string> caveats = caveat_sentences(sides);
   for (std::string& sentence : role_sentences(sides)) caveats.push_back(std::move(sentence));
-  text += list_text("Caveats:", caveats) + list_text("Trade-offs:", to_be_weighed(sides, names)) +
+  text += list_text("Caveats:", caveats) + list_text("Notes:", comparison_notes(sides, comparison)) +
+          list_text("Trade-offs:", to_be_weighed(sides, names)) +
           outcomes_text(comparison, names) + also_text(comparison, names);
   if (const std::string assumed = assumptions_sentence(sides); !assumed.empty()) text += '\n' + paragraph(assumed);
-  text += '\n' + heading("Metrics", paint) + numbers_text(sides, comparison, names, paint) + '\n';
+  text += '\n' + heading("Metrics", paint) + numbers_text(comparison, names, paint) + '\n';
   if (std::ranges::any_of(comparison.versus, [](const Versus& versus) { return versus.judged.has_lower_bounds(); })) {
     text += paragraph(kLowerBoundNote);
   }

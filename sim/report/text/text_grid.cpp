@@ -72,11 +72,13 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const GridCo
     for (const PointValue& value : summary.side->point) cells.push_back(value.value);
     if (both) cells.push_back(title(summary.side->coordination));
     for (const GridColumn& column : shown) {
-      const Samples& samples = summary.of(column.metric->name);
-      const auto quantile = [&](std::uint32_t millionths) {
-        return sample_text(samples.observed.quantile(millionths), column.metric->unit);
+      const std::optional<Missing> missing = why_missing(summary, *column.metric);
+      const auto quantile = [&](std::uint32_t millionths) -> std::string {
+        if (missing) return "-";
+        return sample_text(summary.of(column.metric->name).observed.quantile(millionths), column.metric->unit);
       };
-      cells.insert(cells.end(), {"|", samples.recorded ? quantile(500'000) : "not recorded", quantile(990'000)});
+      cells.insert(cells.end(), {"|", missing == Missing::kNotRecorded ? missing_label(*missing) : quantile(500'000),
+                                 quantile(990'000)});
     }
     if (with_verdicts) {
       const std::string runs = count_text(summary.side->runs.size());

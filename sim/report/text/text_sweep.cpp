@@ -275,12 +275,15 @@ std::string other_metrics_text(const SweepFacts& facts, const Summary& summary) 
   for (const Samples& samples : summary.metrics) {
     const Metric& metric = *samples.metric;
     const std::size_t count = samples.observed.count();
-    if (!metric.alias_of.empty() || !facts.shows(metric) || !exists(metric, *summary.side)) continue;
-    if (facts.metrics.empty() && (metric.per == "failover" || (count == 0 && samples.recorded))) continue;
+    if (!metric.alias_of.empty() || !facts.shows(metric)) continue;
+    const std::optional<Missing> missing = why_missing(summary, metric);
+    if (facts.metrics.empty() && (metric.per == "failover" || (missing && missing != Missing::kNotRecorded))) continue;
+    if (missing) {
+      quantile_row(table, std::string(metric.name), {}, metric.unit, missing_label(*missing));
+      continue;
+    }
     quantile_row(table, std::string(metric.name), samples.observed, metric.unit,
-                 samples.recorded
-                     ? fmt::format("{} {}{}", count_text(count), metric.per, metric.per == "batch" ? "es" : "s")
-                     : "not recorded");
+                 fmt::format("{} {}{}", count_text(count), metric.per, metric.per == "batch" ? "es" : "s"));
   }
   return table.text();
 }
@@ -364,6 +367,9 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
     if (const std::string happened = happened_text(summary, paint); !happened.empty()) text += happened + '\n';
     text += phases_text(summary, paint) + '\n' + other_metrics_text(facts, summary) + '\n';
   }
+  std::string missing;
+  for (const std::string& sentence : missing_metric_sentences(sides, facts.metrics)) missing += paragraph(sentence);
+  if (!missing.empty()) text += missing + '\n';
   if (std::ranges::any_of(sides, has_lower_bounds)) text += paragraph(kLowerBoundNote) + '\n';
   text += met_text(sides, options) + digest_text(sides);
   return text + failures_text(build, sides, options);

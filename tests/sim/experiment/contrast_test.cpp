@@ -31,7 +31,8 @@ TEST_CASE("coordinations differ in how patient they are") {
   const std::string session = "zookeeper.session.timeout.ms";
   CHECK(found ==
         std::vector<Contrast>{{"controller timeout", "2s", "18s", "controller.quorum.fetch.timeout.ms", session},
-                              {"broker session timeout", "9s", "18s", "broker.session.timeout.ms", session}});
+                              {"broker session timeout", "9s", "18s", "broker.session.timeout.ms", session},
+                              {"append linger", "25ms", "none", "controller.quorum.append.linger.ms", ""}});
 }
 
 TEST_CASE("a random start is drawn once for a seed, and only where none is drawn") {

@@ -250,7 +250,8 @@ TEST_CASE("whoever waits for half of a run does not make the wait usual") {
   ask(42s, 42030ms, {});
   const Measures measures = run.recorder.finish(Time(70s));
   CHECK(measures.unavailable.changes_longest == 20s);
-  CHECK(contains(measures.summary, "1 metadata operation was rejected (INVALID_REPLICATION_FACTOR)"));
+  CHECK(contains(measures.summary,
+                 "2 metadata operations were rejected (INVALID_REPLICATION_FACTOR, UNKNOWN_TOPIC_OR_PARTITION)"));
 }
 
 TEST_CASE("a reason that held for a part of an outage is told of that part") {

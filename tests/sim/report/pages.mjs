@@ -55,7 +55,8 @@ try {
 
   // ---- many runs ----
   const many = await open(address(sweep), {viewport: {width: 1280, height: 900}});
-  expect(await count("#spread > :first-child .conclusion[data-tone=bad]", many) === 1, "the conclusion comes first");
+  expect(await count("#spread > :first-child .conclusion[data-tone=warn]", many) === 1, "the conclusion comes first");
+  expect((await many.locator("#quantiles").innerText()).includes("Commit stage: linger"), "commit stages are shown");
   const worse = many.locator("#comparison [data-metric=unavailable_controller][data-finding=worse]");
   const label = await many.evaluate(() => data("many").metrics.find(({name}) => name === "unavailable_controller").label);
   expect((await worse.locator("th").textContent()).toLowerCase() === label, "metrics have the labels of the text report");
