@@ -127,11 +127,11 @@ std::string overview_help() {
   }
   text +=
       "\nGetting started:\n"
-      "  kraftsim run election_leader_killed   # run a built-in scenario\n"
-      "  kraftsim list scenarios               # list all built-in scenarios\n"
-      "  kraftsim compare demo --seeds 1-200   # compare KRaft with ZooKeeper\n"
-      "  kraftsim init                         # create tests for your own cluster\n"
-      "  kraftsim help run                     # show a command's options and examples\n"
+      "  kraftsim run demo_like_for_like                     # run a built-in scenario\n"
+      "  kraftsim compare demo_like_for_like --seeds 1-200   # compare KRaft with ZooKeeper\n"
+      "  kraftsim list scenarios                             # list all built-in scenarios\n"
+      "  kraftsim init                                       # create tests for your own cluster\n"
+      "  kraftsim help run                                   # show a command's options and examples\n"
       "\nExit codes:\n";
   for (const ExitCodeHelp& help : kExitCodeHelp) {
     text += fmt::format("  {:<4} {}\n", static_cast<int>(help.code), help.meaning);

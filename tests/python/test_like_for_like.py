@@ -49,9 +49,34 @@ def test_the_same_broker_differs_where_it_is_the_zookeeper_controller() -> None:
         assert len(sweep.different_roles) == (controller == f"broker {broker}")
 
 
+def test_the_help_the_tutorial_and_the_demo_use_one_scenario(command: Path, repository: Path) -> None:
+    texts = [
+        "kraftsim " + output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo"),
+        output(command, "help"),
+        output(command, "help", "--json"),
+        (repository / "docs/tutorial.md").read_text(),
+    ]
+    for text in texts:
+        assert set(re.findall(r"kraftsim \w+ (demo\w*)", text)) == {"demo_like_for_like"}
+
+
+@pytest.mark.parametrize("mode", [[], ["--coordination", "kraft"], ["--coordination", "zookeeper"]])
+@pytest.mark.parametrize("scenario", ["demo", "demo_like_for_like"])
+def test_the_demos_run_without_warnings(command: Path, scenario: str, mode: list[str]) -> None:
+    done = subprocess.run([command, "run", scenario, *mode], capture_output=True, text=True, check=True)
+    assert "warning" not in done.stderr
+
+
+def test_the_first_screen_of_the_demo_is_its_result(command: Path) -> None:
+    text = output(command, "compare", "demo_like_for_like", "--seeds", "1-4", "--quiet")
+    assert "Caveats" not in text and "lower bound" not in text
+    first_screen = "\n".join(text.splitlines()[:24])
+    assert all(words in first_screen for words in ("controller unavailability", "commit latency", "One KRaft commit"))
+
+
 def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     arguments = output("env", "KRAFTSIM_BIN=echo", repository / "tools/demo").split()
-    demo = json.loads(output(command, arguments[0], repository / arguments[1], "--seeds", "1-20", "--format", "json"))
+    demo = json.loads(output(command, *arguments[:2], "--seeds", "1-20", "--format", "json"))
     assert demo["comparison"]["different_roles"] == []
     assert [side["coordination"] for side in demo["sides"]] == ["kraft", "zookeeper"]
     results = (repository / "README.md").read_text().split("\n## Results\n")[1].split("\n## ")[0]

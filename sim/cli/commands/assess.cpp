@@ -217,8 +217,8 @@ Command assess_command() {
           "  kraftsim assess kafka.yaml topics.yaml\n"
           "  kraftsim assess my_cluster.json --depth 2 --html assessment.html\n"
           "  kraftsim assess my_cluster.json --max-partition-outage 15s --junit assessment.xml\n"
-          "  kraftsim assess demo --coordination kraft --only rolling_restart\n"
-          "  kraftsim assess demo --coordination kraft --show crash:broker:1 --seeds 2\n"
+          "  kraftsim assess demo_like_for_like --coordination kraft --only rolling_restart\n"
+          "  kraftsim assess demo_like_for_like --coordination kraft --show crash:controller:1 --seeds 2\n"
           "  kraftsim assess server.properties /var/lib/kafka/metadata --save-scenario my_cluster.json",
       .options = assess_verb::add_options,
       .run = assess_verb::run_verb,

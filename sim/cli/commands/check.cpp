@@ -121,8 +121,8 @@ Command check_command() {
           "the .json files in it. Warnings identify settings that conflict with each other or with the network\n"
           "latency; a file with only warnings is valid. With --engine, also reports whatever that engine cannot\n"
           "honour, which needs neither Java nor an installed release.\n\n"
-          "  kraftsim check demo\n"
-          "  kraftsim check demo --engine kafka\n"
+          "  kraftsim check demo_like_for_like\n"
+          "  kraftsim check demo_like_for_like --engine kafka\n"
           "  kraftsim check my_scenario.json --format json",
       .options = check_options,
       .run = check_main,

@@ -388,7 +388,7 @@ Command list_command() {
       .most = 2,
       .help =
           "TOPIC is one of:\n\n"
-          "  scenarios    scenarios, which can be run by name: kraftsim run demo\n"
+          "  scenarios    scenarios, which can be run by name: kraftsim run demo_like_for_like\n"
           "  profiles     latency profiles for network, disk and CPU\n"
           "  faults       fault types, each with an example\n"
           "  targets      node selectors for faults\n"

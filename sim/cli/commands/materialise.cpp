@@ -59,7 +59,7 @@ Command materialise_command() {
           "Runs a scenario and prints it with random times and role-based targets replaced by their values in\n"
           "that run: the start time, target nodes and duration of each fault. The result can be edited, shrunk\n"
           "or replayed.\n\n"
-          "  kraftsim materialise demo --seed 7 --coordination kraft > explicit.json",
+          "  kraftsim materialise demo_like_for_like --seed 7 --coordination kraft > explicit.json",
       .options = materialise_options,
       .run = materialise_main,
   };
