@@ -68,16 +68,18 @@ struct CommitStages {
   std::vector<Time> at;  // when it was known to be committed
 };
 
+/// A committed metadata change that every live broker has applied.
+struct Propagation {
+  Time committed{};
+  Duration took{};  // from the commit until the last broker applied it
+};
+
 /// A change of the metadata that a client asked for.
 struct Asked {
   Time at{};
   Duration took{};      // until it had its answer, or gave up
   std::string error{};  // Kafka's name of it; empty if the change succeeded
   bool answered = true;  // false: not by the end of the run
-  /// Nobody answered, for as long as the client waited.
-  [[nodiscard]] bool in_vain() const { return !answered || error == "REQUEST_TIMED_OUT"; }
-  /// A refusal is quick, and says nothing of how long changes take.
-  [[nodiscard]] bool tells_latency() const { return error.empty() || in_vain(); }
 };
 struct Operations {
   std::int64_t ok = 0;
@@ -85,8 +87,6 @@ struct Operations {
   std::int64_t unanswered = 0;                 // when the run ended
   std::map<std::string, std::int64_t> errors;  // of those that failed, by Kafka's name
   std::vector<Asked> asked;                    // in the order in which they ended; those without an answer last
-  /// How long those took that succeeded, and how long clients waited in vain for the others.
-  [[nodiscard]] std::vector<std::int64_t> latency_ns() const;
 };
 
 /// A node was something for a while: "candidate", "paused".
@@ -193,6 +193,7 @@ struct NotModelled {
   std::string mechanism;  // a stable identifier, such as "log_recovery"
   std::string text;
   bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
+  std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
 
 /// Waits that had not ended when the run did, with their length so far.
@@ -227,6 +228,7 @@ struct Measures {
   std::vector<Failover> failovers;
   std::vector<Failover> ensemble;  // ZooKeeper's own
   CommitStages commit;
+  std::vector<Propagation> propagations;  // in the order in which they ended
   Operations operations;
   Unavailable unavailable;
   Data data;

@@ -64,6 +64,7 @@ void count_from_zero(Measures& measures, Duration zero) {
     if (fault.to) *fault.to -= zero;
   }
   for (Time& at : measures.commit.at) at -= zero;
+  for (Propagation& propagation : measures.propagations) propagation.committed -= zero;
   for (Asked& asked : measures.operations.asked) asked.at -= zero;
   for (Entry& entry : measures.story) entry.at -= zero;
 }
@@ -420,6 +421,11 @@ void Recorder::on(const Observation& observation, const cluster::BatchCommitted&
   commit.total_ns.push_back((batch.committed - batch.queued).count());
   commit.when.push_back(when());
   commit.at.push_back(observation.at);
+}
+
+void Recorder::on(const Observation& observation, const cluster::MetadataPropagated& propagated) {
+  const Time committed = observation.at - propagated.took;
+  if (committed >= began_) measures_.propagations.push_back({.committed = committed, .took = propagated.took});
 }
 
 void Recorder::on(const Observation& observation, const cluster::OperationDone& done) {
@@ -918,7 +924,10 @@ std::vector<Fenced> Recorder::fencings() const {
 /// that succeeded before the first fault, and no hiccup. Later ones may have waited for what is to be found:
 /// if there are no others, the quickest tenth of them tells.
 Duration Recorder::floor_of(const Operations& operations) const {
-  std::vector<std::int64_t> latencies = operations.latency_ns();
+  std::vector<std::int64_t> latencies;
+  for (const Asked& asked : operations.asked) {
+    if (asked.error.empty()) latencies.push_back(asked.took.count());
+  }
   constexpr std::size_t kFirstOperations = 50;  // later ones must not change what counted as an outage before them
   latencies.resize(
       std::min({latencies.size(), kFirstOperations, usual_operations_ > 0 ? usual_operations_ : SIZE_MAX}));

@@ -71,7 +71,7 @@ class Life {
         return write(decide(*image_, ids).records);
       }
       case 9:
-      case 10: return write(decided(kraft_host::draw_call(*image_, rng_)));
+      case 10: return write(decided(kraft_host::draw_call(*image_, {}, rng_)));
       default: return alter_isr();
     }
   }

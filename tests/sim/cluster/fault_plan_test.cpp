@@ -46,6 +46,7 @@ class FakePlane final : public ControlPlane {
   void submit(const Operation&) override {}
   void stop_cleanly(NodeId node) override { stopping.push_back(node); }
   [[nodiscard]] std::vector<NodeState> node_states(Counts) const override { return {}; }
+  [[nodiscard]] ClusterMetadata metadata_at(NodeId) const override { return {}; }
   void configure(NodeId, const ConfigValues&) override {}
   [[nodiscard]] bool ready() const override { return true; }
   void take_observations(std::vector<Observation>&) override {}

@@ -110,7 +110,7 @@ class Trio {
     for (const PartitionIndex partition : fx.begun) {
       if (brokers_.at(node).leadership(partition).epoch < latest_.epoch) continue;
       latest_ = brokers_.at(node).leadership(partition);
-      count(ledger_.begins(partition, log(node)));
+      count(ledger_.begins(partition, latest_.epoch, log(node)));
     }
     for (auto& [partition, isr] : fx.isrs) {
       // AlterPartition: of the leader, and by what it knows (INVALID_UPDATE_VERSION).
@@ -125,7 +125,7 @@ class Trio {
     if (last_error_ != Error::kNone) return;
     acknowledged_ += records;
     const Produced& produced = response->partitions.front();
-    count(ledger_.acknowledged({kOnly, produced.now.epoch, produced.from, records, acks}, log(latest_.leader)));
+    count(ledger_.acknowledged({kOnly, produced.now.epoch, produced.from, records, acks}));
   }
   void count(const Ledger::Lost& lost) {
     for (const auto& [acks, records] : lost) lost_ += records;

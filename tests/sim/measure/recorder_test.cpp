@@ -1,6 +1,7 @@
 // The recorder against observation sequences written by hand, each a story with a known moral.
 #include <doctest/doctest.h>
 
+#include "sim/measure/metrics.hpp"
 #include "sim/measure/recorder.hpp"
 #include "tests/sim/measure/spec.hpp"
 
@@ -489,9 +490,27 @@ TEST_CASE("what happens before measuring begins does not count, even when that i
   CHECK(measures.commit.replicated_ns == std::vector<std::int64_t>{4'000'000});
   CHECK(measures.commit.total_ns == std::vector<std::int64_t>{30'000'000});
   CHECK(measures.operations.ok == 1);
-  CHECK(measures.operations.latency_ns() == std::vector<std::int64_t>{8'000'000'000});
+  CHECK(measures.operations.asked.at(0).took == 8s);
   CHECK(measures.unavailable.controller == 3s);
   CHECK(measures.unavailable.partitions == 4s);
+}
+
+TEST_CASE("operations that time out do not raise the threshold of a metadata outage") {
+  Story story(kKraft);
+  story.start();
+  story.recorder.operation_asked(Time(11s));
+  story.at(41s).tell(101, cluster::OperationDone{.submitted = Time(11s), .error = "REQUEST_TIMED_OUT"});
+  CHECK(story.recorder.finish(Time(50s)).unavailable.changes_longest == 39s);
+}
+
+TEST_CASE("propagation is timed from the commit, for commits after measuring begins") {
+  Story story(kKraft);
+  story.start();
+  story.at(10200ms).tell(1, cluster::MetadataPropagated{.took = 300ms});
+  story.at(12500ms).tell(1, cluster::MetadataPropagated{.took = 500ms});
+  const Measures measures = story.recorder.finish(Time(20s));
+  CHECK(measure::find_metric("metadata_propagation")->samples(measures) == std::vector<std::int64_t>{500'000'000});
+  CHECK(measures.propagations.at(0).committed == Time(2s));
 }
 
 TEST_CASE("a day of two million partitions without a leader does not overflow") {

@@ -66,7 +66,12 @@ struct PlayedController {
   /// Until the controller wants nothing more.
   void settle(Controller::Output& out) {
     for (;;) {
-      const auto sends = std::move(out.sends);
+      auto sends = std::move(out.replies);
+      Effects fx;
+      controller.flush(now, fx);
+      for (const Act& act : fx.acts) {
+        if (const auto* send = get_if<SendRequest>(&act)) sends.emplace_back(send->to, send->message);
+      }
       const auto group = std::move(out.group);
       const bool computes = out.compute.has_value();
       out = {};
