@@ -1,4 +1,5 @@
 // How the connections of each channel open, back off and close, and the configuration keys that change this.
+// It is the same in every metadata mode; the world applies it.
 #pragma once
 
 #include <chrono>

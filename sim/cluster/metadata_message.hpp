@@ -1,4 +1,5 @@
 // The admin client's Metadata request and its response, which are the same in every metadata mode.
+// It lists no topics: producers and consumers have their own Metadata messages in sim/data.
 #pragma once
 
 #include <optional>

@@ -243,6 +243,7 @@ struct RecordsLost {
   std::int64_t records = 0;
   std::optional<Acks> acks;   // what the producer had waited for; none: they had been read
   bool disks_forgot = false;  // brokers lost power before, and with it what was not on their disks
+  std::optional<NodeId> returned_leader{};  // it has restarted without them, and leads again in the same epoch
 };
 /// The broker begins to lead a partition.
 struct PartitionLed {

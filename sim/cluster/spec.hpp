@@ -69,6 +69,10 @@ struct ConfigKey {
   [[nodiscard]] constexpr bool is_boolean() const {
     return min == 0 && max == 1 && choices.empty() && !name.ends_with(".version");
   }
+  /// The word of a choice, and otherwise the number.
+  [[nodiscard]] std::string text(std::int64_t value) const {
+    return choices.empty() ? std::to_string(value) : std::string(choices[static_cast<std::size_t>(value)]);
+  }
 };
 
 /// Values by key, in the key's own unit (milliseconds for `.ms`). Only what a scenario set.

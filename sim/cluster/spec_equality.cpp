@@ -23,8 +23,8 @@ auto unshared_members(const NodeSpec& node) {
 
 auto unshared_members(const ClusterSpec& spec) {
   const auto& [coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
-               link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version,
-               uptime, recovery] = spec;
+               link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version, uptime,
+               recovery] = spec;
   return std::tie(coordination, coordinators, migration, observers, kraft_version, brokers, combined, machines, topics,
                   link, links, connection, pauses, workload, raft_paper, availability, release, metadata_version,
                   uptime);

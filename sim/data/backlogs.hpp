@@ -25,8 +25,8 @@ struct ReplicaState {
   std::int64_t lag = 0;     // in millibytes
   bool in_isr = false;
   bool under_min_isr = false;  // the leader rejects acks=all writes before it appends them
-  bool is_stale = false;     // since it was last caught up, it has restarted or exceeded replica.lag.time.max.ms
-  bool knows_leader = true;  // false: the leader changed while the broker was fenced
+  bool is_stale = false;       // since it was last caught up, it has restarted or exceeded replica.lag.time.max.ms
+  bool knows_leader = true;    // false: the leader changed while the broker was fenced
   kraft::Time behind_since = kraft::kNever;
 
   /// It must copy its backlog before it is in sync. A running member of the ISR recovers from a short stall at once.

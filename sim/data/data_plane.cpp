@@ -242,12 +242,14 @@ bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& hap
 
 // ---- effects ----
 
-void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool read) {
+void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool read,
+                     std::optional<NodeId> returned_leader) {
   for (const auto& [acks, records] : lost) {
     facts_.emplace_back(cluster::RecordsLost{.partition = partition.value(),
                                              .records = records,
                                              .acks = read ? std::nullopt : std::optional(acks),
-                                             .disks_forgot = disks_forgot_});
+                                             .disks_forgot = disks_forgot_,
+                                             .returned_leader = returned_leader});
   }
 }
 
@@ -262,8 +264,8 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     if (latest.leader == kNobody) {
       for (Client& client : clients_) visit([&](auto& each) { each.created(world.now(), partition); }, client);
     }
-    latest = begun;
-    lost(acknowledged_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/false);
+    const auto returned = std::exchange(latest, begun) == begun ? std::optional(node) : std::nullopt;
+    lost(acknowledged_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/false, returned);
     lost(read_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/true);
   }
   for (cluster::Reason& reason : fx.reasons) reasons_.emplace_back(node, std::move(reason));

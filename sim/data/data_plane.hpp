@@ -118,7 +118,7 @@ class DataPlane {
   void lose_connection(world::World& world, NodeId broker, world::Channel channel, Disconnect why,
                        std::optional<std::size_t> closer = {});
   void confirm_appends(world::World& world, const Message& request, const std::vector<PartitionIndex>& partitions);
-  void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read);
+  void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read, std::optional<NodeId> returned_leader = {});
 
   std::vector<Place> places_;
   std::map<NodeId, Broker> brokers_;

@@ -46,7 +46,7 @@ class RecoveryModel::Replication {
     Broker* leader = nullptr;
     ReplicaFlow* flow = nullptr;
     bool is_produced_to = false;
-    std::int64_t in_sync = 0;  // replicas
+    std::int64_t in_sync = 0;       // replicas
     std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
     std::int64_t behind = 0;
     std::int64_t behind_rate = 0;

@@ -132,6 +132,13 @@ std::vector<cluster::Reason> reasons_around(const RunResult& run, const measure:
   return reasons;
 }
 
+std::optional<std::int64_t> number_of(const Document& value, const cluster::ConfigKey& key) {
+  if (value.is_boolean()) return value.get<bool>() ? 1 : 0;
+  if (value.is_number_integer()) return value.get<std::int64_t>();
+  if (!value.is_string() || key.choices.empty()) return std::nullopt;
+  return std::ranges::find(key.choices, value.get<std::string>()) - key.choices.begin();
+}
+
 /// Where a key is set for all nodes or clients that read it, and its present value; no place if it cannot be set.
 std::pair<std::vector<std::string>, std::int64_t> places_of(const Document& document, const cluster::ClusterSpec& spec,
                                                             const cluster::Reason& reason) {
@@ -274,8 +281,9 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
       const auto key = std::ranges::find(keys, stated.key(), &cluster::ConfigKey::name);
       const std::string where = pointer + "/" + stated.key();
       const Document& value = stated.value();
-      if (key == keys.end() || !(value.is_number_integer() || value.is_boolean()) || warned.contains(where)) continue;
-      const std::int64_t number = value.is_boolean() ? (value.get<bool>() ? 1 : 0) : value.get<std::int64_t>();
+      if (key == keys.end() || warned.contains(where)) continue;
+      const std::optional<std::int64_t> number = number_of(value, *key);
+      if (!number) continue;
       const std::string text = fmt::format("{} = {}", stated.key(), value.dump());
       if (const auto [same, is_new] = known.try_emplace(text, tried.size()); !is_new) {
         tried[same->second].pointers.push_back(where);
@@ -292,7 +300,7 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
                        .text = owner.empty() ? text : text + " on " + owner,
                        .changed = !owner.empty() && !of_move
                                       ? fmt::format("{} as on the other nodes", stated.key())
-                                      : fmt::format("{} = {}, {}", stated.key(), key->default_value,
+                                      : fmt::format("{} = {}, {}", stated.key(), key->text(key->default_value),
                                                     of_move ? "as the migration procedure sets it" : "the default"),
                        .pointers = {where}});
     }

@@ -120,7 +120,8 @@ std::string_view Clients::Open::api() const {
   return raft::UpdateFeaturesRequest::kName;
 }
 
-void Clients::submit(world::World& world, const Operation& operation, const std::vector<Host>& hosts, Effects& effects) {
+void Clients::submit(world::World& world, const Operation& operation, const std::vector<Host>& hosts,
+                     Effects& effects) {
   Open& open = open_.try_emplace(operation.id, operation).first->second;
   auto route = cluster::AdminClient::Route::kQuorumLeader;
   if (!changes_quorum(operation) || !operation.change.is_for_raft()) {
@@ -205,7 +206,8 @@ raft::Body Clients::quorum_request(const cluster::QuorumChange& change, const st
   return raft::UpdateFeaturesRequest{.kraft_version = change.kraft_version};
 }
 
-void Clients::receive(world::World& world, const node::Message& answer, const std::vector<Host>& hosts, Effects& effects) {
+void Clients::receive(world::World& world, const node::Message& answer, const std::vector<Host>& hosts,
+                      Effects& effects) {
   const auto correlation = visit([](const auto& message) { return message.correlation_id; }, answer);
   const auto id = static_cast<std::uint64_t>(correlation.value());
   const auto open = open_.find(id);

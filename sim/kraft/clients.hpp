@@ -39,12 +39,15 @@ class Clients {
 
   Clients(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
-  void submit(world::World& world, const cluster::Operation& operation, const std::vector<Host>& hosts, Effects& effects);
-  void receive(world::World& world, const kraft::node::Message& answer, const std::vector<Host>& hosts, Effects& effects);
+  void submit(world::World& world, const cluster::Operation& operation, const std::vector<Host>& hosts,
+              Effects& effects);
+  void receive(world::World& world, const kraft::node::Message& answer, const std::vector<Host>& hosts,
+               Effects& effects);
   void receive(world::World& world, NodeId from, const cluster::ClusterMetadata& metadata) {
     admin_.receive(world, from, metadata);
   }
-  void connection_lost(world::World& world, const world::ConnectionLost& lost, const std::vector<Host>& hosts, Effects& effects);
+  void connection_lost(world::World& world, const world::ConnectionLost& lost, const std::vector<Host>& hosts,
+                       Effects& effects);
   void timer(world::World& world, const std::vector<Host>& hosts, Effects& effects);
   [[nodiscard]] Time wake_at() const { return admin_.wake_at(); }
 

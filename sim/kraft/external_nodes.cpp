@@ -74,7 +74,8 @@ bool KraftCluster::settle_incidents(Host& host) {
     return false;
   }
   for (const external::Connection& connection : incidents.timed_out) {
-    close_timed_out(host, connection.peer, connection.bootstrap ? cluster::channel::kRaftBootstrap : cluster::channel::kRaft);
+    close_timed_out(host, connection.peer,
+                    connection.bootstrap ? cluster::channel::kRaftBootstrap : cluster::channel::kRaft);
   }
   return true;
 }

@@ -41,9 +41,9 @@ inline constexpr world::ThreadNumber kLoaderThread = 2;  // a broker's metadata 
 inline constexpr world::ThreadNumber kAccumulator = 2;   // a controller's: like a thread that is never at work
 
 /// A broker's to the controller, by `kraft::node::Channel`.
-inline constexpr std::array<world::Channel, 4> kNodeChannels{cluster::channel::kHeartbeat, cluster::channel::kForwarding,
-                                                             cluster::channel::kAlterPartition,
-                                                             cluster::channel::kDirectories};
+inline constexpr std::array<world::Channel, 4> kNodeChannels{
+    cluster::channel::kHeartbeat, cluster::channel::kForwarding, cluster::channel::kAlterPartition,
+    cluster::channel::kDirectories};
 [[nodiscard]] constexpr world::Channel on(kraft::node::Channel channel) {
   return kNodeChannels[static_cast<std::size_t>(channel)];
 }
@@ -110,7 +110,8 @@ struct Host {
   /// it may be a voter as well.
   [[nodiscard]] world::Channel raft_channel(NodeId peer) const {
     const auto& servers = process.asked_as_bootstrap;
-    return std::ranges::find(servers, peer) != servers.end() ? cluster::channel::kRaftBootstrap : cluster::channel::kRaft;
+    return std::ranges::find(servers, peer) != servers.end() ? cluster::channel::kRaftBootstrap
+                                                             : cluster::channel::kRaft;
   }
   /// The Raft replica of the live process; nullptr while it is down.
   [[nodiscard]] const HostedReplica* replica() const {

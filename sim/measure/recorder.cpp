@@ -547,10 +547,11 @@ void Recorder::on(const Observation& observation, const cluster::RecordsLost& lo
   measures_.data.lost += lost.records;
   std::vector<RecordsGone>& gone = chronicle_.gone;
   const auto same = std::ranges::find_if(gone, [&](const RecordsGone& each) {
-    return each.acks == *lost.acks && observation.at - each.at <= kLossEpisode;
+    return each.acks == *lost.acks && each.returned_leader == lost.returned_leader &&
+           observation.at - each.at <= kLossEpisode;
   });
   if (same == gone.end()) {
-    gone.push_back({.at = observation.at, .acks = *lost.acks, .records = lost.records});
+    gone.push_back({observation.at, *lost.acks, lost.records, lost.returned_leader});
   } else {
     same->records += lost.records;
   }

@@ -31,7 +31,8 @@ void ClientLoad::begin(world::World& world, Time start) {
 std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::ControlPlane& plane) {
   world::World& world = plane.world();
   const cluster::CreateTopicsLoad& what = spec_->workload.create_topics[load];
-  if (what.until && world.now() - start_ > *what.until) return {};
+  const auto is_over = [&](Time at) { return what.until && at - start_ > *what.until; };
+  if (is_over(world.now())) return {};
   schedule(world, world.now() + what.every, Due::kCreateTopic, load);
   if (what.clients > 0) {
     const auto busy = std::ranges::count(open_, load, [](const auto& open) { return open.second; });
@@ -43,7 +44,8 @@ std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::Contr
   // Of clients that wait for their answers, one call is one client's turn.
   if (enough && what.clients > 0) return delete_topic(load);
   // A deletion at the same instant would queue behind the creation in some runs, and double its latency there.
-  if (enough) schedule(world, world.now() + what.every / 2, Due::kDeleteTopic, load);
+  const Time deletion = world.now() + what.every / 2;
+  if (enough && !is_over(deletion)) schedule(world, deletion, Due::kDeleteTopic, load);
   topics.push_back("w" + std::to_string(load) + "-" + std::to_string(operations_ + 1));
   return calls(load, Operation::Kind::kCreateTopic, topics.back());
 }

@@ -412,8 +412,8 @@ ObjectType connection() {
            .what = "Upper limit of that timeout (socket.connection.setup.timeout.max.ms). Defaults to 30s, or to "
                    "`setup_timeout` if that is longer."},
           {.name = "syn_linear_timeouts", .kind = Kind::kInteger, .max = 127,
-           .what = "Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1, 2, 3, 4, 5, "
-                   "7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s."},
+           .what = "Linux's tcp_syn_linear_timeouts. With the default of 4, a SYN is retransmitted after 1, 2, 3, 4, "
+                   "5, 7 and 11 s. Use 0 for kernels before 6.5: after 1, 3, 7 and 15 s."},
           {.name = "retransmission_timeout", .kind = Kind::kDuration, .min = 1,
            .what = "Initial retransmission timeout, which doubles with each retry. Defaults to 240ms."},
           {.name = "retransmission_timeout_max", .kind = Kind::kDuration, .min = 1,
@@ -533,9 +533,9 @@ std::vector<ObjectType> workload_objects() {
                    .what = "Interval between operations. The seed determines each operation."},
                   {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls"}, .fallback = "all",
                    .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
-                           "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in KRaft "
-                           "mode, also quotas, credentials, delegation tokens, features, and the partitions and replica "
-                           "assignments of created topics."},
+                           "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
+                           "KRaft mode, also quotas, credentials, delegation tokens, features, and the partitions and "
+                           "replica assignments of created topics."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
                    .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
                            "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "

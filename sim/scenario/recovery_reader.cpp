@@ -129,7 +129,8 @@ std::optional<std::int64_t> stated_produce_rate(const ObjectView& scenario, Prob
 /// A rate that no group of clients states is divided among the producers. Without producers it has acks=all.
 std::int64_t rate_without_min_isr(const ObjectView& scenario, std::int64_t total) {
   const std::vector<ObjectView> loads = scenario.objects("workload");
-  const bool has_rates = std::ranges::any_of(loads, [](const auto& load) { return load.object("clients").has("rate"); });
+  const bool has_rates =
+      std::ranges::any_of(loads, [](const auto& load) { return load.object("clients").has("rate"); });
   std::int64_t all = 0;
   std::int64_t unchecked = 0;
   for (const ObjectView& load : loads) {

@@ -22,7 +22,7 @@ Json ref(std::string_view name) { return {{"$ref", fmt::format("#/$defs/{}", nam
 Json config_schema(const cluster::ConfigKey& key) {
   if (!key.choices.empty()) {
     return {{"enum", std::vector<std::string>(key.choices.begin(), key.choices.end())},
-            {"default", key.choices[static_cast<std::size_t>(key.default_value)]},
+            {"default", key.text(key.default_value)},
             {"description", key.what}};
   }
   const Json number{{"type", "integer"},

@@ -26,7 +26,8 @@ void draw_dns(Dice& dice, const GeneratedScenario& scenario) {
 
   Document& cluster = scenario.document["cluster"];
   // A server that starts while its name does not resolve exits, and only a supervisor would restart it.
-  const bool is_supervised = cluster.contains("supervision") && cluster["supervision"].value("manager", "none") != "none";
+  const bool is_supervised =
+      cluster.contains("supervision") && cluster["supervision"].value("manager", "none") != "none";
   if (scenario.coordination == cluster::Coordination::kZookeeper && !is_supervised) {
     cluster["zookeeper"]["config"]["electionPortBindRetry"] = 0;
   }

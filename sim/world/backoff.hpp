@@ -1,4 +1,5 @@
 // Kafka's ExponentialBackoff, which paces reconnections and retries and lengthens the connection setup timeout.
+// It has no state: the caller counts the failures.
 #pragma once
 
 #include <algorithm>

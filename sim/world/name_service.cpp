@@ -23,7 +23,8 @@ std::optional<NameService::Lookup> NameService::cached(const Resolver& resolver,
   const auto found = caches_.find({resolver.process, name});
   if (found == caches_.end()) return std::nullopt;
   const Cached& entry = found->second;
-  const bool expired = now + (entry.at < settled_ && now >= settled_ ? age_ : kraft::Duration{}) >= entry.lookup.expires;
+  const bool expired =
+      now + (entry.at < settled_ && now >= settled_ ? age_ : kraft::Duration{}) >= entry.lookup.expires;
   return entry.boot != resolver.boot || expired ? std::nullopt : std::optional(entry.lookup);
 }
 

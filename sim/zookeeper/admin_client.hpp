@@ -1,4 +1,5 @@
-// AdminClient: the administrative calls to a ZooKeeper-mode cluster. Whom to ask when is cluster::AdminClient's affair.
+// AdminClient: the requests and responses of administrative calls to a ZooKeeper-mode cluster. cluster::AdminClient
+// chooses the broker and times the retries.
 #pragma once
 
 #include <cstdint>

@@ -407,8 +407,9 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
 }
 
 Time Broker::wake_at() const {
-  return std::min({connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(), catch_ups_.wake_at(),
-                   ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_, shutdown_deadline_, exit_at_});
+  return std::min({connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(),
+                   catch_ups_.wake_at(), ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_,
+                   shutdown_deadline_, exit_at_});
 }
 
 // ---- the end ----

@@ -11,11 +11,12 @@ namespace {
 using Step = AdminStep;
 
 std::span<const Step> steps_of(const AdminRequest& request) {
-  static constexpr Step kCreate[] = {Step::kCheckMarker, Step::kCheckTopic,      Step::kReadController, Step::kSetEntity,
-                                     Step::kCreateEntity, Step::kWriteAssignment, Step::kAwaitMetadata};
+  static constexpr Step kCreate[] = {Step::kCheckMarker,  Step::kCheckTopic,   Step::kReadController,
+                                     Step::kSetEntity,    Step::kCreateEntity, Step::kWriteAssignment,
+                                     Step::kAwaitMetadata};
   static constexpr Step kDelete[] = {Step::kCheckTopic, Step::kMarkTopic, Step::kAwaitMetadata};
-  static constexpr Step kTopicConfig[] = {Step::kReadEntity, Step::kCheckTopic,   Step::kCheckTopic,
-                                          Step::kReadController, Step::kSetEntity, Step::kCreateEntity,
+  static constexpr Step kTopicConfig[] = {Step::kReadEntity,          Step::kCheckTopic, Step::kCheckTopic,
+                                          Step::kReadController,      Step::kSetEntity,  Step::kCreateEntity,
                                           Step::kCreateChangesParent, Step::kNotify};
   static constexpr Step kBrokerConfig[] = {Step::kReadEntity,   Step::kReadController,      Step::kSetEntity,
                                            Step::kCreateEntity, Step::kCreateChangesParent, Step::kNotify};
@@ -43,8 +44,9 @@ kraft::Error failure_of(const AdminRequest& request, Step step, const Result& re
   if (request.kind != AdminRequest::Kind::kCreateTopic) {
     return step == Step::kCheckTopic && !succeeded ? kraft::Error::kUnknownTopicOrPartition : kraft::Error::kNone;
   }
-  const bool exists = step == Step::kWriteAssignment ? !succeeded
-                                                     : succeeded && (step == Step::kCheckMarker || step == Step::kCheckTopic);
+  const bool exists = step == Step::kWriteAssignment
+                          ? !succeeded
+                          : succeeded && (step == Step::kCheckMarker || step == Step::kCheckTopic);
   return exists ? kraft::Error::kTopicAlreadyExists : kraft::Error::kNone;
 }
 

@@ -107,8 +107,10 @@ void Broker::finish_request(Time now, Effects& fx) {
                    fx.learned.insert(fx.learned.end(), body.in_use.begin(), body.in_use.end());
                    if (!body.live_brokers.empty()) live_brokers_ = body.live_brokers;
                    fx.applied = body.covers;
-                   for (const TopicNumber topic : body.created) finish_admin(AdminRequest::Kind::kCreateTopic, topic, fx);
-                   for (const TopicNumber topic : body.deleted) finish_admin(AdminRequest::Kind::kDeleteTopic, topic, fx);
+                   for (const TopicNumber topic : body.created)
+                     finish_admin(AdminRequest::Kind::kCreateTopic, topic, fx);
+                   for (const TopicNumber topic : body.deleted)
+                     finish_admin(AdminRequest::Kind::kDeleteTopic, topic, fx);
                  },
                  [&](const StopReplica& body) {
                    // Of some it may not have heard since it started.

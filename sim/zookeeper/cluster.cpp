@@ -12,6 +12,7 @@
 #include "sim/cluster/connections.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/cluster/node_change.hpp"
+#include "sim/cluster/recovery_spec.hpp"
 #include "sim/cluster/versions.hpp"
 #include "sim/data/recovery_step.hpp"
 #include "sim/zookeeper/initial_tree.hpp"
@@ -106,8 +107,8 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
     : spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
       world_(std::move(world)),
       berth_(berth),
-      sessions_(cluster::kClientNode, spec.workload.zookeeper_clients, cluster::ids_of(spec.coordinators), session_timeout(spec),
-                seed),
+      sessions_(cluster::kClientNode, spec.workload.zookeeper_clients, cluster::ids_of(spec.coordinators),
+                session_timeout(spec), seed),
       admin_(spec, seed),
       truth_(ZnodeTree(make_initial_tree(spec.topics, racks_of(spec.brokers),
                                          spec.coordination == cluster::Coordination::kMigration))),
@@ -119,20 +120,22 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
   brokers_.reserve(spec.brokers.size());
   for (const auto& node : spec.coordinators) {
     world_->add_node(node.id, node.disk);
-    servers_.try_emplace(node.id, node.id, cluster::ids_of(spec.coordinators), server_config(node.config), truth_.tree(),
+    servers_.try_emplace(node.id, node.id, cluster::ids_of(spec.coordinators), server_config(node.config),
+                         truth_.tree(),
                          ServiceCosts(node.service, kraft::Rng::stream(seed, node.id.value(), "zookeeper.service")),
                          kraft::Rng::stream(seed, node.id.value(), "zookeeper.phase"));
   }
   if (world_.is_own()) world_->add_node(cluster::kClientNode, {});
   // Clients have the connection timeouts of their release, which changed together with the brokers'.
-  const cluster::ConfigValues defaults = cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
+  const cluster::ConfigValues defaults =
+      cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
   world_->set_limits(cluster::kClientNode, cluster::connection_limits(spec, defaults));
   const Racks racks = racks_of(spec.brokers);
   const world::LinkProfile loopback{.latency = engine::Quantiles(Duration::zero())};
   for (const auto& node : spec.brokers) {
     if (world_.is_own()) world_->add_node(node.id, node.disk);
-    brokers_.try_emplace(node.id, node.id, broker_config(node.config), cluster::ids_of(spec.coordinators), racks, node.service,
-                         seed, in_use(*data_));
+    brokers_.try_emplace(node.id, node.id, broker_config(node.config), cluster::ids_of(spec.coordinators), racks,
+                         node.service, seed, in_use(*data_));
     world_->set_link(node.id, node.id, loopback);  // a controller reaches its own broker through a socket too
     if (spec.recovery) {
       brokers_.at(node.id).set_topics_with_data(last_topic_);
@@ -487,7 +490,8 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     const auto is_state = [&](const Path& path) {
       return path.kind == Path::Kind::kPartitionState && truth_.tree().find(path) != nullptr;
     };
-    if (std::ranges::any_of(recorded.touched, is_state)) propagation_.committed(world_->now(), committed.txn->zxid.value());
+    if (std::ranges::any_of(recorded.touched, is_state))
+      propagation_.committed(world_->now(), committed.txn->zxid.value());
     if (!spec_->tracks_partitions()) continue;
     cluster::PartitionsChanged changed;
     for (const Path& path : recorded.touched) partition_reader().add_if_partition(path, changed);

@@ -92,7 +92,9 @@ class Controller {
   [[nodiscard]] bool is_ready() const { return ready_; }
   [[nodiscard]] std::int64_t epoch() const { return epoch_; }
   /// The topic exists and is not marked for deletion.
-  [[nodiscard]] bool has_topic(TopicNumber topic) const { return topics_.contains(topic) && !to_delete_.contains(topic); }
+  [[nodiscard]] bool has_topic(TopicNumber topic) const {
+    return topics_.contains(topic) && !to_delete_.contains(topic);
+  }
   /// The assignment of a topic to be created; empty if there are too few live brokers.
   [[nodiscard]] std::vector<Replicas> assign(TopicNumber topic, std::int32_t partitions,
                                              std::int32_t replication) const;

@@ -73,7 +73,8 @@ Controller::Wait Controller::work(TellAll& job, Step& step) {
     for (const NodeId broker : live_brokers()) send(broker, UpdateMetadata{});
     return compute(step, all);
   }
-  tell(all, live_brokers(), {.deleted = {to_delete_.begin(), to_delete_.end()}}, {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
+  tell(all, live_brokers(), {.deleted = {to_delete_.begin(), to_delete_.end()}},
+       {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
   std::set<NodeId> dead;
   for (const PartitionKey& key : all) {
     for (const NodeId replica : at(key).replicas) {

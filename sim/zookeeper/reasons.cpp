@@ -30,7 +30,8 @@ Reason rejected_by_server(Error error, std::optional<NodeId> server) {
 }
 
 Reason already_registered(Reason::Kind kind) {
-  return {.kind = kind, .request = "create in /brokers/ids", .key = kSessionTimeoutKey, .error = line(Error::kNodeExists)};
+  return {
+      .kind = kind, .request = "create in /brokers/ids", .key = kSessionTimeoutKey, .error = line(Error::kNodeExists)};
 }
 
 Reason exit_without_connection(Duration timeout) {

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import io
 import json
 import os
 import subprocess
@@ -60,3 +62,15 @@ def warnings(scenario: dict) -> dict[str, str]:
     for warning in json.loads(on_scenario("check", scenario, "--format", "json")):
         found[warning["pointer"]] = found.get(warning["pointer"], "") + warning["message"] + "\n"
     return found
+
+
+def table(scenario: dict, name: str, *options: str) -> list[dict[str, str]]:
+    """The rows of a run's table."""
+    return list(csv.DictReader(io.StringIO(on_scenario("run", scenario, "--table", name, *options))))
+
+
+def samples(scenario: dict, seeds: int, *metrics: str) -> list[list[list[int]]]:
+    """For each metric, the samples of each run of a sweep."""
+    options = ("--seeds", f"1-{seeds}", "--jobs", "1", "--format", "json", "--samples", "--quiet")
+    [side] = json.loads(on_scenario("sweep", scenario, *options))["sides"]
+    return [side["metrics"][metric]["samples"] for metric in metrics]

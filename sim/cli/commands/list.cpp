@@ -175,9 +175,8 @@ Listing config(const std::optional<std::string>&) {
     const cluster::ConfigKey& key = known.key;
     listing.rows.push_back({std::string(key.name), line(known.coordination), std::string(scenario::plural(key.role)),
                             key.is_boolean() ? "boolean" : key.choices.empty() ? "integer" : "string",
-                            key.choices.empty() ? fmt::to_string(key.default_value)
-                                                : std::string(key.choices[static_cast<std::size_t>(key.default_value)]),
-                            fmt::to_string(key.min), fmt::to_string(key.max), std::string(key.what)});
+                            key.text(key.default_value), fmt::to_string(key.min), fmt::to_string(key.max),
+                            std::string(key.what)});
   }
   return listing;
 }
@@ -242,11 +241,12 @@ Listing versions(const std::optional<std::string>&) {
   Listing listing{{"ticket", "since", "coordination", "of", "key", "before", "what"},
                   {}, {"ticket", "since", "coordination", "of"}, "what", true};
   for (const scenario::VersionChange& change : scenario::version_changes()) {
+    const auto known = std::ranges::find(scenario::known_keys(), change.key, [](const auto& k) { return k.key.name; });
     std::string what(change.what);
     if (!change.backports.empty()) what += fmt::format(" Also in {}.", fmt::join(change.backports, " and "));
     listing.rows.push_back({std::string(change.ticket), std::string(change.since), line(change.coordination),
                             std::string(scenario::plural(change.role)), std::string(change.key),
-                            fmt::to_string(change.before), what});
+                            known->key.text(change.before), what});
   }
   return listing;
 }

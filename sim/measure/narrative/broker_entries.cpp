@@ -88,12 +88,17 @@ void NarrativeBuilder::tell_brokers() {
 
 void NarrativeBuilder::tell_lost_records() {
   for (const RecordsGone& gone : seen_.gone) {
+    const std::string why = gone.returned_leader
+                                ? fmt::format(": {} restarted without them before a controller had replaced it as "
+                                              "leader, so the followers truncate their logs",
+                                              name(*gone.returned_leader))
+                                : "";
     add({.at = gone.at,
          .kind = Kind::kRecordsLost,
          .nodes = {},
-         .text = fmt::format("{} {} lost (acks={})",
+         .text = fmt::format("{} {} lost (acks={}){}",
                              plural(gone.records, "acknowledged record", "acknowledged records"),
-                             gone.records == 1 ? "is" : "are", line(gone.acks)),
+                             gone.records == 1 ? "is" : "are", line(gone.acks), why),
          .cause = cause(gone.at, partitions_at(gone.at),
                         {Kind::kFault, Kind::kBrokersFenced, Kind::kUncleanElection}),
          .duration = {},

@@ -80,6 +80,7 @@ struct RecordsGone {
   Time at{};
   cluster::Acks acks{};
   std::int64_t records = 0;
+  std::optional<NodeId> returned_leader{};  // see cluster::RecordsLost
 };
 /// Topics that a controller of KRaft has deleted from ZooKeeper, though nobody had asked for it.
 struct TopicsGone {

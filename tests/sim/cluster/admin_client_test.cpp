@@ -5,6 +5,7 @@
 
 #include "sim/cluster/channels.hpp"
 #include "sim/cluster/connections.hpp"
+#include "sim/data/config.hpp"
 #include "tests/sim/world/lab.hpp"
 
 namespace kraftsim::cluster {
@@ -44,6 +45,8 @@ struct Rig {
     for (const NodeId node : {kClientNode, a, b, c}) {
       world.add_node(node, {});
       world.start(node);
+    }
+    while (world.advance(Time{}) != nullptr) {
     }
   }
 
@@ -133,8 +136,10 @@ TEST_CASE("the least loaded broker is one with an idle connection, and never one
 }
 
 TEST_CASE("the retry backoff doubles up to its maximum; before KIP-580 it is constant") {
-  const auto pauses = [](world::Backoff backoff) {
-    Rig rig(channel::kZookeeperAdmin, 1, backoff);
+  const auto pauses = [](const char* release) {
+    ClusterSpec spec;
+    spec.release = release;
+    Rig rig(channel::kZookeeperAdmin, 1, data::admin_settings(spec).retry_backoff);
     rig.client.submit(at(0s), 1, Route::kController);
     std::vector<Duration> found;
     for (Duration now = 2s; now <= 12s; now += 2s) {
@@ -145,9 +150,9 @@ TEST_CASE("the retry backoff doubles up to its maximum; before KIP-580 it is con
     }
     return found;
   };
-  CHECK(pauses({100ms, 100ms}) == std::vector<Duration>(6, 100ms));
+  CHECK(pauses("3.6") == std::vector<Duration>(6, 100ms));
   const std::vector<Duration> nominal{100ms, 200ms, 400ms, 800ms, 1s, 1s};
-  const std::vector<Duration> growing = pauses({100ms, 1s});
+  const std::vector<Duration> growing = pauses("3.7");
   for (std::size_t i = 0; i < nominal.size(); ++i) {
     CHECK(growing[i] >= nominal[i] * 4 / 5);
     CHECK(growing[i] <= std::min(nominal[i] * 6 / 5, Duration(1s)));

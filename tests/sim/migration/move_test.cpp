@@ -12,13 +12,16 @@ using namespace kraftsim::scenario;
 
 namespace {
 
-RunResult move(const std::string& duration, const std::string& more = "", std::uint64_t seed = 1) {
-  const Scenario scenario = read_text(R"({"version": 1, "description": "d", "coordination": "migration", "cluster":
-    {"controllers": {"count": 3}, "zookeeper": {"count": 3}, "brokers": {"count": 3}, "topics": [{"count": 10,
+RunResult move(const std::string& duration, const std::string& more = "", std::uint64_t seed = 1,
+               const std::string& cluster = "") {
+  const Scenario scenario = read_text(
+      R"({"version": 1, "description": "d", "coordination": "migration", "cluster":
+    {)" + cluster +
+          R"("controllers": {"count": 3}, "zookeeper": {"count": 3}, "brokers": {"count": 3}, "topics": [{"count": 10,
     "replication": 3}]}, "workload": [{"create_topics": {"every": "1s", "replication": 2, "keep": 3}}],
     "duration": ")" +
-                                          duration + "\"" + more + "}",
-                                      "move.json");
+          duration + "\"" + more + "}",
+      "move.json");
   return run(scenario, Coordination::kMigration, seed, {});
 }
 
@@ -81,7 +84,8 @@ TEST_CASE("a broker that crashes as it is to stop, and is back at once, does not
   for (const char* at : {"13s", "13500ms", "14s", "14500ms"}) {
     CAPTURE(at);
     const RunResult result = move("3m", std::string(R"(, "faults": [{"at": ")") + at +
-                                            R"(", "crash": {"node": "broker:2", "restart_after": "1500ms"}}])");
+                                            R"(", "crash": {"node": "broker:2", "restart_after": "1500ms"}}])",
+                                  1, R"("supervision": {"manager": "systemd"}, )");
     CHECK(tells(result, "broker 3 restarts in KRaft mode"));
   }
 }

@@ -51,12 +51,12 @@ TEST_CASE("without a controller, clients go on; without a leader they wait until
   }
 }
 
-TEST_CASE("a clean stop costs clients nothing") {
+TEST_CASE("a clean stop costs clients little more than one replica.fetch.backoff.ms") {
   for (const Coordination coordination : {Coordination::kKraft, Coordination::kZookeeper}) {
     const Data data =
         felt(coordination, R"({"at": "5s", "stop": {"node": "broker:1", "restart_after": "20s"}})").measures.data;
-    CHECK(data.writing_longest < 1s);
-    CHECK(data.reading_longest < 1s);
+    CHECK(data.writing_longest < 1250ms);
+    CHECK(data.reading_longest < 1250ms);
     CHECK(data.lost == 0);
   }
 }

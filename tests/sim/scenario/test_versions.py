@@ -38,9 +38,13 @@ class Shown:
 
 SHOWN = {
     ("KAFKA-5642", "controller.sequential"): Shown("upgrade_1_1_async_controller", "shutdown", 0.5),
+    ("KIP-91", "retries"): Shown("upgrade_2_1_producer_retries", "records_failed", 1, seeds="1-6"),
+    ("KIP-91", "delivery.timeout.ms"): Shown("upgrade_2_1_producer_retries", "records_failed", 1),
     ("KIP-537", "zookeeper.session.timeout.ms"): Shown("upgrade_2_5_session", "brokers_fenced", 1),
     ("KIP-537", "replica.lag.time.max.ms"):
         Shown("upgrade_2_5_replica_lag", "unavailable_writing_longest", 5, seeds="1-6", larger="since"),
+    ("KAFKA-9189", "controlled.shutdown.reads.zookeeper"):
+        Shown("upgrade_3_0_shutdown_without_zookeeper", "shutdown", 20, seeds="1-1"),
     ("KAFKA-14392", "broker.heartbeat.timeout.ms"): Shown("upgrade_3_4_silent_controller", "brokers_fenced", 2),
     ("KAFKA-15019", "controller.sessions.prolonged.by.late.heartbeats"):
         Shown("upgrade_3_5_overloaded_controller", "brokers_fenced", 3),
@@ -54,6 +58,7 @@ SHOWN = {
     ("KAFKA-12670", "controller.heeds.unclean.election"):
         Shown("upgrade_3_9_unclean_election", "unavailable_partitions_longest", 20),
     ("KIP-996", "controller.quorum.pre.vote"): Shown("upgrade_4_0_pre_vote", "failovers", 1),
+    ("KIP-1102", "metadata.recovery.strategy"): Shown("upgrade_4_0_rebootstrap", "unavailable_writing_longest", 30),
     ("KAFKA-17793", "controller.sessions.outlive.fencing"):
         Shown("upgrade_4_0_quick_restart", "unavailable_writing_longest", 5, larger="since"),
     ("KAFKA-19130", "controller.sessions.begin.for.fenced"):
@@ -68,8 +73,10 @@ SHOWN = {
 }
 # These change which requests are sent, but no metric: see tests/sim/kraft/test_kafka_behaviour.py.
 SHOWN_IN_TRACES = {("KIP-951", "client.leader.discovery"), ("KAFKA-16926", "controller.quorum.begin.epoch.silent.only")}
-# See test_patch_releases.py, tests/sim/run/test_recovery.py, and tests/core/metadata/partition_control_test.cpp for reassignments.
-SHOWN_ELSEWHERE = {("KAFKA-19541", "controller.quorum.fetch.max.bytes"),
+# See test_patch_releases.py, tests/sim/run/test_recovery.py, tests/sim/run/test_old_releases.py, and
+# tests/core/metadata/partition_control_test.cpp for reassignments.
+SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601", "socket.connection.setup.timeout.max.ms"),
+                   ("KAFKA-19541", "controller.quorum.fetch.max.bytes"),
                    ("KAFKA-19541", "controller.quorum.fetch.snapshot.max.bytes"),
                    ("KIP-1030", "num.recovery.threads.per.data.dir"),
                    ("KAFKA-19975", "controller.reassignment.waits.for.all.replicas")}

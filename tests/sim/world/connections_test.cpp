@@ -110,10 +110,12 @@ TEST_CASE("a connection that was idle for connections.max.idle.ms at either end 
     Lab lab(2);
     configure(lab.world);
     lab.connect({{0, 1}});
+    lab.world.respond(n(1), n(0), text("answer"));
     lab.run(idle);
     lab.world.request(n(0), n(1), text("a"));
     Time arrived{};
-    lab.run(idle + 1s, [&](const What& what) { arrived = holds_alternative<Arrived>(what) ? lab.world.now() : arrived; });
+    lab.run(idle + 1s,
+            [&](const What& what) { arrived = holds_alternative<Arrived>(what) ? lab.world.now() : arrived; });
     return arrived - at(idle);
   };
   const auto defaults = [](World&) {};

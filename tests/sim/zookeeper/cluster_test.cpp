@@ -138,7 +138,7 @@ TEST_CASE("a dead broker's partitions get leaders once its session expires; when
   check_full_isrs(run, shape);
 }
 
-TEST_CASE("a broker restarted before its old session has expired registers once that is gone") {
+TEST_CASE("a broker restarted before its old session has expired exits, and registers if it is started later") {
   Run run(Shape{.session_timeout_ms = 18000});
   run.until_ready();
   run.for_(1s);
@@ -147,8 +147,11 @@ TEST_CASE("a broker restarted before its old session has expired registers once 
   run.for_(1s);
   run.cluster.world().start(node);
   run.for_(5s);
-  CHECK(!run.cluster.broker(node).is_registered());
+  CHECK(!run.cluster.world().exists(node));
   run.for_(20s);
+  CHECK(!run.cluster.world().exists(node));
+  run.cluster.world().start(node);
+  run.for_(1s);
   CHECK(run.cluster.broker(node).is_registered());
 }
 

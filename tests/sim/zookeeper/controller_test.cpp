@@ -39,6 +39,7 @@ struct PlayedController {
   std::vector<Packet> replies;
 
   PlayedController() {
+    controller.configure({.request_timeout = std::chrono::seconds(30)});
     for (const auto& [broker, rack] : racks()) apply(Changes{Create{broker_path(broker), nothing(), true}}, broker);
     Controller::Output out;
     controller.elect(now, kSession, out);

@@ -47,7 +47,9 @@ Call = tuple[int, int]  # when it began and ended, in microseconds
 def run_calls(folder: Path, capture: Path) -> tuple[dict[str, list[Call]], Json]:
     """The measured calls of each request, and the machine's load meanwhile."""
     ports = " or ".join(f"port {port(node)}" for node in (*SERVERS, *BROKERS))
-    tcpdump = subprocess.Popen(["tcpdump", "-i", "lo", "-B", "65536", "-Z", "root", "-w", capture, f"tcp and ({ports})"])
+    tcpdump = subprocess.Popen(
+        ["tcpdump", "-i", "lo", "-B", "65536", "-Z", "root", "-w", capture, f"tcp and ({ports})"]
+    )
     try:
         time.sleep(1)
         with real_cluster.Cluster(folder) as cluster:

@@ -1,0 +1,18 @@
+"""A few cases of tools/validation/engine_failover, with few seeds."""
+
+import subprocess
+
+import pytest
+from cli_process import ROOT
+
+CASES = ["pause/static/dedicated/new", "pause/static/dedicated/long_running", "crash/dynamic/combined/new"]
+
+
+@pytest.mark.engine
+@pytest.mark.parametrize("case", CASES)
+def test_failovers_agree_with_kafka(kafka_engine, case):
+    kafka_engine("4.4.0")
+    command = [ROOT / "tools/validation/engine_failover", case, "--seeds", "40", "--jobs", "1"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "0 of 7 values" in done.stdout

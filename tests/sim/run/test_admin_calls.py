@@ -1,0 +1,67 @@
+"""The admin client sends its calls to the brokers that its metadata names, and retries as Kafka's does."""
+
+from statistics import mean
+
+import pytest
+from scenario_cli import run, samples, table, warnings
+
+both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+SECOND = 1e9
+TOPICS = [{"create_topics": {"every": "1s", "keep": 10, "replication": 2}}]
+
+
+@both_modes
+@pytest.mark.parametrize("brokers", [2, 3, 6])
+def test_latency_without_faults_does_not_depend_on_the_seed(mode, brokers):
+    scenario = {"coordination": mode, "cluster": {"brokers": {"count": brokers}}, "workload": TOPICS}
+    [runs] = samples(scenario, 20, "operation_latency")
+    means = [mean(latencies) for latencies in runs]  # the median lies between creations and deletions
+    assert max(means) < 1.25 * min(means)
+    assert max(max(latencies) for latencies in runs) < SECOND / 10
+
+
+@both_modes
+@pytest.mark.parametrize("seed", range(1, 9))
+def test_calls_avoid_an_isolated_broker_after_their_first_timeout(mode, seed):
+    faults = [{"at": "5s", "partition": {"isolate": "broker:1"}}]
+    scenario = {"coordination": mode, "duration": "150s", "workload": TOPICS, "faults": faults}
+    late = [row for row in table(scenario, "operations", "--seed", str(seed)) if int(row["asked_at_ns"]) > 70 * SECOND]
+    assert len(late) > 100
+    assert max(int(row["took_ns"]) for row in late) < SECOND
+
+
+def test_add_voter_is_not_retried_when_the_new_voter_is_down():
+    result = run(
+        {
+            "cluster": {"controllers": {"count": 3, "observers": 1, "kraft_version": 1}},
+            "workload": [{"add_voter": {"at": "5s", "controller": 4}}],
+            "faults": [{"at": "1s", "crash": {"node": "controller:4", "restart_after": "45s"}}],
+            "expect": [{"metric": "admin_changes_failed", "most": 0}],
+        }
+    )
+    assert result["verdict"] == "violated"
+    assert any("fails after 2 s (REQUEST_TIMED_OUT)" in entry["text"] for entry in result["story"])
+
+
+@pytest.mark.parametrize("requests", ["configs", "acls", "all"])
+def test_configurations_and_acls_are_written_without_a_zookeeper_mode_controller(requests):
+    scenario = {
+        "coordination": "zookeeper",
+        "duration": "30s",
+        "workload": [{"administration": {"every": "200ms", "requests": requests}}],
+        "faults": [{"at": "5s", "crash": {"node": "active_controller"}}],
+    }
+    result = run(scenario)
+    assert result["unavailable_ns"]["controller"] > 10 * SECOND
+    assert result["operations"]["ok"] >= 145
+    assert result["unavailable_ns"]["write_gap"] < SECOND
+
+
+def test_a_load_that_differs_between_the_modes_has_a_warning():
+    def warned(load):
+        workload = [{"administration": {"every": "1s"} | load}]
+        return "".join(warnings({"coordination": ["kraft", "zookeeper"], "workload": workload}).values())
+
+    assert "more kinds of request" in warned({})
+    assert "not modelled in ZooKeeper mode" in warned({"throttle_bytes": 100})
+    assert warned({"requests": "configs"}) == ""
