@@ -48,7 +48,8 @@ void Broker::configure(const BrokerConfig& config) {
 
 void Broker::start(Time now, Effects& fx) {
   ENSURE(life_ == Life::kDown);
-  connect_deadline_ = now + config_.connection_timeout;
+  // In a new cluster the ensemble starts at the same instant, which no real installation does.
+  if (!election_held_) connect_deadline_ = now + config_.connection_timeout;
   open_session(now, fx);
 }
 
@@ -135,7 +136,7 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                    flush(now, fx);
                    if (is_closing()) {
                      fx.stop = true;
-                   } else if (!has_started()) {
+                   } else if (!has_started() && !election_held_) {
                      fx.observe(self_, reasons::exit_with(Error::kSessionExpired));
                      fx.stop = true;
                    } else {

@@ -85,3 +85,14 @@ def test_a_server_exits_if_its_own_name_does_not_resolve(config, exits):
     result = zookeeper({"cluster": {"zookeeper": {"config": config}}, "faults": faults})
     down = [row for row in result["timeline"]["processes"] if row["to_ns"] is None]
     assert [row["from_ns"] for row in down] == [13 * SECOND] * exits
+
+
+def test_the_connection_timeout_applies_to_restarts_but_not_to_the_start_of_the_cluster():
+    scenario = {
+        "network": {"latency": "300ms"},
+        "cluster": {"brokers": {"config": {"zookeeper.connection.timeout.ms": 500}}},
+        "faults": [{"at": "5s", "stop": {"node": "broker:1", "restart_after": "20s"}}],
+    }
+    result = zookeeper(scenario)
+    assert result["verdict"] == "held"
+    assert [row["node"] for row in result["timeline"]["processes"] if row["to_ns"] is None] == ["broker 1"]
