@@ -324,7 +324,8 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   settle(host, kMainThread);
   if (upgrades_.active && !is_gone(host)) check_levels(host);
   if (is_gone(host)) return;
-  if (starts && host.broker() != nullptr && host.broker()->state() != node::BrokerState::kStarting) {
+  if (starts && host.broker() != nullptr && host.broker()->state() != node::BrokerState::kStarting &&
+      host.broker()->state() != node::BrokerState::kShuttingDown) {
     lose_replicas(host);
     data_->learn(*world_, host.id, kMainThread, in_use_.all(*host.image()));
     settle_data();

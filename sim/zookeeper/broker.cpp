@@ -126,9 +126,7 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                    if (e.new_session && !has_started()) ask_to_register(now, fx);
                    pump(now, fx);
                  },
-                 [&](const ClientDisconnected&) {
-                   if (life_ == Life::kClosing && exit_at_ == kNever) exit_at_ = now;
-                 },
+                 [](const ClientDisconnected&) {},
                  [&](const ClientExpired&) {
                    abandon_admin(/*session_expired=*/true, fx);
                    const bool shutdown_waited = finds_controller_;
@@ -478,12 +476,12 @@ void Broker::close_logs(Effects& fx) {
 
 void Broker::close_session(Time now, Effects& fx) {
   life_ = Life::kClosing;
-  if (!client_ || !client_->is_connected()) {
+  if (!client_) {
     fx.stop = true;
     return;
   }
   ClientEffects client;
-  client_->submit(now, CloseSession{}, client);
+  client_->close(now, client);
   absorb(now, client, fx);
 }
 

@@ -46,6 +46,7 @@ void Client::connect(Time now, ClientEffects& fx) {
   socket_ = (std::int64_t{slot_} << 32U) | ((socket_ + 1) & 0xffffffff);
   last_heard_ = now;
   send(now, kraft::share<Message>(ConnectRequest{socket_, session_, timeout_, last_zxid_}), fx);
+  if (closing_) submit(now, CloseSession{}, fx);
   loop(now, fx);
 }
 
@@ -71,6 +72,11 @@ void Client::connected(Time now, const ConnectResponse& response, ClientEffects&
 
 void Client::lose_socket(Time now, cluster::Reason reason, ClientEffects& fx) {
   fx.reasons.push_back(std::move(reason));
+  if (closing_) {
+    end(fx);
+    fx.events.push_back(ClientClosed{});
+    return;
+  }
   fx.closed.emplace_back(hosts_[host_], socket_);
   const bool was_connected = state_ == State::kConnected;
   std::deque<Pending> lost;
@@ -157,6 +163,12 @@ std::int64_t Client::submit(Time now, Request request, ClientEffects& fx) {
   send(now, kraft::share<Message>(ClientRequest{socket_, xid, std::move(request)}), fx);
   loop(now, fx);
   return xid;
+}
+
+void Client::close(Time now, ClientEffects& fx) {
+  closing_ = true;
+  if (can_submit()) submit(now, CloseSession{}, fx);
+  if (state_ == State::kIdle) fx.events.push_back(ClientClosed{});
 }
 
 void Client::send(Time now, MessageRef message, ClientEffects& fx) {

@@ -61,6 +61,9 @@ class Client {
   void timer(Time now, ClientEffects& fx);
   /// While connected, or on the heels of the request to connect. Returns the request's xid.
   std::int64_t submit(Time now, Request request, ClientEffects& fx);
+  /// ClientCnxn.close: sends CloseSession on the current connection or connection attempt, and makes no further
+  /// attempt. Ends with ClientClosed or ClientExpired.
+  void close(Time now, ClientEffects& fx);
 
   [[nodiscard]] Time wake_at() const { return wake_at_; }
   [[nodiscard]] bool is_connected() const { return state_ == State::kConnected; }
@@ -93,6 +96,7 @@ class Client {
   kraft::Rng rng_;
 
   State state_ = State::kIdle;
+  bool closing_ = false;
   std::size_t host_ = 0;       // in hosts_
   std::size_t last_host_ = 0;  // that a connection succeeded with; a full round ends there
   std::int64_t socket_ = 0;
