@@ -23,7 +23,7 @@ class Case:
 
 ALL = ("4.4.0", "4.1.1", "3.9.0")
 LEADER_ISOLATED = "controller 1, the active controller, is isolated"
-ADDED = "controller 4 is added to the voter set"
+ADDED = "^controller 4 is added to the voter set"
 CASES = {
     "stale_voter_set": Case(ALL, (LEADER_ISOLATED, ADDED, "partition heals"), ends_run=True),
     "stale_voter_set_after_snapshot": Case(ALL, (LEADER_ISOLATED, ADDED, "partition heals"), ends_run=True),
