@@ -36,6 +36,13 @@ bool commits_own_append(const HostedReplica& replica, const raft::Effects& effec
   });
 }
 
+/// KafkaRaftClient.poll waits for whole milliseconds from its last message. This decides which of two followers times
+/// out first, because their fetch timeouts often expire within a millisecond. Other timeouts are random or have no peer.
+Time end_of_poll(const HostedReplica& replica, Time now, Time deadline) {
+  if (replica.role() != raft::Role::kFollower || deadline == kraft::kNever) return deadline;
+  return now + std::chrono::ceil<std::chrono::milliseconds>(deadline - now);
+}
+
 }  // namespace
 
 // ---- what comes in ----
@@ -172,7 +179,7 @@ void KraftCluster::settle_raft(Host& host) {
   const auto role =
       (static_cast<std::uint64_t>(replica.epoch().value()) << 3U) | static_cast<std::uint64_t>(replica.role());
   world_->note_digest(position ^ (committed << 20U) ^ role);
-  world_->set_timer({host.id, kRaftThread}, effects.wake_at);
+  world_->set_timer({host.id, kRaftThread}, end_of_poll(replica, world_->local_now(host.id), effects.wake_at));
   std::optional<node::RaftNews> news = std::move(raft_effects_.news);
   if (news && news->leads) note_commits(*news);
   if (effects.persist) perform(host, std::move(*effects.persist));

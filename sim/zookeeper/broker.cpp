@@ -187,7 +187,10 @@ void Broker::answered(Time now, Requests::Done&& done, Effects& fx) {
                    controller_.results(now, std::move(done.results), out);
                    absorb(now, out, fx);
                  },
-                 [&](const ForAdmin& a) { administration_answered(now, a.id, done.results.front(), fx); },
+                 [&](const ForAdmin& a) {
+                   administration_answered(now, a.id, done.results.front(), fx);
+                   start_admin(now, fx);
+                 },
                  [&](const ForShutdown&) {
                    const DataRef& controller = done.results.front().data;
                    finds_controller_ = false;

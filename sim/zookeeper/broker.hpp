@@ -127,6 +127,7 @@ class Broker {
     AdminRequest request;
     DataRef entity;  // the configuration or the ACLs
     std::size_t step = 0;
+    bool started = false;
   };
 
   // ---- broker.cpp ----
@@ -160,6 +161,7 @@ class Broker {
 
   // ---- broker_admin.cpp ----
   void administer(Time now, NodeId from, const AdminRequest& request, Effects& fx);
+  void start_admin(Time now, Effects& fx);
   void continue_admin(Time now, std::int64_t id, Effects& fx);
   void administration_answered(Time now, std::int64_t id, const Result& result, Effects& fx);
   void finish_admin(AdminRequest::Kind kind, TopicNumber topic, Effects& fx);

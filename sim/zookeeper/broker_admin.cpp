@@ -1,6 +1,7 @@
 // What a ZooKeeper-mode broker does with administrative requests (ZkAdminManager, AdminZkClient and AclAuthorizer of
 // Kafka 3.9): one synchronous ZooKeeper request after the other, in the order of data/kafka_admin_steps.json.
 #include <span>
+#include <utility>
 
 #include "core/base/check.hpp"
 #include "sim/zookeeper/broker.hpp"
@@ -9,6 +10,8 @@ namespace kraftsim::zookeeper {
 namespace {
 
 using Step = AdminStep;
+
+constexpr int kHandlerThreads = 8;  // the default of num.io.threads
 
 std::span<const Step> steps_of(const AdminRequest& request) {
   static constexpr Step kCreate[] = {Step::kCheckMarker,  Step::kCheckTopic,   Step::kReadController,
@@ -63,12 +66,26 @@ void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effe
   }
   const std::int64_t id = ++last_admin_id_;
   admin_[id] = {.client = from, .request = request, .entity = kraft::share<Data>(NoData{})};
-  fx.compute(costs_.take(Service::kBrokerAdminRequest));
-  if (request.kind == AdminRequest::Kind::kCreateTopic &&
-      controller_.assign(request.topic, request.partitions, request.replication).empty()) {
-    return answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
+  start_admin(now, fx);
+}
+
+/// An operation blocks a request handler until it waits for the metadata. The others wait in the request queue.
+void Broker::start_admin(Time now, Effects& fx) {
+  int busy = 0;
+  for (auto it = admin_.begin(); it != admin_.end() && busy < kHandlerThreads;) {
+    auto& [id, op] = *it++;
+    const AdminRequest& request = op.request;
+    if (!std::exchange(op.started, true)) {
+      fx.compute(costs_.take(Service::kBrokerAdminRequest));
+      if (request.kind == AdminRequest::Kind::kCreateTopic &&
+          controller_.assign(request.topic, request.partitions, request.replication).empty()) {
+        answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
+        continue;
+      }
+      continue_admin(now, id, fx);
+    }
+    if (steps_of(request)[op.step] != Step::kAwaitMetadata) ++busy;
   }
-  continue_admin(now, id, fx);
 }
 
 void Broker::continue_admin(Time now, std::int64_t id, Effects& fx) {
