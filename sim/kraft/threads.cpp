@@ -39,7 +39,8 @@ bool commits_own_append(const HostedReplica& replica, const raft::Effects& effec
 /// KafkaRaftClient.poll waits for whole milliseconds from its last message. This decides which of two followers times
 /// out first, because their fetch timeouts often expire within a millisecond. Other timeouts are random or have no peer.
 Time end_of_poll(const HostedReplica& replica, Time now, Time deadline) {
-  if (replica.role() != raft::Role::kFollower || deadline == kraft::kNever) return deadline;
+  const bool is_native_follower = replica.external_client() == nullptr && replica.role() == raft::Role::kFollower;
+  if (!is_native_follower || deadline == kraft::kNever) return deadline;
   return now + std::chrono::ceil<std::chrono::milliseconds>(deadline - now);
 }
 
