@@ -77,7 +77,11 @@ void Consumers::fetch(Time now, ClientEffects& fx) {
     Request& sent = requests_[leader];
     sent = {.id = id, .deadline = now + config_.request_timeout};
     sent.partitions.reserve(request.partitions.size());
-    for (const FetchFrom& from : request.partitions) sent.partitions.push_back(from.partition);
+    sent.offsets.reserve(request.partitions.size());
+    for (const FetchFrom& from : request.partitions) {
+      sent.partitions.push_back(from.partition);
+      sent.offsets.push_back(from.offset);
+    }
     request.max_wait = config_.fetch_max_wait;
     if (request.max_wait > kStartupFetchWait && !std::ranges::all_of(partitions_, &Partition::known)) {
       request.max_wait = kStartupFetchWait;
@@ -101,7 +105,12 @@ void Consumers::receive(Time now, NodeId broker, const Message& answer, ClientEf
     metadata_.answered(now, *metadata, fx);
   } else if (const auto asked = requests_.find(broker); asked != requests_.end() && asked->second.id == answer.id) {
     const auto& response = get<FetchResponse>(answer.body);
-    for (const Fetched& result : response.partitions) fetched(now, broker, result, fx);
+    for (std::size_t i = 0; i < response.partitions.size(); ++i) {
+      const Fetched& result = response.partitions[i];
+      // FetchCollector discards a stale fetch: the consumer has read on from a later leader meanwhile.
+      const Offset position = partitions_[static_cast<std::size_t>(result.partition.value())].position;
+      if (result.error != Error::kNone || position == asked->second.offsets[i]) fetched(now, broker, result, fx);
+    }
     if (response.interim) return;
     requests_.erase(asked);
   }

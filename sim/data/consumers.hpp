@@ -40,6 +40,7 @@ class Consumers {
     std::int64_t id = 0;
     Time deadline{};
     std::vector<PartitionIndex> partitions{};
+    std::vector<Offset> offsets{};  // the position of each when the request was sent
   };
 
   void detect_stalls(Time now, ClientEffects& fx);

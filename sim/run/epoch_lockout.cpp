@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/run.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
 namespace kraftsim::scenario {
@@ -22,6 +23,13 @@ std::optional<std::string> epoch_lockout(const zookeeper::ZookeeperCluster& plan
         node.value(), server.accepted_epoch(), epoch);
   }
   return description;
+}
+
+void exempt_epoch_lockout(RunResult& run) {
+  if (!run.epoch_lockout) return;
+  run.verdict = Verdict::kInconclusive;
+  run.invariant.reset();
+  run.detail = *run.epoch_lockout;
 }
 
 }  // namespace kraftsim::scenario

@@ -13,6 +13,7 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "sim/external/releases.hpp"
+#include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
@@ -48,15 +49,6 @@ SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
   const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
   if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
   return failure;
-}
-
-/// A generated scenario expects every server to rejoin, which ZooKeeper does not guarantee after two failed elections.
-/// No choice of faults rules those out. An expectation that a user wrote is not exempt.
-void exempt_epoch_lockout(RunResult& run) {
-  if (!run.epoch_lockout) return;
-  run.verdict = Verdict::kInconclusive;
-  run.invariant.reset();
-  run.detail = *run.epoch_lockout;
 }
 
 /// The engine and release of a given scenario's controllers.

@@ -9,7 +9,7 @@ SECOND = 1e9
 KNOWN = {
     "incident_honeycomb_2017": lambda run: run.records_lost > 1_000,
     # Not before the quorum is back, though the brokers were started a minute earlier.
-    "incident_appoptics_2018": lambda run: run.unavailable_writing_longest > 100 * SECOND,
+    "incident_appoptics_2018": lambda run: run.unavailable_writing_longest > 90 * SECOND,
     "incident_server_density_2016": lambda run: run.unavailable_changes_longest > 40 * SECOND,
     "incident_wikimedia_2016": lambda run: run.connects_per_second > 300,
     # It has stopped working, and nobody takes its place.

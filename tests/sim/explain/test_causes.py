@@ -25,7 +25,7 @@ def steps(explanation):
 
 @pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 def test_clients_of_a_lost_zone_wait_for_their_request_timeout(mode):
-    (outage,) = entries(run(THREE_ZONES | {"coordination": mode}), "writing_stood")
+    outage = entries(run(THREE_ZONES | {"coordination": mode}), "writing_stood")[0]
     assert keys(outage)[0] == "request.timeout.ms"
     assert outage["reasons"][0]["timeout_ns"] == 30 * SECOND
     assert "times out after 30 s (request.timeout.ms)" in outage["text"]
@@ -98,6 +98,7 @@ def test_a_broker_that_cannot_register_exits_with_its_timeout():
     )
     scenario["duration"] = "200s"
     scenario["cluster"]["combined"] = True
+    scenario["cluster"]["topics"] = [{"partitions": 6, "replication": 1}]  # broker 1's partitions need broker 1
     key = "initial.broker.registration.timeout.ms"
     result = run(scenario)
     assert all(keys(entry) == [key] and key in entry["text"] for entry in entries(result, "process_ended"))

@@ -39,11 +39,11 @@ def test_with_elr_the_min_isr_of_the_controller_overrides_the_brokers(run, kafka
     assert bool(trace.times("NOT_ENOUGH_REPLICAS")) == rejected
 
 
-@pytest.mark.parametrize("seconds", [3, 30])
+@pytest.mark.parametrize("seconds", [3, 20])
 def test_controller_socket_timeout_limits_a_forwarded_request(run, seconds):
-    crash = fault(1, "crash", "active_controller", machine=True)
+    crash = fault(5, "crash", "active_controller", machine=True)  # the brokers have connected to it by then
     trace = run(35, crash, brokers={"controller.socket.timeout.ms": seconds * 1000}, workload=CREATE_TOPICS)
-    assert seconds < trace.first("timeout request=CreateTopics key=controller.socket.timeout.ms") < seconds + 4
+    assert seconds < trace.first("timeout request=CreateTopics key=controller.socket.timeout.ms") - 5 < seconds + 3
 
 
 def test_a_replica_that_missed_an_unclean_leader_is_not_elected_cleanly(run):
@@ -122,7 +122,7 @@ def test_without_controlled_shutdown_leaders_move_when_the_session_expires(run, 
 def test_connection_setup_timeout_applies_to_the_node_that_sets_it(run, role, node):
     crash = fault(1, "crash", "coordinators" if role == "brokers" else "majority", machine=True)
     trace = run(10, crash, **{role: {"socket.connection.setup.timeout.ms": 500}})
-    reason = " note reason: unreachable .* key=socket.connection.setup.timeout.ms after=500ms"
+    reason = " note reason: unreachable .* key=socket.connection.setup.timeout.ms after=[45]\\d\\d[.\\d]*ms"  # jitter of 20 %
     assert trace.times(node + reason) == trace.times(reason) != []
 
 

@@ -59,7 +59,7 @@ def test_peers_dial_the_old_address_until_their_cache_expires(ttl):
     (entry,) = entries(restart_of_only_controller(f"{ttl}s", restart_after="2s"), "name_failure")
     assert "cannot connect to controller 1" in entry["text"]
     assert "networkaddress.cache.ttl" in entry["text"]
-    connection_setup_timeout = 10
+    connection_setup_timeout = 30  # its upper limit, after several failed attempts
     assert 30 + ttl - 1 <= (entry["at_ns"] + entry["duration_ns"]) / SECOND <= 30 + ttl + connection_setup_timeout + 3
 
 

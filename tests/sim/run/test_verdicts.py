@@ -71,14 +71,14 @@ def test_a_shutdown_that_has_not_finished_is_a_lower_bound():
 
 
 def test_each_wave_of_an_outage_has_its_own_count_and_duration():
-    result = run(THREE_ZONES, "--seed", "3", "--set", "/cluster/controllers/config/broker.session.timeout.ms=4000")
+    result = run(THREE_ZONES, "--seed", "3", "--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
     first, second = entries(result, "partitions_unserved")
     assert (first["at_ns"], first["count"], first["total"]) == (10 * SECOND, 20, 60)
-    assert first["duration_ns"] == pytest.approx(9 * SECOND, rel=0.05)
+    assert first["duration_ns"] == pytest.approx(5 * SECOND, rel=0.05)
     # The other 40, and those of the first 20 that had just been given a new leader.
     assert 40 <= second["count"] <= 60
-    assert second["at_ns"] == pytest.approx(16.4 * SECOND, rel=0.05)
-    assert second["duration_ns"] == pytest.approx(2.6 * SECOND, rel=0.05)
+    assert second["at_ns"] == pytest.approx(14.4 * SECOND, rel=0.05)
+    assert second["duration_ns"] == pytest.approx(0.6 * SECOND, rel=0.05)
 
 
 def test_topics_created_during_an_outage_count_in_its_total():

@@ -61,6 +61,7 @@ SITUATIONS = {
         [fault(1, "stop", "broker:1", 12)],
         {"/recovery": {"fetcher_rate": "5MB/s"}, "/cluster/topics/0/partitions": 12},
     ),
+    "distant catch-up": ([fault(1, "stop", "broker:1", 12)], {"/recovery": {}, "/network/latency": "10ms"}),
     "controller crash": ([fault(1, "crash", "active_controller", 25)], {}),
     "controller stop": ([fault(1, "stop", "active_controller", 10)], {}),
     "controller pause": ([fault(1, "pause", "active_controller", 30), fault(2, "stop", ["broker:1", "broker:2"])], {}),
@@ -93,6 +94,16 @@ SITUATIONS = {
         setting("broker.heartbeat.interval.ms", 2, "controllers") | {"/workload/1/create_topics/every": "100ms"},
     ),
     "ensemble restarts": ([fault(at, "crash", "zookeeper:leader", 2) for at in range(1, 25, 4)], {}),
+    "ensemble without DNS": ([fault(1, "crash", "coordinators", 5), fault(2, "dns_failure", "coordinators", 12)], {}),
+    "shutdown without ensemble": ([fault(1, "pause", "coordinators", 9), fault(2, "stop", "broker:1")], {}),
+    "short setup timeouts": (
+        [fault(1, "partition", groups=[["coordinator:any"], ["broker:1"], ["broker:2"]], seconds=25)],
+        setting("socket.connection.setup.timeout.ms", 500) | setting("request.timeout.ms", 2000, "brokers"),
+    ),
+    "known brokers lost": (
+        [fault(1, "stop", "broker:1", 15), fault(15, "stop", ["broker:2", "broker:3"])],
+        {"/workload/0/clients/config/metadata.max.age.ms": 1000, "/cluster/topics/0/replication": 1},
+    ),
     "snapshot": (CATCH_UP, CLEANING | NO_RETENTION),
     "unclean election enabled later": (
         [*LAST_REPLICA, fault(28, "restart", "controller:1", config={"unclean.leader.election.enable": True})],
@@ -115,7 +126,7 @@ SITUATIONS = {
     "snapshot fetch": (CATCH_UP, SNAPSHOTS | CLEANING | NO_RETENTION),
 }
 
-BOTH = None  # false and true, for a default that depends on the release
+BOTH = (False, True)  # for a default that depends on the release
 # By key, or by key and role: a value, and situations of which at least one shows its effect.
 CASES = {
     "controller.quorum.election.timeout.ms": (3000, "controller crash"),
@@ -159,6 +170,7 @@ CASES = {
     "replica.fetch.backoff.ms": (5000, "reconnect"),
     "replica.socket.timeout.ms": (1000, "reconnect"),
     "replica.socket.receive.buffer.bytes": (1024, "catch-up"),
+    "socket.send.buffer.bytes": (1024, "distant catch-up"),
     "num.replica.fetchers": (4, "catch-up"),
     "num.recovery.threads.per.data.dir": (3, "log recovery"),
     "log.segment.bytes": (1 << 20, "log recovery"),
@@ -168,6 +180,8 @@ CASES = {
     "metadata.max.age.ms": (1000, "broker pause"),
     "fetch.max.wait.ms": (5000, "broker restart"),
     "retry.backoff.max.ms": (100, "broker crash"),
+    "retries": (0, "broker restart"),
+    "metadata.recovery.strategy": (("none", "rebootstrap"), "known brokers lost"),
     "client.leader.discovery": (False, "broker restart"),
     "tickTime": (1000, "ensemble leader pause"),
     "initLimit": (1, "slow ensemble sync"),
@@ -177,7 +191,9 @@ CASES = {
     "zookeeper.fastleader.finalizeWait": (1000, "ensemble leader crash"),
     "zookeeper.fastleader.minNotificationInterval": (5000, "ensemble split"),
     "zookeeper.fastleader.maxNotificationInterval": (200, "ensemble split"),
-    "zookeeper.leaderConnectDelayDuringRetryMs": (1000, "ensemble restarts"),
+    "zookeeper.leaderConnectDelayDuringRetryMs": (1000, "ensemble restarts", "ensemble split"),
+    "electionPortBindRetry": (0, "ensemble without DNS"),
+    "quorumListenOnAllIPs": (True, "ensemble without DNS"),
     "zookeeper.session.timeout.ms": (8000, "broker crash"),
     "zookeeper.connection.timeout.ms": (4000, "no quorum"),
     "zookeeper.max.in.flight.requests": (1, "controller crash"),
@@ -187,8 +203,11 @@ CASES = {
     "controlled.shutdown.enable": (False, "broker restart"),
     "controlled.shutdown.max.retries": (1, "shutdown without controller"),
     "controlled.shutdown.retry.backoff.ms": (1000, "shutdown without controller"),
+    "controlled.shutdown.reads.zookeeper": (True, "shutdown without ensemble"),
     "leader.imbalance.per.broker.percentage": (100, "rebalance"),
-    "socket.connection.setup.timeout.ms": (1000, "brokers isolated", "voters isolated"),
+    "socket.connection.setup.timeout.ms": (1000, "brokers isolated", "voters isolated", "reconnect"),
+    "socket.connection.setup.timeout.max.ms": (500, "short setup timeouts", "brokers isolated"),
+    "connections.max.idle.ms": (100, "controller crash"),
     "controller.reassignment.waits.for.all.replicas": (BOTH, "reassignments"),
     "controller.periodic.tasks": (BOTH, "broker crash"),
     "controller.quorum.begin.epoch.silent.only": (BOTH, "steady"),
@@ -225,7 +244,7 @@ def results(scenario: str) -> dict:
     }
 
 
-def attempt(mode: str, role: str, key: str, value: int, situation: str) -> tuple[bool, bool]:
+def attempt(mode: str, role: str, key: str, value: int | str, situation: str) -> tuple[bool, bool]:
     """Whether the value changes the results, and whether the key is reported as having no effect."""
     listed_for = {each["coordination"] for each in KEYS if (each["of"], each["key"]) == (role, key)}
     if mode != "migration" and mode not in listed_for:
@@ -242,7 +261,7 @@ def attempt(mode: str, role: str, key: str, value: int, situation: str) -> tuple
 def test_a_key_has_an_effect_or_is_reported(mode, role, key):
     value, *situations = CASES.get((key, role)) or CASES[key]
     for situation in situations:
-        for each in (False, True) if value is BOTH else (value,):
+        for each in value if isinstance(value, tuple) else (value,):
             changed, reported = attempt(mode, role, key, each, situation)
             assert not (changed and reported), f"reported as having no effect, but changes '{situation}'"
             if changed:

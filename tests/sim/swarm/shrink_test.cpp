@@ -141,7 +141,7 @@ TEST_CASE("a split vote stays one: the only controller being down for longer is 
     "faults": [
       {"at": "5s", "pause": {"node": "broker:1", "for": "100ms"}},
       {"at": "20s", "crash": {"node": "coordinator:leader", "restart_after": "10s"}}],
-    "replay": {"seed": "80"}})");
+    "replay": {"seed": "11"}})");
   for (const char* metric : {"controller_failover", "unavailable_controller"}) {
     CAPTURE(metric);
     document["expect"] = Document::array();

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "sim/kraft/config_keys.hpp"
+#include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/fault_fields.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/versions.hpp"
@@ -78,20 +79,33 @@ TEST_CASE("in a ZooKeeper scenario, the topic load outlasts the faults and then 
 }
 
 TEST_CASE("a ZooKeeper server that accepted a later epoch fails the expectation, but not the swarm") {
-  constexpr std::uint64_t kSeed = 2077;
-  const RunResult result = run_document(draw_scenario(kSeed, Coordination::kZookeeper), "generated.json", {});
+  const Document document = Document::parse(R"({"version": 1, "description": "d", "coordination": "zookeeper",
+    "duration": "18979ms", "warm_up": "400ms", "replay": {"seed": "46"},
+    "cluster": {
+      "zookeeper": {"count": 3,
+                    "config": {"tickTime": 200, "syncLimit": 2, "zookeeper.fastleader.maxNotificationInterval": 400}},
+      "brokers": {"count": 3, "config": {"zookeeper.session.timeout.ms": 400}},
+      "topics": [{"count": 2, "partitions": 1, "replication": 2}]},
+    "network": {"connection": {"retransmission_timeout_max": "5s"}},
+    "faults": [
+      {"at": "82ms", "flaky": {"from": ["coordinator:leader"], "to": ["*"], "down": "20ms", "up": "38ms", "for": "2s"}},
+      {"at": "105ms", "pause": {"node": "coordinator:leader", "for": "372ms"}},
+      {"at": "1s", "pause": {"node": "broker:any", "for": "2s"}},
+      {"at": "1s", "pause": {"node": "follower:any", "for": "158ms"}},
+      {"at": "1s", "stop": {"node": "zookeeper:3", "restart_after": "2s"}},
+      {"at": "1s", "stop": {"node": "follower:any", "restart_after": "1s"}},
+      {"at": "2303ms", "stop": {"node": "follower:any", "restart_after": "123ms"}},
+      {"at": "3s", "stop": {"node": "zookeeper:1", "restart_after": "312ms"}}],
+    "expect": [{"verdict": "live", "within": "13s"}]})");
+  RunResult result = run_document(document, "lockout.json", {});
   CHECK(result.verdict == Verdict::kViolated);
   CHECK(result.detail.ends_with("server 2 accepted epoch 3, and the leader has epoch 2"));
-
-  SwarmOptions options;
-  options.coordination = Coordination::kZookeeper;
-  const SwarmResult total = swarm({.first = kSeed, .last = kSeed}, 1, options, [](std::uint64_t, const auto*) {});
-  CHECK(total.violated == 0);
-  CHECK(total.inconclusive.size() == 1);
+  exempt_epoch_lockout(result);
+  CHECK(result.verdict == Verdict::kInconclusive);
 }
 
 TEST_CASE("ZooKeeper servers keep their addresses if a network partition can hide a restart") {
-  Document document = draw_scenario(882, Coordination::kZookeeper);
+  Document document = draw_scenario(2223, Coordination::kZookeeper);
   CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kHeld);
   document["cluster"]["zookeeper"]["supervision"]["new_address"] = true;
   CHECK(run_document(document, "generated.json", {}).verdict == Verdict::kViolated);

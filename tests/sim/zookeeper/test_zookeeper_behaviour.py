@@ -60,7 +60,7 @@ def test_an_out_of_sync_replica_leads_only_with_unclean_election(run, enabled, e
 def test_an_unclean_election_loses_the_records_of_the_last_leader(run):
     load = [{"clients": {"producers": 1, "acks": "1"}}]
     seen = run(45, *LAST_REPLICA, brokers={UNCLEAN: True}, workload=load)
-    assert seen.first("records.* lost|lost.* records") >= seen.first("unclean election")
+    assert seen.times("note records lost")[-1] >= seen.first("unclean election")
 
 
 def test_a_controlled_shutdown_is_never_an_unclean_election(run):
@@ -79,12 +79,13 @@ def test_a_controlled_shutdown_is_never_an_unclean_election(run):
 
 def test_a_restarted_broker_serves_nothing_before_it_has_registered(run):
     # The new controller sends everything to the registration of the previous process.
-    seen = run(35, fault(1, "crash", "broker:1", restart_after="1s"), fault(3, "stop", "active_controller"))
+    faults = fault(1, "crash", "broker:1", restart_after="1s"), fault(3, "stop", "active_controller")
+    seen = run(35, *faults, manager="systemd")
     assert seen.first(r"message 101->10[23] .*(Reply|Response)") > seen.first("n101 note unfenced")
 
 
 def test_a_failed_startup_closes_its_session(run):
-    seen = run(60, fault(1, "crash", "broker:1", restart_after="1s"))
+    seen = run(60, fault(1, "crash", "broker:1", restart_after="1s"), manager="systemd")
     assert len(seen.times("error=NODEEXISTS")) > 5
     assert seen.total(r"sessions expired\D*(\d+)") == 1
 

@@ -21,7 +21,7 @@ def test_an_expired_session_names_the_key_that_set_its_timeout(run, servers, key
 
 def test_a_broker_exits_while_its_previous_session_owns_the_registration(run):
     seen = run(30, fault(1, "crash", "broker:2", restart_after="2s"))
-    assert seen.first(rf"n102 .*reason: exit key={SESSION} error=NODEEXISTS") == pytest.approx(3, abs=0.5)
+    assert seen.first(rf"n102 .*reason: exit .*key={SESSION} error=NODEEXISTS") == pytest.approx(3, abs=0.5)
 
 
 def test_a_broker_exits_if_it_cannot_connect_at_startup(run):
