@@ -26,6 +26,7 @@ constexpr std::array kComparedMetrics{
     ComparedMetric{"unavailable_partitions_longest", "longest partition outage"},
     ComparedMetric{"unavailable_writing_longest", "longest produce outage"},
     ComparedMetric{"unavailable_reading_longest", "longest consume outage"},
+    ComparedMetric{"operations_failed", "failed metadata operations"},
     ComparedMetric{"operation_latency", "metadata operation latency", Shown::kWithWrites},
     ComparedMetric{"commit_latency", "commit latency", Shown::kWithWrites},
     ComparedMetric{"commit_lingered", "commit stage: linger", Shown::kAsCommitStage},

@@ -37,7 +37,7 @@ bool commits_own_append(const HostedReplica& replica, const raft::Effects& effec
 }
 
 /// KafkaRaftClient.poll waits for whole milliseconds from its last message. This decides which of two followers times
-/// out first, because their fetch timeouts often expire within a millisecond. Other timeouts are random or have no peer.
+/// out first, because their fetch timeouts often expire within a millisecond. No other role's timeouts are that close.
 Time end_of_poll(const HostedReplica& replica, Time now, Time deadline) {
   const bool is_native_follower = replica.external_client() == nullptr && replica.role() == raft::Role::kFollower;
   if (!is_native_follower || deadline == kraft::kNever) return deadline;

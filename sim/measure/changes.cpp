@@ -2,6 +2,7 @@
 #include "sim/measure/changes.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace kraftsim::measure {
 namespace {
@@ -19,7 +20,13 @@ constexpr Duration kSlow = std::chrono::seconds(1);  // whoever waits for longer
 
 Outcome outcome(std::string_view error) {
   if (error.empty() || error == "TOPIC_ALREADY_EXISTS") return Outcome::kDone;
-  return error == "UNKNOWN_TOPIC_OR_PARTITION" ? Outcome::kNothingToDo : Outcome::kFailed;
+  // An available controller rejects these requests too.
+  constexpr std::array<std::string_view, 10> kInvalid{
+      "UNKNOWN_TOPIC_OR_PARTITION", "INVALID_REQUEST",          "INVALID_PARTITIONS",
+      "INVALID_REPLICA_ASSIGNMENT", "INVALID_UPDATE_VERSION",   "RESOURCE_NOT_FOUND",
+      "ELECTION_NOT_NEEDED",        "DELEGATION_TOKEN_EXPIRED", "DELEGATION_TOKEN_NOT_FOUND",
+      "NO_REASSIGNMENT_IN_PROGRESS"};
+  return std::ranges::count(kInvalid, error) > 0 ? Outcome::kNothingToDo : Outcome::kFailed;
 }
 
 void Changes::asked(Time at) { waiting_.insert(waiting_.end(), at); }

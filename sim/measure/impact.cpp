@@ -240,7 +240,7 @@ Clauses client_effects(const Measures& measures, bool readers, Subject subject =
   }
   if (!readers && measures.data.failed > 0) {
     const auto failed = find_metric("records_failed")->sample(measures, 0);
-    clauses.push_back(fmt::format("{}{} expired before delivery (delivery.timeout.ms)",
+    clauses.push_back(fmt::format("{}{} failed (delivery.timeout.ms or retries)",
                                   failed && failed->open ? "at least " : "",
                                   plural(measures.data.failed, "record", "records")));
   }

@@ -81,7 +81,8 @@ Bound unfenced(const Measures& measures, std::size_t fencing) {
 }
 
 Bound operation(const Measures& measures, std::size_t operation) {
-  return measured_if(!measures.operations.asked[operation].answered);
+  // If nothing succeeded, quick errors must neither meet a limit nor win a comparison.
+  return measured_if(!measures.operations.asked[operation].answered || measures.operations.ok == 0);
 }
 
 Bound controller(const Measures& measures, std::size_t) {

@@ -227,7 +227,7 @@ constexpr std::array kMetrics{
            "", [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.lost) : Value();
            }}.open_if(so_far::records_lost),
-    Metric{"records_failed", Unit::kCount, "run", "records that expired before delivery (delivery.timeout.ms)",
+    Metric{"records_failed", Unit::kCount, "run", "records that a producer failed (delivery.timeout.ms or retries)",
            "kafka.producer:type=producer-metrics record-error-total",
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.failed) : Value();

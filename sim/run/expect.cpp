@@ -125,10 +125,6 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   const measure::Metric* metric = measure::find_metric(expected.metric);
   ENSURE(metric != nullptr, "the reader lets no other metric pass");
   std::vector<measure::Sample> samples = metric->observed(measures);
-  // Quick errors must not meet a latency limit if nothing succeeded.
-  if (metric->per == "operation" && measures.operations.ok == 0) {
-    for (measure::Sample& sample : samples) sample.open = true;
-  }
   if (!samples.empty() && may_lack_a_row(*metric, measures)) {
     samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
   }

@@ -535,7 +535,7 @@ std::vector<ObjectType> workload_objects() {
                    .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
                            "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
                            "KRaft mode, also quotas, credentials, delegation tokens, features, and the partitions and "
-                           "replica assignments of created topics."},
+                           "replica assignments of created topics. A few of those requests are invalid, and fail."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
                    .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
                            "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "

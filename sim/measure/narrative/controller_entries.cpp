@@ -125,7 +125,12 @@ std::string NarrativeBuilder::found_late(const Term& term, const Failover& failo
   });
   const auto last = std::ranges::max_element(failover.brokers, {}, &Turned::forwarding);
   if (stood == facts_.standstills.end() || last == failover.brokers.end() || !last->forwarding) return text;
-  const Duration late = std::min(stood->to - term.from, *last->forwarding - active);
+  // Once one broker has found it, the operations that wait at the others are stalls.
+  Time until = stood->to;
+  for (const Hang& hang : facts_.hangs) {
+    if (hang.from <= until) until = std::max(until, hang.to);
+  }
+  const Duration late = std::min(until - term.from, *last->forwarding - active);
   if (late < kLate) return text;
   return text + fmt::format("; some brokers forward requests to the previous controller for up to {} longer",
                             about(late));

@@ -117,7 +117,7 @@ std::string answer_text(const std::vector<Summary>& sides, const Comparison& com
         static_cast<double>(sides.front().side->runs.size()) / static_cast<double>(judged.pairs);
     seeds = std::max(seeds, std::ceil(static_cast<double>(judged.wanted) * runs_per_pair));
   }
-  std::string text = paragraph(fmt::format("{} compared with {}:", names[side], baseline_of(names)));
+  std::string text = paragraph(fmt::format("{} compared with {} (mean difference):", names[side], baseline_of(names)));
   if (comparison.metrics.empty()) {
     text += paragraph("No metric could be compared: no run has an outage, a loss or a metadata write.", 2);
   } else if (!has_uncompared && std::ranges::all_of(comparison.versus, same)) {

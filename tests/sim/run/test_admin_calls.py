@@ -1,9 +1,10 @@
 """The admin client sends its calls to the brokers that its metadata names, and retries as Kafka's does."""
 
+import json
 from statistics import mean
 
 import pytest
-from scenario_cli import run, samples, table, warnings
+from scenario_cli import entries, on_scenario, run, samples, table, warnings
 
 both_modes = pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
 SECOND = 1e9
@@ -65,3 +66,30 @@ def test_a_load_that_differs_between_the_modes_has_a_warning():
     assert "more kinds of request" in warned({})
     assert "not modelled in ZooKeeper mode" in warned({"throttle_bytes": 100})
     assert warned({"requests": "configs"}) == ""
+
+
+def test_quick_errors_neither_win_a_comparison_nor_pass_a_limit():
+    scenario = {"coordination": "zookeeper", "workload": [{"create_topics": {"every": "1s", "replication": 3}}]}
+    options = ["--variant", 'down: /faults=[{"at": "0s", "stop": {"node": "broker:1"}}]', "--seeds", "1-20"]
+    options += ["--limit", "operation_latency=10%", "--format", "json"]
+    comparison = json.loads(on_scenario("compare", scenario, *options))["comparison"]
+    findings = {row["metric"]: row["finding"] for row in comparison["findings"]}
+    assert (findings["operations_failed"], findings["operation_latency"]) == ("worse", "open")
+    assert [limit["kept"] for limit in comparison["limits"]] == [None]
+
+
+@pytest.mark.parametrize("seed", range(1, 4))
+def test_an_invalid_request_is_no_outage(seed):
+    result = run({"duration": "5m", "workload": [{"administration": {"every": "1s"}}]}, "--seed", str(seed))
+    assert result["operations"]["failed"] > 0
+    assert result["unavailable_ns"]["changes"] == 0
+
+
+def test_the_timeline_names_the_last_broker_that_forwards_to_a_lost_controller():
+    scenario = {
+        "cluster": {"brokers": {"count": 4}, "topics": [{"partitions": 6, "replication": 3}]},
+        "workload": [{"administration": {"every": "500ms", "requests": "configs"}}],
+        "faults": [{"at": "5s", "crash": {"node": "active_controller", "machine": True}}],
+    }
+    [elected] = entries(run(scenario), "controller")
+    assert "forward requests to the previous controller for up to 28." in elected["text"]
