@@ -122,7 +122,7 @@ def test_without_controlled_shutdown_leaders_move_when_the_session_expires(run, 
 def test_connection_setup_timeout_applies_to_the_node_that_sets_it(run, role, node):
     crash = fault(1, "crash", "coordinators" if role == "brokers" else "majority", machine=True)
     trace = run(10, crash, **{role: {"socket.connection.setup.timeout.ms": 500}})
-    reason = " note reason: unreachable .* key=socket.connection.setup.timeout.ms after=[45]\\d\\d[.\\d]*ms"  # jitter of 20 %
+    reason = r" note reason: unreachable .* key=socket.connection.setup.timeout.ms after=[45]\d\d[.\d]*ms"  # jitter
     assert trace.times(node + reason) == trace.times(reason) != []
 
 

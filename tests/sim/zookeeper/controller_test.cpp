@@ -171,7 +171,8 @@ TEST_CASE("a dead broker that led L and followed F partitions costs 2L + F reads
   CHECK(played.writes == led + followed);
   CHECK(played.count([&](const PartitionState& s) { return s.leader == dead || in_isr(s, dead); }) == 0);
   CHECK(played.count([](const PartitionState& s) { return s.leader == kNoLeader; }) == 0);
-  CHECK(played.sum<UpdateMetadata>(NodeId(102)) == std::pair{2, std::int64_t{led + followed}});
+  // The live brokers, the new leaders and the new ISRs.
+  CHECK(played.sum<UpdateMetadata>(NodeId(102)) == std::pair{3, std::int64_t{led + followed}});
   CHECK(played.sum<LeaderAndIsr>(dead).first == 0);
 }
 
@@ -264,6 +265,7 @@ TEST_CASE("a deposed controller writes nothing, notices, and stands back") {
 TEST_CASE("who finds /controller taken watches it, and runs when it is gone") {
   PlayedController first;
   Controller second(NodeId(102), racks(), ServiceCosts({}, kraft::Rng(2)));
+  second.configure({.request_timeout = std::chrono::seconds(30)});
   std::swap(first.controller, second);
   Controller::Output out;
   first.controller.elect(first.now, SessionId(2), out);
