@@ -40,8 +40,10 @@ def test_uptime_has_the_effect_of_a_warm_up_as_long():
         assert (aged < 0.15) == (uptime == "60s")
 
 
-def test_a_refused_fetch_opens_the_connections_of_a_long_running_static_quorum():
-    assert repeated_elections(CRASH, {}) > 0.2
+@pytest.mark.parametrize("uptime", ["0s", "24h"])
+def test_retries_after_a_crash_separate_the_timeouts_of_the_followers(uptime):
+    # Kafka's own code repeats 9 % of these elections in a new cluster.
+    assert repeated_elections(CRASH, {"uptime": uptime}) < 0.19
 
 
 @pytest.mark.parametrize("session_ms", [4000, 9000, 18_000])
