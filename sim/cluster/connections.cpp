@@ -32,10 +32,9 @@ world::ChannelPolicy policy_of(world::Channel of) {
     case channel::kElection:  // zookeeper.cnxTimeout
       return {.is_kafka = false, .connect_timeout = 5s};
     case channel::kControllerToBroker:
-    case channel::kControlledShutdown:  // NetworkClient.close after each failure forgets the earlier attempts
-      return {.negotiates = false};
+    case channel::kControlledShutdown:
     case channel::kCatchUp:
-    case channel::kReplicaFetch:  // BrokerBlockingSender, which does the same
+    case channel::kReplicaFetch:  // NetworkClient.close after each failure forgets the earlier attempts
       return {.negotiates = false};
     default: return {.reconnect = kClientReconnectBackoff, .setup_timeout_grows = true, .max_idle = 9min};
   }

@@ -70,10 +70,10 @@ def test_administration_survives_a_failover_and_a_restart_from_a_snapshot(kafka_
     run = simulate(
         release,
         trace=True,
-        duration="7s",
+        duration="9s",
         cluster={"controllers": {"count": 3, "config": FREQUENT_SNAPSHOTS}, "brokers": {"count": 3}},
         workload=[TOPIC_LOAD, ADMINISTRATION],
-        faults=[{"at": "4s", "stop": {"node": "active_controller", "restart_after": "1s"}}],
+        faults=[{"at": "6s", "stop": {"node": "active_controller", "restart_after": "1s"}}],
     )
     assert_healthy(run)
     assert successful_apis(run) >= ADMIN_APIS
