@@ -76,7 +76,8 @@ class Drawing : private Dice {
                       {"duration", duration_value(longest)},
                       {"warm_up", duration_value(tempo_)},
                       {"replay", {{"seed", std::to_string(seed_)}, {"shuffle_ties", chance(1, 4)}}}};
-    const std::int64_t limit = weighted<std::int64_t>({{5, 3}, {2, 1}});
+    // Latency grows with the session timeout, and a follower must acknowledge each proposal within syncLimit.
+    const std::int64_t limit = std::max(weighted<std::int64_t>({{5, 3}, {2, 1}}), tempo_ / milliseconds(2 * tick));
     document["cluster"] = {
         {"zookeeper", {{"count", controllers_}, {"config",
                         {{"tickTime", tick},
