@@ -45,6 +45,41 @@ std::vector<MetricQuantiles> quantiles_of(const std::vector<Summary>& sides, con
   return rows;
 }
 
+double count_of(const RunValues& run, std::string_view metric) {
+  return run.of(*measure::find_metric(metric)).recorded.value_or(0);
+}
+
+/// Whether a larger share of the operations of `a` than of `b` failed, in the seeds that both have.
+bool fails_more_operations(const Summary& a, const Summary& b) {
+  double failed_a = 0;
+  double ok_a = 0;
+  double failed_b = 0;
+  double ok_b = 0;
+  for_each_pair(a.values, b.values, [&](const RunValues& of_a, const RunValues& of_b) {
+    failed_a += count_of(of_a, "operations_failed");
+    ok_a += count_of(of_a, "operations_ok");
+    failed_b += count_of(of_b, "operations_failed");
+    ok_b += count_of(of_b, "operations_ok");
+  });
+  return failed_a * ok_b > failed_b * ok_a;
+}
+
+/// Errors can be quick, so the latency of the side that fails more often is only a lower bound of its time to succeed.
+measure::Pairs latency_pairs(const Summary& a, const Summary& b, const Metric& latency) {
+  const bool a_fails_more = fails_more_operations(a, b);
+  const bool b_fails_more = fails_more_operations(b, a);
+  measure::Pairs pairs;
+  for_each_pair(a.values, b.values, [&](const RunValues& of_a, const RunValues& of_b) {
+    std::optional<measure::RunValue> first = of_a.of(latency).compared;
+    std::optional<measure::RunValue> second = of_b.of(latency).compared;
+    if (!first || !second) return;
+    first->open |= a_fails_more && count_of(of_a, "operations_failed") > 0;
+    second->open |= b_fails_more && count_of(of_b, "operations_failed") > 0;
+    pairs.add(*first, *second);
+  });
+  return pairs;
+}
+
 Outcomes outcomes_of(const Summary& side) {
   Outcomes outcomes;
   for (const RunValues& run : side.values) {
@@ -57,6 +92,7 @@ Outcomes outcomes_of(const Summary& side) {
 
 measure::Pairs pairs_of(const Summary& a, const Summary& b, const Metric& metric) {
   if (is_of_other_mode(metric, a.side->coordination) || is_of_other_mode(metric, b.side->coordination)) return {};
+  if (&metric == measure::find_metric("operation_latency")) return latency_pairs(a, b, metric);
   measure::Pairs pairs = pairs_by(a.values, b.values, [&](const RunValues& run) { return run.of(metric).compared; });
   pairs.more_is_better = metric.more_is_better;
   return pairs;

@@ -57,7 +57,10 @@ std::string failed_operations_sentence(const std::vector<Summary>& sides) {
                                 shown_label(*summary.side)));
   }
   if (parts.empty()) return {};
-  return fmt::format("Operation latency includes failed operations: {}.", fmt::join(parts, "; "));
+  return fmt::format(
+      "Operation latency includes failed operations: {}. Errors can be quick, so the latency of the configuration "
+      "with the larger share of failures is compared as a lower bound.",
+      fmt::join(parts, "; "));
 }
 
 bool changes_configs_in_zookeeper(const Summary& summary) {

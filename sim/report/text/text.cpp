@@ -212,7 +212,7 @@ std::string run_caveats_text(const scenario::Scenario& scenario, const RunResult
   std::vector<std::string> shared;
   for (const measure::NotModelled& gap : run.measures.not_modelled) {
     if (std::ranges::count(first.measures.not_modelled, gap.text, &measure::NotModelled::text) > 0) {
-      shared.push_back(gap.mechanism);
+      std::ranges::replace(shared.emplace_back(gap.mechanism), '_', ' ');
     } else {
       own.push_back(gap);
     }

@@ -262,9 +262,15 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
           outcomes_text(comparison, names) + also_text(comparison, names);
   if (const std::string assumed = assumptions_sentence(sides); !assumed.empty()) text += '\n' + paragraph(assumed);
   text += '\n' + heading("Metrics", paint) + numbers_text(comparison, names, paint) + '\n';
-  if (std::ranges::any_of(comparison.versus, [](const Versus& versus) { return versus.judged.has_lower_bounds(); })) {
-    text += paragraph(kLowerBoundNote);
-  }
+  const auto has_unfinished_run = [&](const Versus& versus) {
+    const auto is_open = [&](const RunValues& run) {
+      const auto& value = run.of(*versus.metric).compared;
+      return value && value->open;
+    };
+    return versus.judged.has_lower_bounds() && (std::ranges::any_of(sides.front().values, is_open) ||
+                                                std::ranges::any_of(sides[versus.side].values, is_open));
+  };
+  if (std::ranges::any_of(comparison.versus, has_unfinished_run)) text += paragraph(kLowerBoundNote);
   return text + method_text(sides, comparison) + worst_text(sides, comparison);
 }
 

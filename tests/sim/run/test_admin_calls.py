@@ -1,6 +1,7 @@
 """The admin client sends its calls to the brokers that its metadata names, and retries as Kafka's does."""
 
 import json
+import random
 from statistics import mean
 
 import pytest
@@ -68,14 +69,41 @@ def test_a_load_that_differs_between_the_modes_has_a_warning():
     assert warned({"requests": "configs"}) == ""
 
 
-def test_quick_errors_neither_win_a_comparison_nor_pass_a_limit():
-    scenario = {"coordination": "zookeeper", "workload": [{"create_topics": {"every": "1s", "replication": 3}}]}
-    options = ["--variant", 'down: /faults=[{"at": "0s", "stop": {"node": "broker:1"}}]', "--seeds", "1-20"]
+def compare_latency(scenario, variant_faults):
+    options = ["--variant", f"other: /faults={json.dumps(variant_faults)}", "--seeds", "1-20"]
     options += ["--limit", "operation_latency=10%", "--format", "json"]
     comparison = json.loads(on_scenario("compare", scenario, *options))["comparison"]
     findings = {row["metric"]: row["finding"] for row in comparison["findings"]}
-    assert (findings["operations_failed"], findings["operation_latency"]) == ("worse", "open")
-    assert [limit["kept"] for limit in comparison["limits"]] == [None]
+    [limit] = comparison["limits"]
+    return findings["operations_failed"], findings["operation_latency"], limit["kept"]
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_quick_errors_neither_win_a_comparison_nor_pass_a_limit(seed):
+    draw = random.Random(seed)
+    brokers = draw.randint(2, 4)
+    scenario = {
+        "coordination": "zookeeper",
+        "duration": "20s",
+        "cluster": {"brokers": {"count": brokers}},
+        "workload": [{"create_topics": {"every": f"{draw.randint(200, 900)}ms", "replication": brokers}}],
+    }
+    stop = [{"at": f"{2 * seed}s", "stop": {"node": f"broker:{draw.randint(1, brokers)}"}}]  # too few brokers remain
+    failed, latency, within_limit = compare_latency(scenario, stop)
+    assert failed == "worse"
+    assert latency in ("worse", "open")
+    assert within_limit is not True
+    failed, latency, within_limit = compare_latency(scenario | {"faults": stop}, [])
+    assert latency in ("better", "open")
+    assert within_limit is not False
+
+
+def test_equal_failures_leave_latencies_comparable():
+    stop = [{"at": "5s", "stop": {"node": "broker:3"}}]
+    load = [{"create_topics": {"every": "1s", "replication": 3}}]
+    scenario = {"coordination": "zookeeper", "duration": "20s", "workload": load, "faults": stop}
+    harmless = {"at": "19500ms", "pause": {"node": "zookeeper:1", "for": "1ms"}}
+    assert compare_latency(scenario, [*stop, harmless])[1:] == ("alike", True)
 
 
 @pytest.mark.parametrize("seed", range(1, 4))
