@@ -30,6 +30,7 @@ void DriverHost::end() {
   decoding_.reset();
   channels_.clear();
   open_.clear();
+  without_full_update_.clear();
   told_.clear();
   poll_at_ = connect_by_ = kraft::kNever;
 }
@@ -202,6 +203,10 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
         const bool changed = what.before == nullptr || what.touched.partitions.contains(id);
         add_partition(what, id, names.topic(topic.name), partition, changed, batch);
       }
+    }
+    for (const NodeId broker : batch.fresh) {
+      without_full_update_.erase(broker);
+      if (!batch.leaders.contains({broker, Scope::kAll})) without_full_update_.insert(broker);
     }
   } else {
     for (const metadata::TopicPartition& id : what.touched.partitions) {

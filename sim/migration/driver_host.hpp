@@ -51,6 +51,9 @@ class DriverHost {
   [[nodiscard]] bool has_told(NodeId broker) const {
     return open_.contains(broker) && channels_.has_answered(broker, channels_.last_number());
   }
+  /// The broker had no replica at its last full update. Kafka then sends it no LeaderAndIsr request, so it keeps the
+  /// replicas whose StopReplica request was lost (MigrationPropagator.sendRPCsToBrokersFromMetadataImage).
+  [[nodiscard]] bool may_keep_stray_replicas(NodeId broker) const { return without_full_update_.contains(broker); }
   /// It has since it started.
   [[nodiscard]] bool has_reached_zookeeper() const { return driver_ && connect_by_ == kraft::kNever; }
   /// Its driver may not know what it has written since ZooKeeper last had all metadata.
@@ -89,6 +92,7 @@ class DriverHost {
   Time decoding_since_{};
   zookeeper::Channels channels_;
   std::set<NodeId> open_;
+  std::set<NodeId> without_full_update_;
   std::map<zookeeper::PartitionKey, zookeeper::PartitionInUse> told_;  // to all who listen
 };
 

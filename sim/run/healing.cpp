@@ -31,6 +31,17 @@ std::string incompatible_controllers(const kraft_host::KraftCluster& kraft) {
   return "the release or voter list of " + cluster::names(nodes, Coordination::kKraft) + " does not fit its disk, so ";
 }
 
+/// Why the core cannot elect a leader, if a controller of it no longer supports the cluster's feature levels.
+std::string why_incompatible(const kraft_host::KraftCluster& cluster, const std::vector<cluster::NodeId>& core,
+                             const std::vector<check::Candidate>& candidates) {
+  const bool has_incompatible = std::ranges::any_of(cluster.hosts(), [&](const kraft_host::Host& host) {
+    return cluster::is_coordinator(host.id) && std::ranges::binary_search(core, host.id) &&
+           cluster.refuses_to_start(host);
+  });
+  const std::string why = has_incompatible ? check::why_stuck(core, candidates) : std::string();
+  return why.empty() ? why : incompatible_controllers(cluster) + why;
+}
+
 std::vector<cluster::NodeId> filled_disks(const kraft_host::KraftCluster& cluster,
                                           const std::vector<cluster::NodeId>& core) {
   std::vector<cluster::NodeId> full;
@@ -111,7 +122,9 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     schedule(world, world.now() + kLookEvery, Due::kLook, 0);
     return;
   }
-  const auto why = liveness_->excuse(check::candidates(kraft(plane), judge.committed()), judge.known_bugs());
+  const auto candidates = check::candidates(kraft(plane), judge.committed());
+  std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);
+  if (why.empty()) why = liveness_->excuse(candidates, judge.known_bugs());
   if (!why.empty()) {
     judge.end(Verdict::kInconclusive, "unrecoverable: " + why);
   } else {

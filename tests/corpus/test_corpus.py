@@ -10,6 +10,8 @@ import os
 import subprocess
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 FILES = sorted(Path(__file__).parent.glob("*.json"))
@@ -19,6 +21,13 @@ def test_every_scenario_of_the_corpus_holds():
     done = subprocess.run([BIN, "replay", "--quiet", *FILES], cwd=ROOT, capture_output=True, text=True, timeout=300)
     assert FILES and done.returncode == 0, done.stdout + done.stderr
     assert done.stdout == ""
+
+
+@pytest.mark.parametrize("name", ["downgraded_controller_after_finalization", "stray_replica_of_an_empty_broker"])
+def test_a_race_has_no_violation_with_other_seeds(name):
+    command = [BIN, "sweep", f"tests/corpus/{name}.json", "--seeds", "1-60", "--quiet"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=300)
+    assert done.returncode in (0, 4), done.stdout + done.stderr  # 4: some runs are inconclusive
 
 
 def test_every_scenario_of_the_corpus_says_what_it_broke():

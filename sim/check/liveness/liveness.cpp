@@ -22,7 +22,9 @@ constexpr Card kCommitsResume{"CommitsResume",
                               "After faults are healed, the leader of a connected majority commits in bounded time.",
                               "Raft §5.3; KIP-595", PromiseKind::kLiveness};
 constexpr Card kConverges{
-    "Converges", "Every node in the healed part of the cluster follows that leader and reaches its high watermark.",
+    "Converges",
+    "Every node in the healed part of the cluster follows that leader and reaches its high watermark. Does not apply "
+    "to a controller whose release lacks the finalized metadata.version.",
     "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness};
 constexpr Card kBrokersServed{
     "BrokersServed",
@@ -124,6 +126,8 @@ bool was_unregistered(const KraftCluster& cluster, const Host& broker, const Hos
 bool is_kept_from_starting(const KraftCluster& cluster, NodeId node, const KnownBugDetector& known_bugs) {
   const NodeId controller = cluster::is_broker(node) ? cluster::partner_of(cluster.spec(), node).value_or(node) : node;
   const auto host = std::ranges::find(cluster.hosts(), controller, &Host::id);
+  // A metadata.version that the controller's release lacks can commit after the core was chosen.
+  if (cluster::is_coordinator(controller) && cluster.refuses_to_start(*host)) return true;
   return known_bugs.cannot_start(static_cast<std::size_t>(host - cluster.hosts().begin()));
 }
 

@@ -41,7 +41,9 @@ constexpr Card kEpochs{"ControllerEpochsRise",
 
 constexpr Card kReplicas{
     "BrokersHearOfTheirReplicas",
-    "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses.",
+    "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that has "
+    "no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
+    "request.",
     "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta};
 
 bool same(const zookeeper::Replicas& a, const metadata::Replicas& b) {
@@ -365,6 +367,7 @@ Broken MigrationChecker::replicas_known(const MigrationCluster& cluster) {
     if (!listens(broker)) continue;
     const std::optional<std::int64_t> known = cluster.zookeeper_part().broker(broker).replicas();
     if (!known || *known == count) continue;
+    if (*known > count && host->second.may_keep_stray_replicas(broker)) continue;
     return fmt::format("n{} was notified of {} replicas, but is assigned {}", broker.value(), *known, count);
   }
   return {};
