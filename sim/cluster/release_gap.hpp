@@ -7,7 +7,7 @@
 
 namespace kraftsim::cluster {
 
-enum class ReleaseGap : std::uint8_t { kIsrWrittenByLeader, kZookeeperResolvedOnce };
+enum class ReleaseGap : std::uint8_t { kIsrWrittenByLeader, kZookeeperResolvedOnce, kAlterConfigs };
 
 struct ReleaseGapDescription {
   std::string_view since;      // the first series that behaves as simulated
@@ -27,6 +27,10 @@ struct ReleaseGapDescription {
               "the ZooKeeper client of Kafka 1.0 and 1.1, which resolves the servers' names only once "
               "(ZOOKEEPER-2184). A real broker would not have found the server that this run's broker reached at a new "
               "address."};
+    case ReleaseGap::kAlterConfigs:
+      return {"2.3", "alter_configs",
+              "configuration changes before Kafka 2.3 (KIP-339). A client then replaced a resource's whole "
+              "configuration with AlterConfigs. This run's latencies are those of IncrementalAlterConfigs."};
   }
   return {};
 }

@@ -64,6 +64,9 @@ void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effe
     fx.respond(from, AdminReply{request.operation, kraft::Error::kNotController});
     return;
   }
+  if (request.kind == AdminRequest::Kind::kTopicConfig || request.kind == AdminRequest::Kind::kBrokerConfig) {
+    fx.observe(self_, cluster::UnmodelledRelease{cluster::ReleaseGap::kAlterConfigs});
+  }
   const std::int64_t id = ++last_admin_id_;
   admin_[id] = {.client = from, .request = request, .entity = kraft::share<Data>(NoData{})};
   start_admin(now, fx);

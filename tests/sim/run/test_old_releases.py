@@ -32,6 +32,15 @@ def test_a_zookeeper_server_at_a_new_address_is_not_modelled_before_2_0():
     assert "zookeeper_resolved_once" not in gaps(replaced(False), "1.1")
 
 
+def test_configuration_changes_are_not_modelled_before_2_3():
+    def load(requests):
+        return small_cluster([]) | {"workload": [{"administration": {"every": "1s", "requests": requests}}]}
+
+    assert "alter_configs" in gaps(load("configs"), "2.2")
+    assert "alter_configs" not in gaps(load("configs"), "2.3")
+    assert "alter_configs" not in gaps(load("acls"), "2.2")
+
+
 @pytest.mark.parametrize(("release", "raises_it"), [("3.5", True), ("3.6", False)])
 def test_a_follower_that_leaves_the_isr_raises_the_leader_epoch_before_3_6(release, raises_it):
     scenario = {
