@@ -97,6 +97,8 @@ class ControlPlane {
   virtual void measure_disk_growth() {}
   /// The space used on each metadata disk that has a capacity.
   [[nodiscard]] virtual std::vector<DiskUsage> disk_usage() const { return {}; }
+  /// The commit times of the metadata changes that a live broker has yet to apply, the oldest first.
+  [[nodiscard]] virtual std::vector<Time> unpropagated() const { return {}; }
   /// What the node's disk holds, as the files that the real system keeps there.
   [[nodiscard]] virtual std::vector<File> log_dir(NodeId) const { return {}; }
   /// The coordinators whose disks have lost something that they had called durable.

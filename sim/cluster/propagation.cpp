@@ -58,4 +58,10 @@ std::optional<MetadataPropagated> Propagation::take() {
   return MetadataPropagated{.took = change.done - change.committed};
 }
 
+std::vector<Time> Propagation::pending() const {
+  std::vector<Time> commits(changes_.size());
+  std::ranges::transform(changes_, commits.begin(), &Change::committed);
+  return commits;
+}
+
 }  // namespace kraftsim::cluster

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "sim/cluster/observation.hpp"
 
@@ -24,6 +25,8 @@ class Propagation {
 
   /// The oldest change that no live broker lacks any more.
   [[nodiscard]] std::optional<MetadataPropagated> take();
+  /// The commit times of the changes that a live broker lacks, the oldest first.
+  [[nodiscard]] std::vector<Time> pending() const;
 
  private:
   struct Broker {

@@ -48,7 +48,7 @@ KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
 KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);
 KRAFTSIM_KEPT(measure::PartitionOutage, from, to, open, longest, condition, group);
-KRAFTSIM_KEPT(measure::Propagation, committed, took);
+KRAFTSIM_KEPT(measure::Propagation, committed, took, pending);
 KRAFTSIM_KEPT(measure::RollResult, fault, from, to, outcome, nodes, processes, restarted, steps, waits, node,
               before_restart, obstacle, waited, reason, planned);
 KRAFTSIM_KEPT(measure::RecoveryTimes, log_recovery, catch_up, log_recovery_open, catch_up_open);

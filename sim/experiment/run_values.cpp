@@ -31,7 +31,11 @@ MetricMeans means_of(const measure::Metric& metric, const measure::Measures& mea
     const measure::RunValue exact{.mean = *recorded, .open = false};
     return {.observed = exact, .compared = exact, .recorded = recorded};
   }
-  const auto observed = measure::run_value(metric.observed(measures));
+  auto observed = measure::run_value(metric.observed(measures));
+  if (observed && metric.per == "operation" &&
+      std::ranges::count(measures.not_modelled, measure::kAdminCallQueue, &measure::NotModelled::mechanism) > 0) {
+    observed->open = true;
+  }
   return {.observed = observed,
           .compared = compares_all ? observed : measure::run_value(compared_samples(measures, metric)),
           .recorded = recorded};

@@ -73,6 +73,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<cluster::File> log_dir(NodeId node) const override;
   void measure_disk_growth() override;
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override;
+  [[nodiscard]] std::vector<Time> unpropagated() const override { return propagation_.pending(); }
   [[nodiscard]] std::vector<NodeId> forgetful() const override;
   [[nodiscard]] std::vector<NodeId> misled() const override;
   [[nodiscard]] Progress progress() const override;

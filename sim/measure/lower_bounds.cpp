@@ -80,6 +80,10 @@ Bound unfenced(const Measures& measures, std::size_t fencing) {
   return (measures.end - fenced.from + *fenced.after).count();
 }
 
+Bound propagation(const Measures& measures, std::size_t change) {
+  return measured_if(measures.propagations[change].pending);
+}
+
 Bound operation(const Measures& measures, std::size_t operation) {
   // If nothing succeeded, quick errors must neither meet a limit nor win a comparison.
   return measured_if(!measures.operations.asked[operation].answered || measures.operations.ok == 0);

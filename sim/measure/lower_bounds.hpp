@@ -19,6 +19,7 @@ using Bound = std::optional<std::int64_t>;
 [[nodiscard]] Bound split_votes(const Measures& measures, std::size_t failover);
 [[nodiscard]] Bound heartbeats(const Measures& measures, std::size_t broker);
 [[nodiscard]] Bound unfenced(const Measures& measures, std::size_t fencing);
+[[nodiscard]] Bound propagation(const Measures& measures, std::size_t change);
 [[nodiscard]] Bound operation(const Measures& measures, std::size_t operation);
 
 // Metrics of a whole run. A bound of 0 means that the value measured so far is the lower bound.

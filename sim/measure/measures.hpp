@@ -68,10 +68,11 @@ struct CommitStages {
   std::vector<Time> at;  // when it was known to be committed
 };
 
-/// A committed metadata change that every live broker has applied.
+/// The time that a committed metadata change took to reach every live broker.
 struct Propagation {
   Time committed{};
   Duration took{};  // from the commit until the last broker applied it
+  bool pending = false;  // a live broker still lacked it when the run ended, `took` after the commit
 };
 
 /// A change of the metadata that a client asked for.
@@ -195,6 +196,8 @@ struct NotModelled {
   bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
   std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
+/// The mechanism without which a run's mean operation latency is only a lower bound.
+inline constexpr std::string_view kAdminCallQueue = "admin_call_queue";
 
 /// Waits that had not ended when the run did, with their length so far.
 struct Unfinished {

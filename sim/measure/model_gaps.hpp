@@ -10,7 +10,7 @@
 namespace kraftsim::measure {
 
 /// At most one note for each mechanism. `end` is the end of the run.
-[[nodiscard]] std::vector<NotModelled> model_gaps(const Chronicle& seen, Time end);
+[[nodiscard]] std::vector<NotModelled> model_gaps(const Chronicle& seen, const Operations& operations, Time end);
 /// The ISR changes in which a broker with an erased disk or a failed log directory was the last in-sync replica.
 [[nodiscard]] std::vector<IsrChange> last_copies_destroyed(const Chronicle& seen);
 

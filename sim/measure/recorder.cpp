@@ -813,7 +813,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measures.recovery = chronicle_.recovery.times(end);
   count_supervisor_events(measures);
   measures.unfinished = unfinished(measures, end);
-  measures.not_modelled = model_gaps(chronicle_, end);
+  measures.not_modelled = model_gaps(chronicle_, measures.operations, end);
   add_to_measures(watched, began_, measures);
 
   Chronicle chronicle = chronicle_;

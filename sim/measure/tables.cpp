@@ -195,7 +195,7 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) { return time(m.commit.at[i]); }}}},
       {.name = "propagations",
        .per = "propagation",
-       .what = "committed metadata changes that every live broker has applied",
+       .what = "committed metadata changes, with the time until every live broker had applied them",
        .rows = rows<Propagation, &Measures::propagations>,
        .columns = {{"committed_at_ns", Unit::kNanoseconds, "commit time",
                     +[](const Measures& m, std::size_t i) { return time(m.propagations[i].committed); }}}},

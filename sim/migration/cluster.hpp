@@ -88,6 +88,9 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void before_crash(NodeId node, const cluster::CrashFault& how) override;
   void measure_disk_growth() override { kraft_.measure_disk_growth(); }
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
+  [[nodiscard]] std::vector<Time> unpropagated() const override {
+    return kraft_commands_ ? kraft_.unpropagated() : zookeeper_.unpropagated();
+  }
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;

@@ -12,6 +12,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/measure/jmx.hpp"
+#include "sim/measure/pending_propagations.hpp"
 #include "sim/measure/stopped_load.hpp"
 #include "sim/migration/cluster.hpp"
 #include "sim/run/epoch_lockout.hpp"
@@ -373,6 +374,7 @@ RunResult Run::result() const {
     result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
                                        strokes_.watchers().results(*plane_, recorder_));
     result.measures.disks = plane_->disk_usage();
+    if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, result.measures);
     if (!verdict_only_) measure::note_stopped_load(spec_->workload, result.measures);
   }
   result.measures.jmx = jmx_;

@@ -51,6 +51,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] bool could_commit() const override;
+  [[nodiscard]] std::vector<Time> unpropagated() const override { return propagation_.pending(); }
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;

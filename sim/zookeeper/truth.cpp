@@ -58,10 +58,11 @@ void Truth::commit(Time now, NodeId leader, const Committed& committed, TouchedP
 
   facts.emplace_back(leader, cluster::CommitAdvanced{});
   if (committed.proposed && is_written_by_kafka(*committed.txn)) {
-    // A majority without the leader may be faster than its disk.
+    // A majority without the leader may be faster than its disk. The commit then waited for replication only.
+    const Time durable = committed.durable.value_or(*committed.proposed);
     facts.emplace_back(leader, cluster::BatchCommitted{.queued = *committed.proposed,
                                                        .lingered = *committed.proposed,
-                                                       .leader_durable = committed.durable.value_or(now),
+                                                       .leader_durable = durable,
                                                        .committed = now});
   }
   for (const Path& path : touched) observe(path, controller_before, facts);

@@ -41,8 +41,8 @@ constexpr Card kEpochs{"ControllerEpochsRise",
 
 constexpr Card kReplicas{
     "BrokersHearOfTheirReplicas",
-    "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that has "
-    "no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
+    "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that "
+    "has no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
     "request.",
     "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta};
 

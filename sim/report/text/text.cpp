@@ -83,14 +83,14 @@ std::string latencies_text(const measure::Measures& measures) {
     row("  during faults", during);
     row("  after faults", after);
   }
-  row("metadata_propagation", measure::Sorted(measure::find_metric("metadata_propagation")->samples(measures)));
-  if (const measure::Censored took(measure::find_metric("operation_latency")->observed(measures)); took.count() > 0) {
+  for (const char* const name : {"metadata_propagation", "operation_latency"}) {
+    const measure::Censored took(measure::find_metric(name)->observed(measures));
+    if (took.count() == 0) continue;
     const auto cell = [&](std::uint32_t millionths) {
       const measure::Sample sample = *took.quantile(millionths);
       return (sample.open ? "> " : "") + duration_text(sample.value);
     };
-    table.row({"operation_latency", count_text(took.count()), cell(500'000), cell(900'000), cell(990'000),
-               cell(1'000'000)});
+    table.row({name, count_text(took.count()), cell(500'000), cell(900'000), cell(990'000), cell(1'000'000)});
   }
   return table.text(2);
 }
