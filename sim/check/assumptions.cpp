@@ -78,6 +78,20 @@ std::optional<BrokenAssumption> broken_by_scenario(const cluster::ControlPlane& 
                                                          (forgetful.size() == 1 ? "its disk" : "their disks")};
 }
 
+/// Kafka's broker checks the broker epoch of a request only once it has one (ZkBrokerEpochManager). It can then append
+/// in an earlier leader epoch than its log has, which the simulated log cannot represent.
+std::optional<std::string> stale_leadership(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (spec.coordination != cluster::Coordination::kMigration || spec.workload.data_clients.empty()) return std::nullopt;
+  const auto& zookeeper = static_cast<const migration::MigrationCluster&>(plane).zookeeper_part();
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    const auto epoch = zookeeper.broker(node.id).unverified_controller_epoch();
+    if (!epoch || *epoch >= zookeeper.truth().controller_epoch()) continue;
+    return "not modelled: " + cluster::name(node.id, spec.coordination) +
+           " restarted and accepted outdated leader epochs from a former KRaft controller";
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& plane,
@@ -89,7 +103,7 @@ std::optional<BrokenAssumption> broken_assumption(const cluster::ControlPlane& p
 std::optional<std::string> assertion_exemption(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
   if (plane.forgetful().empty() && plane.misled().empty() && !cluster::disagree_about_voters(spec) &&
       !broken_by_operator(plane, spec)) {
-    return std::nullopt;
+    return stale_leadership(plane, spec);
   }
   const auto broken = broken_assumption(plane, spec);
   return broken ? broken->message : "a disk lost synced writes";

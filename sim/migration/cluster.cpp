@@ -188,6 +188,11 @@ void MigrationCluster::above(const world::Happening& happening, NodeId id) {
   if (id == kShell) return at_shell(happening);
   const auto found = drivers_.find(id);
   if (found == drivers_.end()) {
+    if (cluster::is_broker(id)) {
+      const auto* const lifecycle = std::ranges::find(kraft_.hosts(), id, &kraft_host::Host::id)->broker();
+      const auto epoch = lifecycle == nullptr ? std::nullopt : lifecycle->broker_epoch();
+      zookeeper_.set_kraft_epoch(id, epoch ? epoch->value() : -1);
+    }
     zookeeper_.handle(happening);
     if (cluster::is_broker(id)) kraft_.told_by(id, zookeeper_.broker(id).obeys_kraft());
     return;
@@ -230,6 +235,11 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
     zookeeper::Effects fx;
     shell_.start(world_.local_now(id), fx);
     settle_shell(fx);
+  } else if (is_controller(id) && operator_.has_deprovisioned()) {
+    // It was down during the rollback, and a fault's restart was still due.
+    observe(id, cluster::GaveUp{"it has been deprovisioned"});
+    world_.hold(id);
+    world_.crash(id);
   } else if (is_controller(id)) {
     const cluster::NodeSpec& about = *std::ranges::find(kraft_.spec().coordinators, id, &cluster::NodeSpec::id);
     if (!is_enabled(about)) return kraft_.handle(happening);

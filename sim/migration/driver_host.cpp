@@ -186,9 +186,7 @@ void DriverHost::tell(const node::TellBrokers& what, Output& out, Names& names) 
   for (const NodeId gone : open_) {
     if (!now.contains(gone)) channels_.close(gone);
   }
-  for (const NodeId broker : now) {
-    if (!open_.contains(broker)) channels_.open(broker);
-  }
+  for (const NodeId broker : now) channels_.open(broker, zookeeper::Zxid(image.brokers.find(broker)->epoch.value()));
   open_ = now;
   if (now.empty()) return;
 

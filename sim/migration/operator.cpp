@@ -167,6 +167,7 @@ bool Operator::work(MigrationCluster& cluster, const Task& task) {
     case What::kRest: return true;
     case What::kWait: return now >= since_ + task.length;
     case What::kStartControllers:
+      has_deprovisioned_ = false;
       if (task.anew) cluster.format_controllers();
       for_controllers([&](NodeId node) {
         if (!forgets(cluster.spec().coordinators, node)) {
@@ -191,6 +192,7 @@ bool Operator::work(MigrationCluster& cluster, const Task& task) {
         stop(cluster, node);
         all = false;
       });
+      has_deprovisioned_ = all;
       return all;
     }
     case What::kAwaitDualWrite: return cluster.writes_to_both();

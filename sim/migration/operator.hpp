@@ -46,6 +46,8 @@ class Operator {
   /// Looks at the cluster and does what is to be done now.
   void look(MigrationCluster& cluster);
   [[nodiscard]] bool is_done() const { return tasks_.empty(); }
+  /// From the rollback's removal of the KRaft controllers until a second attempt starts new ones.
+  [[nodiscard]] bool has_deprovisioned() const { return has_deprovisioned_; }
 
  private:
   void add_roll(const cluster::ClusterSpec& spec, Mode mode, const std::string& how);
@@ -60,6 +62,7 @@ class Operator {
 
   std::deque<Task> tasks_;
   bool has_begun_ = false;  // the first task
+  bool has_deprovisioned_ = false;
   Time since_{};
   std::optional<cluster::NodeRestart> restart_;  // of the first task
   std::map<NodeId, std::size_t> stopped_;  // which process of each node was told to stop last

@@ -70,6 +70,7 @@ void Broker::crash() {
   known_controller_ = NodeId(-1);
   known_epoch_ = 0;
   obeys_kraft_ = false;
+  unverified_epoch_.reset();
   replicas_ = 0;
   knows_all_ = false;
   handled_ = std::pair(std::int64_t{0}, std::int64_t{0});

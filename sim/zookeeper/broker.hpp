@@ -97,6 +97,11 @@ class Broker {
   [[nodiscard]] cluster::ClusterMetadata metadata() const;
   /// It is one of KRaft's, which the broker asks by another way.
   [[nodiscard]] bool obeys_kraft() const { return obeys_kraft_; }
+  /// The epoch of this process's registration with the KRaft controller; -1 until it has one.
+  void set_kraft_epoch(std::int64_t epoch) { kraft_epoch_ = epoch; }
+  /// The controller epoch of the first request that this process accepted from KRaft before it had registered there.
+  /// Such a request was meant for an earlier process.
+  [[nodiscard]] std::optional<std::int64_t> unverified_controller_epoch() const { return unverified_epoch_; }
   /// On its disk, by what controllers have told it; none: nobody has told it of all of them since it started.
   [[nodiscard]] std::optional<std::int64_t> replicas() const {
     return knows_all_ ? std::optional(replicas_) : std::nullopt;
@@ -201,6 +206,8 @@ class Broker {
   std::int64_t known_epoch_ = 0;
   std::vector<NodeId> live_brokers_;
   bool obeys_kraft_ = false;
+  std::int64_t kraft_epoch_ = -1;
+  std::optional<std::int64_t> unverified_epoch_;
   std::int64_t replicas_ = 0;
   bool knows_all_ = false;
   std::pair<std::int64_t, std::int64_t> handled_;  // the latest request: its controller's epoch, its number

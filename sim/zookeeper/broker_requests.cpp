@@ -35,7 +35,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
   kraft::Error error = kraft::Error::kNone;
   if (from_kraft && !config_.migrating) {
     error = kraft::Error::kUnknownServerError;
-  } else if (!from_kraft && request.broker_epoch < epoch_) {
+  } else if (request.broker_epoch.value() < (from_kraft ? kraft_epoch_ : epoch_.value())) {
     error = kraft::Error::kStaleBrokerEpoch;
   } else if (request.controller_epoch < known_epoch_) {
     error = kraft::Error::kStaleControllerEpoch;
@@ -45,6 +45,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
     fx.respond(from, ControllerReply{request.number});
     return;
   }
+  if (from_kraft && kraft_epoch_ < 0 && !unverified_epoch_) unverified_epoch_ = request.controller_epoch;
   if (request.controller_epoch > known_epoch_) {
     known_epoch_ = request.controller_epoch;
     known_controller_ = request.controller;

@@ -87,6 +87,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   // ---- for tests and invariants ----
   [[nodiscard]] const Server& server(NodeId node) const { return servers_.at(node); }
   [[nodiscard]] const Broker& broker(NodeId node) const { return brokers_.at(node); }
+  void set_kraft_epoch(NodeId broker, std::int64_t epoch) { brokers_.at(broker).set_kraft_epoch(epoch); }
   [[nodiscard]] const PlainSessions& sessions() const { return sessions_; }
   [[nodiscard]] const Truth& truth() const { return truth_; }
   [[nodiscard]] const DenseMap<NodeId, Server>& servers() const { return servers_; }

@@ -187,7 +187,7 @@ struct ControllerRequest {
   std::int64_t controller_epoch = 0;
   std::int64_t number = 0;
   kraft::Variant<LeaderAndIsr, UpdateMetadata, StopReplica> body{};
-  Zxid broker_epoch{};  // the registration that it is meant for; unused by KRaft controllers
+  Zxid broker_epoch{};  // the registration that it is meant for; from KRaft, its broker epoch
 };
 struct ControllerReply {
   std::int64_t number = 0;

@@ -1,0 +1,42 @@
+"""KRaft controllers that a failover or a rollback has replaced."""
+
+import json
+import random
+from pathlib import Path
+
+import pytest
+from scenario_cli import ROOT, on_scenario, run, table
+
+DEPROVISIONED_NS = 21e9
+RETRYING = Path(__file__).with_name("former_controller_reaches_restarted_broker.json")
+
+
+def load(path):
+    scenario = json.loads(path.read_text())
+    return scenario, scenario.pop("replay")["seed"]
+
+
+@pytest.mark.parametrize("case", range(6))
+def test_deprovisioned_controllers_do_not_return(case):
+    rng = random.Random(case)
+    scenario, seed = load(ROOT / "tests/corpus/deprovisioned_controllers_restart.json")
+    for fault in scenario["faults"]:
+        fault["crash"]["restart_after"] = f"{rng.randint(11, 25)}s"
+    result = run(scenario | {"duration": "1m"}, "--seed", seed)
+    assert result["verdict"] == "held", result["detail"]
+    states = table(scenario | {"duration": "1m"}, "migration", "--seed", seed)
+    assert max(int(row["from_ns"]) for row in states) < DEPROVISIONED_NS
+
+
+def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
+    scenario, seed = load(RETRYING)
+    scenario["faults"].append({"at": "41500ms", "pause": {"node": "controller:3", "for": "700ms"}})
+    assert run(scenario, "--seed", seed)["verdict"] == "held"
+    assert "STALE_BROKER_EPOCH" in on_scenario("run", scenario, "--seed", seed, "--trace", "-")
+
+
+def test_appends_in_an_outdated_leader_epoch_are_not_modelled():
+    scenario, seed = load(RETRYING)
+    result = run(scenario, "--seed", seed)
+    assert result["verdict"] == "inconclusive"
+    assert result["detail"].startswith("not modelled: broker 1 restarted")
