@@ -237,7 +237,7 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
     settle_shell(fx);
   } else if (is_controller(id) && operator_.has_deprovisioned()) {
     // It was down during the rollback, and a fault's restart was still due.
-    observe(id, cluster::GaveUp{"it has been deprovisioned"});
+    observe(id, cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = "deprovisioned"});
     world_.hold(id);
     world_.crash(id);
   } else if (is_controller(id)) {
