@@ -289,14 +289,12 @@ Ref<Image> skip_to(const Ref<Image>& image, Offset end) {
 
 Ref<Image> load(const Snapshot& snapshot) {
   const boost::intrusive_ptr<Image> image(new Image);
-  for (const BatchRef& batch : snapshot.batches) {
-    const auto* records = get_if<MetadataRecords>(&batch->records);
-    if (records == nullptr) continue;
-    for (const MetadataRecord& record : *records) {
+  snapshot.read_metadata([&](const MetadataRecords& records) {
+    for (const MetadataRecord& record : records) {
       image->end_offset = snapshot.header.end_offset - 1;  // every record counts as the last that it contains
       apply(*image, record);
     }
-  }
+  });
   image->end_offset = snapshot.header.end_offset;
   image->epoch = snapshot.header.epoch;
   // An image that was loaded has a history of its own: nobody replayed its way to it.

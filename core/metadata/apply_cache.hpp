@@ -30,20 +30,13 @@ class ApplyCache {
  public:
   /// `apply(image, *batch)`. Batches are compared by identity: the entries keep them alive, so no address comes again.
   [[nodiscard]] Ref<Image> apply(const Ref<Image>& image, const records::BatchRef& batch) {
-    if (const Entry* const entry = find(*image, batch)) return entry->after;
+    if (const Entry* const entry = find(image->history, batch)) return entry->after;
     return keep({.history = image->history, .batch = batch, .after = metadata::apply(image, *batch)});
   }
-  /// The image after all of `batches`. A long replay updates one image in place until the last few batches, because the
-  /// cache would evict the earlier results before it returns.
+  /// The image after all of `batches`. It continues from the latest result that is cached, and updates one image in
+  /// place from there: an image for each batch would copy the same partitions many times.
   [[nodiscard]] Ref<Image> apply_all(const Ref<Image>& image, std::span<const records::BatchRef> batches) {
-    if (batches.size() == 1) return apply(image, batches.front());
-    Ref<Image> next = image;
-    for (; batches.size() > kCapacity; batches = batches.subspan(1)) {
-      const Entry* const entry = find(*next, batches.front());
-      next = entry != nullptr ? entry->after : metadata::apply(std::move(next), *batches.front());
-    }
-    for (const records::BatchRef& batch : batches) next = apply(next, batch);
-    return next;
+    return batches.size() == 1 ? apply(image, batches.front()) : replay(image, batches);
   }
   /// The same for whoever applied the batch's records to an image of that history before they were a batch: `ahead` is
   /// taken for the result. Returns it with its history.
@@ -78,10 +71,10 @@ class ApplyCache {
     return loaded_;
   }
   /// A snapshot of the image, with this header.
-  [[nodiscard]] records::SnapshotRef save(const Image& image, const records::Snapshot::Header& header) {
-    if (saved_ == nullptr || saved_history_ != image.history || saved_->header != header) {
-      saved_history_ = image.history;
-      saved_ = records::make_snapshot(header, image_records(image));
+  [[nodiscard]] records::SnapshotRef save(const Ref<Image>& image, const records::Snapshot::Header& header) {
+    if (saved_ == nullptr || saved_history_ != image->history || saved_->header != header) {
+      saved_history_ = image->history;
+      saved_ = snapshot_of(image, header);
     }
     return saved_;
   }
@@ -93,16 +86,21 @@ class ApplyCache {
     Ref<Image> after;
   };
   static constexpr std::size_t kCapacity = 8;
+  static constexpr std::int64_t kLargeBatch = 1000;  // records
 
+  [[nodiscard]] Ref<Image> replay(const Ref<Image>& image, std::span<const records::BatchRef> batches);
   /// Searches from the newest entry, which replicas usually ask for.
-  [[nodiscard]] const Entry* find(const Image& image, const records::BatchRef& batch) const {
+  [[nodiscard]] const Entry* find(std::uint64_t history, const records::BatchRef& batch) const {
     for (std::size_t age = 1; age <= kCapacity; ++age) {
       const Entry& entry = entries_[(next_ + kCapacity - age) % kCapacity];
-      if (entry.batch == batch && entry.history == image.history) return &entry;
+      if (entry.batch == batch && entry.history == history) return &entry;
     }
     return nullptr;
   }
+  /// Images that are many records apart share little memory, so those that only the cache holds are dropped early.
+  void drop_unused_far_from(Offset end);
   Ref<Image> keep(Entry&& entry) {
+    if (entry.batch->count >= kLargeBatch) drop_unused_far_from(entry.after->end_offset);
     Entry& place = entries_[next_];
     next_ = (next_ + 1) % entries_.size();
     place = std::move(entry);

@@ -18,20 +18,14 @@ records::Rare<records::Array<NodeId>> some(const auto& ids) {
   return result;
 }
 
-}  // namespace
-
-std::vector<records::MetadataRecords> image_records(const Image& image) {
-  std::vector<records::MetadataRecords> batches;
-  records::MetadataRecords settings = settings_records(image.settings);
-  std::size_t remaining = image.features.size() + (image.migration == MigrationPhase::kNone ? 0 : 1) +
-                          image.controllers.size() + image.brokers.size() + image.topics.size() + settings.size();
-  for (const auto& [topic_id, topic] : image.topics) remaining += topic.partitions.size();
-  const auto add = [&](records::MetadataRecord record) {
-    if (batches.empty() || batches.back().size() == kRecordsPerBatch) {
-      batches.emplace_back().reserve(std::min(remaining, kRecordsPerBatch));
-    }
-    --remaining;
-    batches.back().push_back(std::move(record));
+void write_image(const Image& image, const records::RecordSink& sink) {
+  records::MetadataRecords batch;
+  batch.reserve(kRecordsPerBatch);
+  const auto add = [&](auto&& record) {
+    batch.emplace_back(std::forward<decltype(record)>(record));
+    if (batch.size() < kRecordsPerBatch) return;
+    sink(batch);
+    batch.clear();
   };
   // Whoever reads the rest has to know metadata.version (FeaturesImage.write).
   const auto add_feature = [&](const std::string& name, std::int16_t level) {
@@ -84,8 +78,21 @@ std::vector<records::MetadataRecords> image_records(const Image& image) {
           .last_known_elr = some(last_known)});
     }
   }
-  for (records::MetadataRecord& record : settings) add(std::move(record));
+  for (records::MetadataRecord& record : settings_records(image.settings)) add(std::move(record));
+  if (!batch.empty()) sink(batch);
+}
+
+}  // namespace
+
+std::vector<records::MetadataRecords> image_records(const Image& image) {
+  std::vector<records::MetadataRecords> batches;
+  write_image(image, [&](const records::MetadataRecords& batch) { batches.push_back(batch); });
   return batches;
+}
+
+records::SnapshotRef snapshot_of(Ref<Image> image, records::Snapshot::Header header) {
+  return share<records::Snapshot>(
+      std::move(header), [kept = std::move(image)](const records::RecordSink& sink) { write_image(*kept, sink); });
 }
 
 }  // namespace kraft::metadata

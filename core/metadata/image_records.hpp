@@ -7,11 +7,13 @@
 #include <vector>
 
 #include "core/metadata/image.hpp"
-#include "core/records/record.hpp"
+#include "core/records/snapshot.hpp"
 
 namespace kraft::metadata {
 
 /// In batches as Kafka cuts them.
 [[nodiscard]] std::vector<records::MetadataRecords> image_records(const Image& image);
+/// The snapshot keeps the image, and generates these records whenever it is read.
+[[nodiscard]] records::SnapshotRef snapshot_of(Ref<Image> image, records::Snapshot::Header header);
 
 }  // namespace kraft::metadata

@@ -9,7 +9,7 @@ void MetadataLoader::step(Time now, const RaftNews& news, metadata::ApplyCache& 
   if (news.snapshot != nullptr) {
     image_ = cache.load(news.snapshot);
     last_append_time_ = news.snapshot->header.last_contained_log_timestamp;
-    for (const records::BatchRef& batch : news.snapshot->batches) effects.work.records_applied += batch->count;
+    effects.work.records_applied += news.snapshot->record_count;
     generator_.reset(now);
   }
   if (!news.committed.empty()) image_ = cache.apply_all(image_, {&news.committed.front(), news.committed.size()});
@@ -90,7 +90,7 @@ void MetadataLoader::make_snapshot(Time now, metadata::ApplyCache& cache, Effect
                                    .last_contained_log_timestamp = last_append_time_,
                                    .kraft_version = quorum_.kraft_version};
   if (quorum_.kraft_version > 0) header.voters = to_record(quorum_.voters);
-  effects.to_raft.emplace_back(raft::CreateSnapshot{cache.save(*image_, header)});
+  effects.to_raft.emplace_back(raft::CreateSnapshot{cache.save(image_, header)});
   generator_.reset(now);
 }
 

@@ -36,9 +36,7 @@ VoterHistory::VoterHistory(const VoterSet& configured, const records::Snapshot* 
     : VoterHistory(configured) {
   if (snapshot != nullptr) {
     // Where in the log its records lay is forgotten; they count as the last that it contains.
-    for (const records::BatchRef& batch : snapshot->batches) {
-      if (batch->is_control()) read(*batch, snapshot->header.end_offset - 1);
-    }
+    read(*snapshot->opening, snapshot->header.end_offset - 1);
   }
   for (const records::BatchRef& batch : log.batches()) {
     if (snapshot == nullptr || batch->base_offset >= snapshot->header.end_offset) append(*batch);

@@ -84,7 +84,7 @@ std::vector<Contents> read_contents(protocol::Reader& in) {
 
 protocol::Bytes to_bytes(const Snapshot& snapshot) {
   protocol::Bytes file;
-  for (const BatchRef& batch : snapshot.batches) {
+  for (const BatchRef& batch : snapshot.batches()) {
     const protocol::Bytes bytes = to_bytes(*batch);
     file.insert(file.end(), bytes.begin(), bytes.end());
   }

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,11 @@
 #include "core/records/record.hpp"
 
 namespace kraft::records {
+
+using RecordSink = std::function<void(const MetadataRecords&)>;
+/// Passes the metadata records of a snapshot to a sink, one batch at a time, and the same records on every call.
+/// Successive snapshots of a large cluster can thus share their images instead of each holding millions of records.
+using RecordSource = std::function<void(const RecordSink&)>;
 
 struct Snapshot : Shared<Snapshot> {
   /// What is said of a snapshot besides its metadata records.
@@ -28,12 +34,18 @@ struct Snapshot : Shared<Snapshot> {
     VotersRecord voters{};  // empty under kraft.version 0, where the voters are configured
     friend bool operator==(const Header&, const Header&) = default;
   };
-  Snapshot(Header what, std::vector<MetadataRecords> contents);
+  Snapshot(Header what, RecordSource source);
 
   Header header;
-  std::vector<BatchRef> batches;  // base offsets from 0, epochs all the id's
+  BatchRef opening;  // the control records before the metadata
+  RecordSource read_metadata;
+  // Of the whole file, with the control batches:
+  std::size_t batch_count = 0;
+  std::int64_t record_count = 0;
   std::int64_t size_bytes = 0;
 
+  /// Builds the batches of the file. Their offsets start at 0, and their epoch is the snapshot's.
+  [[nodiscard]] std::vector<BatchRef> batches() const;
   /// 0-0: written when a node is formatted, for the voters in it (KIP-853). Leaders never send it.
   [[nodiscard]] bool is_bootstrap() const { return header.end_offset == Offset(0); }
 };

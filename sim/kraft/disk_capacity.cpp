@@ -21,9 +21,7 @@ std::int64_t present_snapshot_bytes(const std::vector<Host>& hosts) {
     if (image != nullptr && (newest == nullptr || image->end_offset > newest->end_offset)) newest = image;
   }
   if (newest == nullptr) return 0;
-  return kraft::records::make_snapshot({.end_offset = newest->end_offset, .epoch = newest->epoch},
-                                       kraft::metadata::image_records(*newest))
-      ->size_bytes;
+  return kraft::metadata::snapshot_of(newest, {.end_offset = newest->end_offset, .epoch = newest->epoch})->size_bytes;
 }
 
 }  // namespace

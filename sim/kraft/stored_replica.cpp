@@ -268,10 +268,10 @@ std::optional<StoredReplica::Recovery> StoredReplica::recover_snapshot() {
                                                    damaged_snapshot_->first, why);
   if (found == nullptr) return refusal("latest snapshot", why);
   // Its footer is always there, in the file or not.
-  took_garbled_ = took_garbled_ || !has_right_checksums(damaged_snapshot_->second, found->batches.size() - 1);
+  took_garbled_ = took_garbled_ || !has_right_checksums(damaged_snapshot_->second, found->batch_count - 1);
   damaged_snapshot_.reset();
   const auto same = [](const auto& a, const auto& b) { return a->same_content(*b); };
-  if (std::ranges::equal(found->batches, latest->batches, same)) {
+  if (std::ranges::equal(found->batches(), latest->batches(), same)) {
     return Recovery{.found = harmless("latest snapshot")};
   }
   misled_ = true;

@@ -82,6 +82,10 @@ class ImagesAgree {
     if (known_.size() >= most) {
       known_.erase(known_.begin(), known_.end() - static_cast<std::ptrdiff_t>(most / 2));
     }
+    constexpr std::int64_t kMostRecordsBehind = 100'000;
+    while (known_.size() > 1 && node.image_end - known_.front().first > kMostRecordsBehind) {
+      known_.erase(known_.begin());
+    }
     known_.emplace_back(node.image_end, node.image);
   }
 

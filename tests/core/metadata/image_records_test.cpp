@@ -106,8 +106,22 @@ TEST_CASE("property: a snapshot that was written to a file and read again is the
     protocol::Reader in(file);
     const std::vector<BatchRef> read = read_batches(in);
     REQUIRE_FALSE(in.error());
-    REQUIRE(read.size() == snapshot->batches.size());
-    for (std::size_t i = 0; i < read.size(); ++i) REQUIRE(read[i]->same_content(*snapshot->batches[i]));
+    REQUIRE(read.size() == snapshot->batch_count);
+    REQUIRE(read.back()->end_offset() == Offset(snapshot->record_count));
+    for (std::size_t i = 0; i < read.size(); ++i) REQUIRE(read[i]->same_content(*snapshot->batches()[i]));
+  }
+}
+
+TEST_CASE("property: a snapshot that keeps its image is the file of its records, also after the image has advanced") {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    Ref<Image> image = random_image(seed);
+    const SnapshotRef stored = save(*image);
+    const SnapshotRef generated = snapshot_of(image, stored->header);
+    const BatchRef next = make_batch(image->end_offset, image->epoch, Time{},
+                                     MetadataRecords{TopicRecord{.name = "later", .topic_id = {77, 77}}});
+    image = metadata::apply(std::move(image), *next);
+    REQUIRE(to_bytes(*generated) == to_bytes(*stored));
+    REQUIRE(line(*generated) == line(*stored));
   }
 }
 
@@ -123,12 +137,12 @@ TEST_CASE("replicas in one process share the snapshots that they make and load")
   ApplyCache cache;
   const Ref<Image> image = random_image(2);
   const Snapshot::Header header{.end_offset = image->end_offset, .epoch = image->epoch};
-  const SnapshotRef snapshot = cache.save(*image, header);
-  CHECK(cache.save(*image, header) == snapshot);
+  const SnapshotRef snapshot = cache.save(image, header);
+  CHECK(cache.save(image, header) == snapshot);
   CHECK(cache.load(snapshot) == cache.load(snapshot));
   Snapshot::Header other = header;
   other.kraft_version = 1;
-  CHECK(cache.save(*image, other) != snapshot);
+  CHECK(cache.save(image, other) != snapshot);
 }
 
 }  // namespace kraft::metadata

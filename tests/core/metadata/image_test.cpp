@@ -183,6 +183,24 @@ TEST_CASE("a long replay leaves its starting image unchanged and ends with the s
   CHECK(alone->history == others->history);
 }
 
+TEST_CASE("replicas that apply the same batches in different groups share their images") {
+  const Ref<Image> start = share<Image>();
+  std::vector<Ref<Image>> expected{start};
+  std::vector<BatchRef> batches;
+  for (int i = 0; i < 30; ++i) {
+    batches.push_back(no_op(expected.back(), i));
+    expected.push_back(apply(expected.back(), *batches.back()));
+  }
+  for (std::size_t split = 1; split < batches.size(); ++split) {
+    ApplyCache cache;
+    const Ref<Image> whole = cache.apply_all(start, batches);
+    const Ref<Image> part = cache.apply_all(start, std::span(batches).first(split));
+    CHECK(cache.apply_all(part, std::span(batches).subspan(split)) == whole);
+    CHECK(part->history == expected[split]->history);
+    CHECK(whole->history == expected.back()->history);
+  }
+}
+
 TEST_CASE("a batch on top of another history is computed, though offset and batch agree") {
   ApplyCache cache;
   const Ref<Image> one = apply(share<Image>(), *no_op(share<Image>(), 1));
