@@ -14,25 +14,23 @@ NodeId unreadable(NodeId broker) { return NodeId(-broker.value()); }
 
 constexpr NodeId kLeaderless = cluster::LeadersMoved::kNone;
 
-std::int64_t count_of(const std::map<Time, std::int64_t>& cohorts) {
-  std::int64_t count = 0;
-  for (const auto& [since, partitions] : cohorts) count += partitions;
-  return count;
+}  // namespace
+
+void WaitCohorts::add(Time since, std::int64_t partitions) {
+  total_ += partitions;
+  if ((by_start_[since] += partitions) == 0) by_start_.erase(since);
 }
 
-/// Moves up to `wanted` partitions, those that began to wait last first. Returns how many are still wanted.
-std::int64_t move_cohorts(std::map<Time, std::int64_t>& from, std::map<Time, std::int64_t>& to, std::int64_t wanted) {
-  while (wanted > 0 && !from.empty()) {
-    const auto last = std::prev(from.end());
-    const std::int64_t taken = std::min(wanted, last->second);
-    to[last->first] += taken;
+std::int64_t WaitCohorts::move_to(WaitCohorts& other, std::int64_t wanted) {
+  while (wanted > 0 && !empty()) {
+    const auto [since, partitions] = *by_start_.rbegin();
+    const std::int64_t taken = std::min(wanted, partitions);
+    other.add(since, taken);
+    add(since, -taken);
     wanted -= taken;
-    if ((last->second -= taken) == 0) from.erase(last);
   }
   return wanted;
 }
-
-}  // namespace
 
 std::int64_t UnservedStretch::total_at(Time at) const {
   const auto later = std::ranges::upper_bound(totals, at, {}, &std::pair<Time, std::int64_t>::first);
@@ -76,11 +74,11 @@ void Unserved::begin(Time at) {
   stretches_.clear();
   moves_.clear();
   tracked_since_.clear();
-  for (auto& [broker, share] : shares_) share.waiting.clear();
+  for (auto& [broker, share] : shares_) share.waiting = {};
 }
 
 void Unserved::end_waits(const Cohorts& cohorts, bool over) {
-  for (const auto& [since, partitions] : cohorts) {
+  for (const auto& [since, partitions] : cohorts.by_start()) {
     open_.waits.push_back({.from = since, .to = now_, .partitions = partitions, .over = over});
     open_.longest = std::max(open_.longest, now_ - since);
   }
@@ -92,15 +90,15 @@ std::optional<Time> Unserved::leave(const Move& move) {
   if (share == shares_.end()) return std::nullopt;
   if (share->second.waiting.empty() && move.from != kLeaderless) {
     share = shares_.find(unreadable(move.from));
-    if (share == shares_.end() || count_of(share->second.waiting) <= share->second.partitions) return std::nullopt;
+    if (share == shares_.end() || share->second.waiting.total() <= share->second.partitions) return std::nullopt;
   }
-  Cohorts& waiting = share->second.waiting;
+  const auto& waiting = share->second.waiting.by_start();
   if (waiting.empty()) return std::nullopt;
   auto cohort = tracked ? waiting.find(tracked.mapped()) : waiting.end();
   if (cohort == waiting.end()) cohort = waiting.find(share->second.since);
   if (cohort == waiting.end()) cohort = waiting.begin();
   const Time since = cohort->first;
-  if (--cohort->second == 0) waiting.erase(cohort);
+  share->second.waiting.add(since, -1);
   return since;
 }
 
@@ -116,10 +114,10 @@ void Unserved::settle_moves() {
     const auto share = shares_.find(move.to);
     if (share != shares_.end() && !share->second.served) {
       if (share->second.waiting.empty()) share->second.since = now_;
-      ++share->second.waiting[since->value_or(now_)];
+      share->second.waiting.add(since->value_or(now_), 1);
       tracked_since_[partition] = since->value_or(now_);
     } else if (*since) {
-      ++ended[**since];
+      ended.add(**since, 1);
     }
     ++since;
   }
@@ -131,15 +129,15 @@ void Unserved::settle_moves() {
 void Unserved::settle() {
   if (!moves_.empty()) settle_moves();
   Cohorts left;
-  for (auto& [leader, share] : shares_) move_cohorts(share.waiting, left, count_of(share.waiting) - share.partitions);
+  for (auto& [leader, share] : shares_) share.waiting.move_to(left, share.waiting.total() - share.partitions);
   for (auto& [leader, share] : shares_) {
     if (share.served) {
       end_waits(std::exchange(share.waiting, {}), /*over=*/true);
       continue;
     }
     if (share.waiting.empty()) share.since = now_;
-    const std::int64_t added = move_cohorts(left, share.waiting, share.partitions - count_of(share.waiting));
-    if (added > 0) share.waiting[now_] += added;
+    const std::int64_t added = left.move_to(share.waiting, share.partitions - share.waiting.total());
+    if (added > 0) share.waiting.add(now_, added);
   }
   end_waits(left, /*over=*/true);
 }

@@ -36,6 +36,23 @@ struct UnservedStretch {
   [[nodiscard]] std::int64_t total_at(Time at) const;
 };
 
+/// Waiting partitions, by the start of their wait. A ZooKeeper-mode controller moves leaders one at a time, which
+/// creates a cohort for each partition, so the total must not be recomputed.
+class WaitCohorts {
+ public:
+  [[nodiscard]] const std::map<Time, std::int64_t>& by_start() const { return by_start_; }
+  [[nodiscard]] std::int64_t total() const { return total_; }
+  [[nodiscard]] bool empty() const { return by_start_.empty(); }
+  /// A negative number removes partitions.
+  void add(Time since, std::int64_t partitions);
+  /// Moves up to `wanted` partitions, those that began to wait last first. Returns how many are still wanted.
+  std::int64_t move_to(WaitCohorts& other, std::int64_t wanted);
+
+ private:
+  std::map<Time, std::int64_t> by_start_;
+  std::int64_t total_ = 0;
+};
+
 class Unserved {
  public:
   void led(NodeId broker, const cluster::PartitionsLed& led, Time at);
@@ -53,7 +70,7 @@ class Unserved {
 
  private:
   using Move = cluster::LeadersMoved::Move;
-  using Cohorts = std::map<Time, std::int64_t>;  // waiting partitions, by the start of their wait
+  using Cohorts = WaitCohorts;
   struct Share {
     std::int64_t partitions = 0;
     bool served = true;
