@@ -123,15 +123,20 @@ bool has_host(const QuorumNode& node, std::string_view host) {
   return std::ranges::any_of(node.hosts, [&](const std::string& name) { return support::lower(name) == wanted; });
 }
 
-const QuorumNode* node_at(const Quorum& quorum, std::string_view host) {
-  const QuorumNode* found = nullptr;
-  if (is_local_host(host)) return found;
+HostIndex::HostIndex(const Quorum& quorum) {
   for (const QuorumNode& node : quorum.nodes) {
-    if (!has_host(node, host)) continue;
-    if (found != nullptr) return nullptr;
-    found = &node;
+    for (const std::string& host : node.hosts) {
+      const QuorumNode*& owner = owners_.try_emplace(support::lower(host), &node).first->second;
+      if (owner != &node) owner = nullptr;
+    }
   }
-  return found;
+}
+
+bool HostIndex::contains(std::string_view host) const { return owners_.contains(support::lower(host)); }
+
+const QuorumNode* HostIndex::node_at(std::string_view host) const {
+  const auto found = owners_.find(support::lower(host));
+  return found == owners_.end() || is_local_host(host) ? nullptr : found->second;
 }
 
 void NodesByValue::add(const std::string& value, const QuorumNode& node) {

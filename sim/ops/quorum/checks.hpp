@@ -118,8 +118,17 @@ struct Check {
 /// Whether the node is known to have a network namespace of its own, as a container does.
 [[nodiscard]] bool is_isolated(const QuorumNode& node);
 [[nodiscard]] bool has_host(const QuorumNode& node, std::string_view host);
-/// The only node that has this host name; nullptr if there is none, or several.
-[[nodiscard]] const QuorumNode* node_at(const Quorum& quorum, std::string_view host);
+
+class HostIndex {
+ public:
+  explicit HostIndex(const Quorum& quorum);
+  [[nodiscard]] bool contains(std::string_view host) const;
+  /// The only node that has this host name; nullptr if there is none, or several.
+  [[nodiscard]] const QuorumNode* node_at(std::string_view host) const;
+
+ private:
+  std::map<std::string, const QuorumNode*> owners_;  // null if several nodes have the name
+};
 
 /// Groups the names of nodes by a value that their files specify.
 class NodesByValue {

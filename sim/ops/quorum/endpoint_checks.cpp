@@ -84,13 +84,14 @@ std::vector<Endpoint> controller_listeners(const QuorumNode& node, std::string_v
 }
 
 /// Why `address` does not lead to the controller `target`; empty if it may. `from_others`: other nodes use the address.
-std::string why_unreachable(const Quorum& quorum, const QuorumNode& target, const Endpoint& address, bool from_others) {
+std::string why_unreachable(const HostIndex& hosts, const QuorumNode& target, const Endpoint& address,
+                            bool from_others) {
   const std::vector<Endpoint> bound = controller_listeners(target, "listeners");
   const bool is_local = is_local_host(address.host);
   if (is_local && from_others && is_isolated(target)) {
     return fmt::format("at {}, which every container resolves to itself", address.host);
   }
-  if (const QuorumNode* other = node_at(quorum, address.host); other != nullptr && other->id != target.id) {
+  if (const QuorumNode* other = hosts.node_at(address.host); other != nullptr && other->id != target.id) {
     if (is_isolated(*other)) return fmt::format("at {}, which is the host of {}", address.host, named(*other));
   }
   if (bound.empty()) return {};
@@ -112,6 +113,7 @@ std::string why_unreachable(const Quorum& quorum, const QuorumNode& target, cons
 
 /// Static voters only: a dynamic voter updates its own address (KIP-853, UpdateRaftVoter).
 void static_voter_addresses(const Quorum& quorum, Findings& found) {
+  const HostIndex hosts(quorum);
   if (quorum.dynamic) return;
   using Entry = std::tuple<std::int32_t, std::string, std::uint16_t>;
   std::map<Entry, std::vector<const QuorumNode*>> entries;  // with the nodes that list them
@@ -132,7 +134,7 @@ void static_voter_addresses(const Quorum& quorum, Findings& found) {
     // A controller does not connect to itself, but the broker of a combined node does.
     const bool is_unused = users.size() == 1 && users[0] == target && !target->settings.has("process.roles", "broker");
     if (is_unused && is_local_host(host) && quorum.nodes.size() > 1) continue;
-    const std::string why = why_unreachable(quorum, *target, {"", host, port}, std::ranges::any_of(users, is_other));
+    const std::string why = why_unreachable(hosts, *target, {"", host, port}, std::ranges::any_of(users, is_other));
     if (why.empty()) continue;
     found.problem(fmt::format("controller.quorum.voters lists node {} {}", id, why),
                   Advice(Remedy::kCorrectVoterAddresses));
@@ -143,6 +145,7 @@ void static_voter_addresses(const Quorum& quorum, Findings& found) {
 
 /// One voter's host is unknown to a deployment that defines those of all others. DNS may still resolve it.
 void unknown_voter_host(const Quorum& quorum, Findings& found) {
+  const HostIndex hosts(quorum);
   if (quorum.dynamic) return;
   std::map<std::int32_t, const QuorumNode*> by_id;
   for (const QuorumNode& node : quorum.members()) by_id.try_emplace(node.id.value(), &node);
@@ -156,11 +159,10 @@ void unknown_voter_host(const Quorum& quorum, Findings& found) {
     if (voters.size() < 2 || std::ranges::count_if(voters, is_unmatched) != 1) continue;
     const auto& [id, address] = *std::ranges::find_if(voters, is_unmatched);
     const std::string& host = address.host;
-    const QuorumNode* const target = quorum.node(NodeId(id));
+    const QuorumNode* const target = by_id.contains(id) ? by_id.at(id) : nullptr;
     if (target == nullptr || !is_isolated(*target) || is_unspecific_host(host) || is_ip_address(host)) continue;
-    const auto is_owner = [&](const QuorumNode& other) { return has_host(other, host); };
     const auto is_qualified = [&](const auto& voter) { return has_domain(voter.second.host); };
-    if (std::ranges::any_of(quorum.nodes, is_owner)) continue;
+    if (hosts.contains(host)) continue;
     if (has_domain(host) && !std::ranges::all_of(voters, is_qualified)) continue;  // probably an external name
     found
         .warning(fmt::format("controller.quorum.voters of {} lists node {} at {}, but the deployment gives no node "
@@ -173,14 +175,15 @@ void unknown_voter_host(const Quorum& quorum, Findings& found) {
 
 /// One working bootstrap server is sufficient.
 void bootstrap_addresses(const Quorum& quorum, Findings& found) {
+  const HostIndex hosts(quorum);
   for (const QuorumNode& node : quorum.members()) {
     const std::vector<std::string> servers = known_list(node, kBootstrapKey);
     std::vector<std::string> wrong;
     for (const std::string& server : servers) {
       const auto address = read_endpoint("", without_scheme(server));
-      const QuorumNode* const target = address ? node_at(quorum, address->host) : nullptr;
+      const QuorumNode* const target = address ? hosts.node_at(address->host) : nullptr;
       if (target == nullptr || !is_isolated(*target) || known_value(*target, "process.roles").empty()) continue;
-      if (!target->is_controller() || !why_unreachable(quorum, *target, *address, false).empty())
+      if (!target->is_controller() || !why_unreachable(hosts, *target, *address, false).empty())
         wrong.push_back(server);
     }
     if (wrong.empty() || ignores_controllers(node)) continue;
@@ -228,6 +231,7 @@ void shared_advertised_address(const Quorum& quorum, Findings& found) {
 }
 
 void advertised_addresses(const Quorum& quorum, Findings& found) {
+  const HostIndex hosts(quorum);
   const auto brokers = std::ranges::count_if(
       quorum.nodes, [](const QuorumNode& node) { return is_isolated(node) && inter_broker_address(node); });
   for (const QuorumNode& node : quorum.members()) {
@@ -235,7 +239,7 @@ void advertised_addresses(const Quorum& quorum, Findings& found) {
     if (!address || brokers < 2 || !is_isolated(node)) continue;
     const std::vector<Endpoint> bound = known_listeners(node, "listeners");
     const auto listener = std::ranges::find(bound, address->name, &Endpoint::name);
-    const QuorumNode* const other = node_at(quorum, address->host);
+    const QuorumNode* const other = hosts.node_at(address->host);
     std::string why;
     if (is_local_host(address->host)) {
       why = "every container resolves that host to itself";

@@ -2,6 +2,8 @@
 #include "sim/ops/quorum/quorum_membership.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <tuple>
 
 namespace kraftsim::tools {
@@ -55,11 +57,13 @@ Membership relative_membership(const QuorumNode& node, const QuorumNode& referen
 }  // namespace
 
 void find_membership(std::vector<QuorumNode>& nodes) {
+  std::vector<std::reference_wrapper<const QuorumNode>> formatted;
+  std::ranges::copy_if(nodes, std::back_inserter(formatted), [](const QuorumNode& node) { return !node.meta.empty(); });
   const auto support = [&](const QuorumNode& reference) {
     std::size_t controllers = 0;
     std::size_t all = 0;
-    for (const QuorumNode& node : nodes) {
-      if (node.meta.empty() || relative_membership(node, reference) != Membership::kMember) continue;
+    for (const QuorumNode& node : formatted) {
+      if (relative_membership(node, reference) != Membership::kMember) continue;
       ++all;
       if (node.end_offset() == 0) continue;
       if (node.metadata->controllers.contains(node.id) || is_voter_in(*node.metadata, node)) ++controllers;
@@ -69,8 +73,8 @@ void find_membership(std::vector<QuorumNode>& nodes) {
                       reference.metadata.has_value(), all, reference.metadata ? reference.metadata->last_epoch : 0,
                       reference.end_offset());
   };
-  const auto reference = std::ranges::max_element(nodes, {}, support);
-  if (reference == nodes.end() || !reference->meta.contains("cluster.id")) return;
+  const auto reference = std::ranges::max_element(formatted, {}, support);
+  if (reference == formatted.end() || !reference->get().meta.contains("cluster.id")) return;
   for (QuorumNode& node : nodes) node.membership = relative_membership(node, *reference);
 }
 
