@@ -38,9 +38,9 @@ if(NOT KRAFTSIM_LIBRARIES)
   kraftsim_require(nlohmann_json_FOUND "nlohmann/json 3.11 or newer" nlohmann-json3-dev json-devel)
   find_path(XXHASH_INCLUDE_DIR xxhash.h)  # used as a header only
   kraftsim_require(XXHASH_INCLUDE_DIR xxHash libxxhash-dev xxhash-devel)
-  find_path(MBEDTLS_INCLUDE_DIR mbedtls/pkcs5.h)
+  find_path(MBEDTLS_INCLUDE_DIR mbedtls/md.h)
   if(MBEDTLS_INCLUDE_DIR)
-    find_library(MBEDCRYPTO_LIBRARY mbedcrypto)
+    find_library(MBEDCRYPTO_LIBRARY NAMES tfpsacrypto mbedcrypto NAMES_PER_DIR)  # renamed in version 4
   endif()
   kraftsim_require(MBEDCRYPTO_LIBRARY "Mbed TLS" libmbedtls-dev mbedtls-devel)
   if(KRAFTSIM_COMMAND)

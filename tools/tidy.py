@@ -134,6 +134,7 @@ OTHER_RULES: dict[str, str] = {
     "static": "a variable outside the copyable simulation survives a fork and leaks between runs; constexpr may stay",
     "header-comment": "every file opens with what it is, why it has this shape, and what it must not know",
     "pragma-once": "every header opens with it",
+    "fmt-ranges": "since fmt 11, only <fmt/ranges.h> declares fmt::join",
     "leftover": "FIXME, XXX and HACK are notes to finish before a change goes in",
     "line-length": "120 columns are the end of the page",
     "scenario-json": "every .json below scenarios/ must parse",
@@ -304,6 +305,8 @@ def check_form(file: str, text: str) -> Iterator[Finding]:
 
 
 def check_lines(file: str, text: str) -> Iterator[Finding]:
+    if "fmt::join(" in text and "#include <fmt/ranges.h>" not in text:
+        yield Finding(file, _line_of(text, text.index("fmt::join(")), "fmt-ranges", "include <fmt/ranges.h>")
     for number, line in enumerate(text.splitlines(), 1):
         if match := re.search(r"\b(?:FIXME|XXX|HACK)\b", line):
             yield Finding(file, number, "leftover", f"finish what '{match[0]}' marks, or write it as an issue")

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"

@@ -2,6 +2,7 @@
 #include "sim/cli/engine_options.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>

@@ -9,6 +9,7 @@
 #include "sim/cli/exit_code.hpp"
 
 // mimalloc's operator new ignores the new handler. The symbol is null in builds without mimalloc.
+// Apple's linker rejects a weak symbol that no library defines.
 extern "C" [[gnu::weak]] void mi_register_error(void (*handler)(int error, void* argument), void* argument);
 
 namespace kraftsim::cli {
@@ -19,7 +20,7 @@ namespace {
   std::_Exit(kOutOfMemory);
 }
 
-void on_mimalloc_error(int error, void* /*argument*/) {
+[[maybe_unused]] void on_mimalloc_error(int error, void* /*argument*/) {
   if (error == ENOMEM) report_out_of_memory();
 }
 
@@ -27,7 +28,9 @@ void on_mimalloc_error(int error, void* /*argument*/) {
 
 void exit_when_out_of_memory() {
   std::set_new_handler(report_out_of_memory);
+#ifndef __APPLE__
   if (mi_register_error != nullptr) mi_register_error(on_mimalloc_error, nullptr);
+#endif
 }
 
 }  // namespace kraftsim::cli

@@ -11,6 +11,7 @@
 #include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_runs.hpp"
 #include "sim/report/build.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/support/text_file.hpp"
 
@@ -86,7 +87,7 @@ scenario::Coordination saved_coordination(const Document& saved) {
 }
 
 RunsHeader parse_header(std::string_view text) {
-  const Document json = Document::parse(text);
+  const Document json = scenario::parse_document(text);
   RunsHeader header;
   header.format = json.value("format", 1);
   header.build = json.at("kraftsim");

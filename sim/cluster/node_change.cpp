@@ -2,6 +2,7 @@
 #include "sim/cluster/node_change.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <vector>
 

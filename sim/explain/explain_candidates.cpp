@@ -2,6 +2,7 @@
 #include "sim/explain/explain_candidates.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

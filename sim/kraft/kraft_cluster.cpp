@@ -115,6 +115,9 @@ void KraftCluster::set_clocks() {
   }
 }
 
+KraftCluster::KraftCluster(const KraftCluster& other) = default;
+KraftCluster::~KraftCluster() = default;
+
 std::unique_ptr<cluster::ControlPlane> KraftCluster::clone() const { return std::make_unique<KraftCluster>(*this); }
 
 raft::VoterSet KraftCluster::configured_voters() const {

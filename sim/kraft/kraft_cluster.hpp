@@ -53,6 +53,10 @@ class KraftCluster final : public cluster::ControlPlane {
   /// As a part of a larger cluster, which owns the world and whatever else is in it.
   KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
                cluster::Common<data::DataPlane> data);
+  // Not inline, because they are large and every user would compile them.
+  KraftCluster(const KraftCluster& other);
+  ~KraftCluster() override;
+  KraftCluster(KraftCluster&&) = default;
   /// What a world must be like for this coordination.
   [[nodiscard]] static world::WorldOptions prepare(const ClusterSpec& spec, world::WorldOptions options);
 

@@ -14,7 +14,7 @@ bool is_one_of(const std::filesystem::path& name, std::initializer_list<const ch
 }
 
 bool is_run_report(std::string_view json) {
-  const Document document = Document::parse(json, nullptr, false);
+  const Document document = try_parse_document(json);
   return document.is_object() && document.contains("runs");
 }
 

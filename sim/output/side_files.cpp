@@ -5,6 +5,7 @@
 
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/profiles.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -46,7 +47,7 @@ std::optional<Source> relocate(Document& scenario, const fs::path& from, const f
 
 std::string with_checkpoint_suffix(std::string text, const fs::path& path, const fs::path& checkpoint,
                                    const std::string& suffix) {
-  Document scenario = Document::parse(text, nullptr, false);
+  Document scenario = try_parse_document(text);
   if (!scenario.is_object() || !scenario.contains(checkpoint_pointer())) return text;
   Document& stated = scenario[checkpoint_pointer()];
   std::error_code error;
@@ -62,7 +63,7 @@ std::string with_checkpoint_suffix(std::string text, const fs::path& path, const
   if (const std::size_t at = text.rfind(before); at != std::string::npos) {
     text.replace(at, before.size(), stated.dump());
   }
-  return Document::parse(text, nullptr, false) == scenario ? text : text_of(scenario);
+  return try_parse_document(text) == scenario ? text : text_of(scenario);
 }
 
 }  // namespace kraftsim::scenario

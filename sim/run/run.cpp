@@ -105,6 +105,10 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
   if (spec_->raft_paper) begin();
 }
 
+Run::Run(const Run& other) = default;
+Run::Run(Run&& other) noexcept = default;
+Run::~Run() = default;
+
 Run::Run(std::shared_ptr<const Scenario> scenario, Coordination coordination, std::uint64_t seed,
          const RunOptions& options)
     : Run(*scenario, coordination, seed, options) {

@@ -56,6 +56,11 @@ class Run {
   /// The run and its copies keep `scenario` alive.
   Run(std::shared_ptr<const Scenario> scenario, Coordination coordination, std::uint64_t seed,
       const RunOptions& options);
+  // Not inline, because they are large and every user would compile them.
+  Run(const Run& other);
+  Run(Run&& other) noexcept;
+  ~Run();
+  Run& operator=(Run&&) = default;
 
   /// Deals with one event; false when the run is over (its time, a broken invariant, or nothing left to do).
   bool step() {

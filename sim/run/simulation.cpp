@@ -123,7 +123,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
   if (run_->is_over()) throw mistake({}, "cannot inject a fault: the run has ended");
   if (run_->is_healing())
     throw mistake({}, "cannot inject a fault: the cluster has been healed for the liveness check");
-  const Document stated = Document::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Document stated = try_parse_document(text);
   if (stated.is_discarded()) throw mistake({}, "expected a fault in JSON, got invalid JSON");
   if (stated.contains("between"))
     throw mistake("/between", "a random time is not supported here; use \"at\", or omit it to inject the fault now");

@@ -1,6 +1,7 @@
 // The part of Simulation that reads Kafka's metrics and the partitions, and runs until a condition holds.
 // None of it schedules an event, so it leaves the run's digest unchanged.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -73,7 +74,7 @@ cluster::Condition Simulation::read_condition(const std::string& text) const {
   const auto error = [](std::string pointer, std::string message) {
     return ScenarioError({{"<condition>", 0, 0, std::move(pointer), std::move(message), {}}});
   };
-  const Document stated = Document::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Document stated = try_parse_document(text);
   if (!stated.is_object()) throw error({}, "expected a condition as a JSON object");
   for (const std::string key : {"migration", "on_timeout"}) {
     if (stated.contains(key))

@@ -7,6 +7,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/cluster_builder.hpp"

@@ -3,6 +3,7 @@
 #include "sim/scenario/engine_support.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

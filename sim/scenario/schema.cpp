@@ -6,11 +6,13 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -215,7 +217,7 @@ Json schema_of(const Field& field) {
   }
   if (!field.fallback.empty()) {
     const bool is_text = field.kind != Kind::kInteger && field.kind != Kind::kBoolean;
-    schema["default"] = is_text ? Json(field.fallback) : Json::parse(field.fallback);
+    schema["default"] = is_text ? Json(field.fallback) : parse_document(field.fallback);
   }
   schema["description"] = field.what;
   return schema;

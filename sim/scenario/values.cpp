@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/cluster/fault_words.hpp"
 #include "sim/scenario/names.hpp"

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include <nlohmann/json.hpp>
 
@@ -17,6 +18,11 @@ namespace kraftsim::scenario {
 
 /// Keeps the order of its keys.
 using Document = nlohmann::ordered_json;
+
+/// Document::parse, whose parser is then compiled only once. Throws nlohmann's exceptions.
+[[nodiscard]] Document parse_document(std::string_view text);
+/// The result `is_discarded` if the text is not JSON.
+[[nodiscard]] Document try_parse_document(std::string_view text);
 
 /// As people lay scenario files out: what fits on a line stands on one. Ends in a newline.
 [[nodiscard]] std::string text_of(const Document& document);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/external/releases.hpp"
+#include "sim/support/document.hpp"
 #include "sim/swarm/dice.hpp"
 #include "sim/swarm/draw_engine.hpp"
 #include "sim/swarm/draw_migration.hpp"
@@ -157,7 +158,7 @@ class Drawing : private Dice {
     // with time-outs that are shorter, unless that is rare.
     if (network.contains("loss") && network["loss"] == "0.05" && tempo_ <= milliseconds(600)) network["loss"] = "0.01";
     if (network.contains("loss") && network["loss"] == "0.01" && tempo_ <= milliseconds(250)) network["loss"] = "0.001";
-    if (network.contains("loss")) network["loss"] = Document::parse(network["loss"].get<std::string>());
+    if (network.contains("loss")) network["loss"] = parse_document(network["loss"].get<std::string>());
     if (!network.empty()) document["network"] = network;
     if (chance(1, 5)) {
       document["disk"] = {{"fsync", {{"p50", "5ms"}, {"p99", duration_value(tempo_ / 5)}}}};

@@ -12,6 +12,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/scenario/engine_document.hpp"
 #include "sim/scenario/overrides.hpp"
+#include "sim/support/document.hpp"
 #include "sim/swarm/expectation_failure.hpp"
 
 namespace kraftsim::scenario {
@@ -31,7 +32,7 @@ Document document_of(const Value& value) {
     for (const Value& item : value.items) items.push_back(document_of(item));
     return items;
   }
-  if (value.kind != Value::Kind::kObject) return Document::parse(value.text);
+  if (value.kind != Value::Kind::kObject) return parse_document(value.text);
   Document members = Document::object();
   for (const Member& member : value.members) members[member.name] = document_of(member.value);
   return members;

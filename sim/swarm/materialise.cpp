@@ -2,6 +2,7 @@
 #include "sim/swarm/materialise.hpp"
 
 #include "sim/scenario/fault_text.hpp"
+#include "sim/support/document.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace kraftsim::scenario {
@@ -11,7 +12,7 @@ Materialised materialise(const Document& document, const std::string& path, cons
   Document& written = result.document;
   written["coordination"] = line(result.run.coordination);
   Document faults = Document::array();
-  for (const cluster::Fault& fault : result.run.faults) faults.push_back(Document::parse(to_json(fault)));
+  for (const cluster::Fault& fault : result.run.faults) faults.push_back(parse_document(to_json(fault)));
   written["faults"] = std::move(faults);
   written["replay"]["seed"] = std::to_string(result.run.seed);
   written["replay"].erase("invariant");

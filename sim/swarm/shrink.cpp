@@ -16,6 +16,7 @@
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/swarm/expectation_failure.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -224,7 +225,7 @@ class Shrinker {
     if (std::ranges::none_of(best_["faults"], is_drawn)) return;
     Document written = best_;
     written["faults"] = Document::array();
-    for (const cluster::Fault& fault : best_run_.faults) written["faults"].push_back(Document::parse(to_json(fault)));
+    for (const cluster::Fault& fault : best_run_.faults) written["faults"].push_back(parse_document(to_json(fault)));
     fails(written);
   }
 

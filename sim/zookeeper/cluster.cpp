@@ -153,6 +153,9 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
   for (const auto& link : spec.links) world_->set_link(link.from, link.to, link.link);
 }
 
+ZookeeperCluster::ZookeeperCluster(const ZookeeperCluster& other) = default;
+ZookeeperCluster::~ZookeeperCluster() = default;
+
 std::unique_ptr<cluster::ControlPlane> ZookeeperCluster::clone() const {
   return std::make_unique<ZookeeperCluster>(*this);
 }

@@ -39,6 +39,10 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   /// As a part of a larger cluster, which owns the world, the brokers' nodes in it and whatever is not said here.
   ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed, cluster::Common<world::World> world,
                    cluster::Common<data::DataPlane> data, const Berth& berth);
+  // Not inline, because they are large and every user would compile them.
+  ZookeeperCluster(const ZookeeperCluster& other);
+  ~ZookeeperCluster() override;
+  ZookeeperCluster(ZookeeperCluster&&) = default;
 
   [[nodiscard]] std::unique_ptr<ControlPlane> clone() const override;
   [[nodiscard]] world::World& world() override { return *world_; }

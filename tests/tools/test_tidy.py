@@ -109,6 +109,7 @@ FIRES: dict[str, list[tuple[str, str]]] = {
     ],
     "header-comment": [],  # the rest need trees of their own, below
     "pragma-once": [],
+    "fmt-ranges": [("sim/cli", 'auto f() { return fmt::join(a, ","); }')],
     "leftover": [("core/raft", "int f();  // FIXME later"), ("sim/cli", "int f();  // a HACK")],
     "line-length": [("core/raft", "// " + 118 * "x")],
     "scenario-json": [],
@@ -122,6 +123,7 @@ FIRES: dict[str, list[tuple[str, str]]] = {
 }
 
 SILENT: dict[str, list[tuple[str, str]]] = {
+    "fmt-ranges": [("sim/cli", '#include <fmt/ranges.h>\nauto f() { return fmt::join(a, ","); }')],
     "unordered": [("core/raft", "std::map<int, int> f();"), ("core/raft", "int f();  // not std::unordered_map"),
                   ("core/raft", 'auto f() { return "std::unordered_map"; }')],
     "std-distribution": [("sim/world", "Ns f() { return link.latency_distribution.draw(rng); }")],

@@ -16,6 +16,7 @@
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -74,11 +75,11 @@ void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario&
 
 /// The scenario as it is run: with --set, and on one coordination.
 scenario::Document document(const Arguments& arguments, const std::string& path, const scenario::Scenario& scenario) {
-  scenario::Document document = scenario::Document::parse(scenario::scenario_text(path));
+  scenario::Document document = scenario::parse_document(scenario::scenario_text(path));
   bool names_engine = scenario::selects_kafka_engine(scenario);
   for (const scenario::Override& set : overrides(arguments)) {
     names_engine = names_engine || set.pointer == scenario::kEnginePointer;
-    scenario::Document value = scenario::Document::parse(set.value, nullptr, /*allow_exceptions=*/false);
+    scenario::Document value = scenario::try_parse_document(set.value);
     if (value.is_discarded()) value = set.value;
     document[scenario::Document::json_pointer(set.pointer)] = std::move(value);
   }

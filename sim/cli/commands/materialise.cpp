@@ -8,6 +8,7 @@
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/support/document.hpp"
 #include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::cli {
@@ -28,7 +29,7 @@ int materialise_main(const Arguments& arguments) {
   const std::string path = operands(arguments).front();
   const std::string text = scenario::scenario_text(path);
   const scenario::Scenario scenario = first_mode_of(load_text(arguments, text, path));
-  scenario::Document document = scenario::Document::parse(text);
+  scenario::Document document = scenario::parse_document(text);
   if (arguments.count("seed") > 0) {
     document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
   } else if (!document.contains("replay")) {

@@ -1,5 +1,6 @@
 // `merge`: the report of a sweep that was divided.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/runs_file.hpp"

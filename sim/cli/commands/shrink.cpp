@@ -14,6 +14,7 @@
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/swarm/shrink.hpp"
 
@@ -40,7 +41,7 @@ int shrink_main(const Arguments& arguments) {
   const scenario::Scenario scenario =  // reports every mistake
       first_mode_of(scenario::read_text(text, path, {.overrides = engine_overrides(arguments), .only = {}}));
   const OutputFile file(out, "--out");
-  scenario::Document document = scenario::Document::parse(text);
+  scenario::Document document = scenario::parse_document(text);
   if (arguments.count("seed") > 0) {
     document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
   }

@@ -2,6 +2,7 @@
 #include "sim/ops/calibrate/calibrate.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -75,7 +76,7 @@ class Calibration {
       throw BadRequest(fmt::format("unknown profile '{}'; expected one of: {}", options.base,
                                    fmt::join(scenario::profile_names(std::nullopt), " ")));
     }
-    profile_ = Document::parse(source->text);
+    profile_ = scenario::parse_document(source->text);
     profile_.erase("$schema");  // a path from another folder
   }
 

@@ -5,6 +5,8 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <locale>
+#include <sstream>
 #include <utility>
 
 #include "sim/ops/text_lines.hpp"
@@ -75,9 +77,12 @@ std::optional<double> parse_decimal(std::string_view text) {
   if (text.empty() || kNumberCharacters.find(text.front()) == lines::kNowhere) return {};
   std::string plain(text);
   std::ranges::replace(plain, ',', '.');
+  // Apple's C++ library has no floating-point from_chars before macOS 26. Its streams also accept hexadecimal numbers.
+  if (plain.find_first_not_of("0123456789.eE+-") != lines::kNowhere) return {};
+  std::istringstream stream(plain);
+  stream.imbue(std::locale::classic());
   double number = 0;
-  const auto [end, error] = std::from_chars(plain.data(), plain.data() + plain.size(), number);
-  if (error != std::errc() || end != plain.data() + plain.size()) return {};
+  if (!(stream >> number) || !stream.eof()) return {};
   return number;
 }
 

@@ -155,12 +155,4 @@ Deployment read_detected(std::vector<DetectedInput> inputs) {
   return deployment;
 }
 
-Deployment read_deployment(const std::vector<InputText>& files) {
-  std::vector<DetectedInput> inputs;
-  for (const InputText& file : files) std::ranges::move(detect_text(file), std::back_inserter(inputs));
-  Deployment deployment = read_detected(std::move(inputs));
-  expect_some_cluster(deployment);
-  return deployment;
-}
-
 }  // namespace kraftsim::tools

@@ -11,9 +11,6 @@
 
 namespace kraftsim::tools {
 
-/// Detects the format of each file by its content and reads them all as one cluster.
-[[nodiscard]] Deployment read_deployment(const std::vector<InputText>& files);
-
 [[nodiscard]] bool is_compose_file(const Yaml& document);
 /// A later document overrides the earlier ones, as with several `docker compose -f` options.
 void read_compose(const std::vector<Yaml>& documents, Deployment& deployment);

@@ -118,7 +118,7 @@ void add_lengths(tools::PlannedMigration& plan, const scenario::Scenario& scenar
 }
 
 std::vector<tools::PlanTrials> migration_trials() {
-  const scenario::Document kept = scenario::Document::parse(scenario::migration_trials());
+  const scenario::Document kept = scenario::parse_document(scenario::migration_trials());
   std::map<std::int64_t, std::vector<Duration>> sizes;  // how long copying took, by the number of partitions
   for (const scenario::Document& trial : kept.at("trials")) {
     const scenario::Document& steps = trial.at("steps");

@@ -50,7 +50,7 @@ void take_settings(QuorumNode& node, Deployment::Node& file) {
 QuorumStateFile read_quorum_state(const fs::path& path) {
   const scenario::TextFile file = scenario::read_text_file(path);
   if (!file.error.empty()) throw FileError(fmt::format("{}: {}", path.string(), file.error));
-  const scenario::Document json = scenario::Document::parse(file.text, nullptr, false);
+  const scenario::Document json = scenario::try_parse_document(file.text);
   if (const auto version = json.find("data_version"); version != json.end() && version->is_number() && *version > 1) {
     throw FileError(scenario::newer_than_kraftsim(fmt::format("{}: data_version {}", path.string(), version->dump())),
                     FileError::Cause::kNewer);

@@ -87,7 +87,7 @@ class OutputReader {
 
   /// "[1,2]" or "[{"id": 1, "directoryId": "…", "endpoints": ["CONTROLLER://…"]}]": JSON, both.
   void members(std::string_view text, std::vector<QuorumVoter>& members) {
-    const Document list = Document::parse(text, nullptr, false);
+    const Document list = scenario::try_parse_document(text);
     if (!list.is_array())
       throw FileError(place_ + ": expected a JSON array of members; the line is truncated or was edited");
     for (const Document& each : list) {

@@ -100,7 +100,7 @@ class Cluster {
   }
 
   Document json(const std::string& data) const {
-    Document parsed = Document::parse(data, nullptr, false);
+    Document parsed = scenario::try_parse_document(data);
     if (!parsed.is_object()) fail("expected a JSON object");
     return parsed;
   }

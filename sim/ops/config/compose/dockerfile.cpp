@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/support/text.hpp"
+
 namespace kraftsim::tools::compose {
 namespace {
 
@@ -12,11 +14,6 @@ struct Instruction {
   std::string arguments{};
   Origin origin{};
 };
-
-std::string lower_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
 
 /// Joins continuation lines and drops comments and here-documents.
 std::vector<Instruction> instructions_of(const InputText& file) {
@@ -36,7 +33,7 @@ std::vector<Instruction> instructions_of(const InputText& file) {
     if (content.empty() || content.starts_with('#')) continue;
     if (!is_continued) {
       const std::string_view keyword = content.substr(0, content.find_first_of(" \t"));
-      instructions.push_back({lower_case(std::string(keyword)), "", Origin::file(file.name, number)});
+      instructions.push_back({support::lower(std::string(keyword)), "", Origin::file(file.name, number)});
       line = content.substr(keyword.size());
     }
     is_continued = line.ends_with('\\');
@@ -82,7 +79,7 @@ class DockerfileReader {
     for (const Instruction& instruction : instructions_of(file)) {
       budget_.charge(0, instruction.origin);
       if (instruction.keyword == "from") {
-        if (!stage_name_.empty() && stage_name_ == lower_case(build_.target.value)) break;
+        if (!stage_name_.empty() && stage_name_ == support::lower(build_.target.value)) break;
         start_stage(instruction);
       } else if (instruction.keyword == "arg") {
         declare_arguments(instruction);
@@ -123,7 +120,7 @@ class DockerfileReader {
     if (words.empty()) return;
     if (stage_) stages_[stage_name_] = std::move(*stage_);
     Text base = expand(words.front(), instruction.origin, false);
-    const auto earlier = stages_.find(lower_case(base.value));
+    const auto earlier = stages_.find(support::lower(base.value));
     if (earlier == stages_.end()) {
       stage_ = BuiltImage{.base = std::move(base)};
     } else {
@@ -137,7 +134,7 @@ class DockerfileReader {
       }
       stage_ = earlier->second;
     }
-    stage_name_ = words.size() == 3 ? lower_case(words.back()) : "";
+    stage_name_ = words.size() == 3 ? support::lower(words.back()) : "";
   }
 
   void declare_arguments(const Instruction& instruction) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/ops/config/containers/startup.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -52,7 +53,7 @@ void add_former_bitnami_defaults(Startup& startup, Properties& settings) {
   if (!settings.value("process.roles").empty() || !settings.value("zookeeper.connect").empty()) return;
   const std::optional<Release>& release = startup.release();
   if (release && std::pair(release->major, release->minor) > std::pair(3, 5)) return;
-  const bool is_kraft = is_one_of(lower_case(startup.environment("KAFKA_ENABLE_KRAFT")), {"", "yes", "true", "1"});
+  const bool is_kraft = is_one_of(support::lower(startup.environment("KAFKA_ENABLE_KRAFT")), {"", "yes", "true", "1"});
   if (!is_kraft || (release && std::pair(release->major, release->minor) < std::pair(3, 2))) return;
   if (!release && startup.environment("ALLOW_PLAINTEXT_LISTENER").empty()) return;
   startup.assume("the Bitnami image is a revision that runs a combined KRaft node by default");
@@ -78,7 +79,7 @@ Properties bitnami_settings(Startup& startup) {
   }
   for (const auto& [name, variable] : startup.variables()) {
     if (!variable.is_exported || !name.starts_with(kBitnamiPrefix)) continue;
-    std::string key = replace_all(lower_case(name.substr(kBitnamiPrefix.size())), "_", ".");
+    std::string key = replace_all(support::lower(name.substr(kBitnamiPrefix.size())), "_", ".");
     key = replace_all(replace_all(key, "sasl.ssl", "sasl_ssl"), "sasl.plaintext", "sasl_plaintext");
     settings.set(key == "zookeeper.clientcnxnsocket" ? "zookeeper.clientCnxnSocket" : key, startup.value(name),
                  variable.origin);

@@ -10,6 +10,7 @@
 #include "sim/ops/config/containers/startup.hpp"
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/log_file.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -21,7 +22,7 @@ bool has_command(const Container& container) { return !container.entrypoint.empt
 
 /// Decides only where a container's command cannot be evaluated.
 bool is_named_like_helper(const Container& container) {
-  const std::string name = lower_case(container.name);
+  const std::string name = support::lower(container.name);
   if (contains(name, "test") && !defines_node(container.environment)) return true;
   return contains_any(name, {"init", "setup", "topic", "create", "client", "producer", "consumer", "tool", "admin",
                              "connect"}) ||
@@ -36,7 +37,7 @@ bool defines_server(const Container& container) {
 
 /// A broker's image can have a name like a tool's, such as kafka-with-exporter.
 bool is_evidently_node(const Container& container) {
-  const std::string name = lower_case(container.name);
+  const std::string name = support::lower(container.name);
   const auto has_number = [&](const char* variable) {
     return to_number<int>(container.environment.value(variable)).has_value();
   };
@@ -49,7 +50,7 @@ bool is_evidently_node(const Container& container) {
 /// Whether an unrecognised image is worth evaluating.
 bool may_run_server(const Container& container) {
   const std::string text =
-      lower_case(container.name + " " + join_words(container.entrypoint) + " " + join_words(container.command));
+      support::lower(container.name + " " + join_words(container.entrypoint) + " " + join_words(container.command));
   return defines_server(container) || contains_any(text, {"kafka", "zookeeper", "broker", "controller"});
 }
 
@@ -67,7 +68,7 @@ class ContainerReader {
     Image image = identify_image(container.image);
     // A locally built or unknown image is identified by the name of its service.
     if (container.image.empty())
-      image = {.product = identify_image(container.name).product, .name = lower_case(container.name)};
+      image = {.product = identify_image(container.name).product, .name = support::lower(container.name)};
     if (container.image.empty() && defines_node(container.environment)) image.product = Image::Product::kKafka;
     if (image.product == Image::Product::kUnknown && identify_image(container.name).is_named_kafka()) {
       image = {.product = Image::Product::kKafka, .name = identify_image(container.name).name};
@@ -250,7 +251,7 @@ class ContainerReader {
       if (!is_setting_variable(name) || startup.was_used(name) || is_image_option(name) || leading_name(name) != name)
         continue;
       const std::string key =
-          replace_all(lower_case(replace_all(replace_all(name, "KAFKA_CFG_", ""), "KAFKA_", "")), "_", ".");
+          replace_all(support::lower(replace_all(replace_all(name, "KAFKA_CFG_", ""), "KAFKA_", "")), "_", ".");
       if (settings.value(key) == text) continue;
       if (ineffective_.empty()) first_ineffective_ = container.environment.origin(name);
       ineffective_.insert(name);

@@ -8,6 +8,7 @@
 #include "sim/ops/config/containers/cluster.hpp"
 #include "sim/ops/config/readers.hpp"
 #include "sim/ops/config/zoo_cfg.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -17,7 +18,7 @@ using ServerList = std::map<std::int64_t, ListedZookeeperServer>;
 /// The first label of a host name, because the same host is written with and without its domain.
 std::string short_host(std::string_view host) {
   const bool is_address = host.find_first_not_of("0123456789.") == std::string_view::npos;
-  return lower_case(is_address ? host : host.substr(0, host.find('.')));
+  return support::lower(is_address ? host : host.substr(0, host.find('.')));
 }
 
 std::set<std::string> own_hosts(const StartedZookeeper& started) {

@@ -5,6 +5,7 @@
 
 #include "sim/ops/config/containers/container.hpp"
 #include "sim/ops/config/containers/text.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -147,7 +148,7 @@ std::optional<Release> Image::release(const Origin& origin) const {
 }
 
 Image identify_image(std::string_view reference) {
-  const std::string text = lower_case(reference.substr(0, reference.find('@')));
+  const std::string text = support::lower(reference.substr(0, reference.find('@')));
   const std::size_t colon = text.find(':', text.rfind('/') + 1);
   const std::string repository = text.substr(0, colon);
   Image image{.name = std::string(base_name(repository)),

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/ops/config/containers/startup.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -18,7 +19,7 @@ Properties settings_in_variables(Startup& startup, Underscores underscores) {
   Properties settings;
   for (const auto& [name, variable] : startup.variables()) {
     if (!variable.is_exported || !is_setting_variable(name) || name.starts_with("KAFKA_CFG_")) continue;
-    std::string key = replace_all(lower_case(name.substr(kKafkaPrefix.size())), "_", ".");
+    std::string key = replace_all(support::lower(name.substr(kKafkaPrefix.size())), "_", ".");
     if (underscores == Underscores::kEscapes) key = replace_all(replace_all(key, "...", "-"), "..", "_");
     if (key != "create.topics") settings.set(key, startup.value(name), variable.origin);
   }
@@ -303,7 +304,7 @@ Properties settings_of_either_prefix(Startup& startup) {
   Properties settings;
   for (const auto& [name, variable] : startup.variables()) {
     if (variable.is_exported && name.starts_with(kPrefix))
-      settings.set(replace_all(lower_case(name.substr(kPrefix.size())), "_", "."), startup.value(name),
+      settings.set(replace_all(support::lower(name.substr(kPrefix.size())), "_", "."), startup.value(name),
                    variable.origin);
   }
   return settings.empty() ? settings_in_variables(startup, Underscores::kEscapes) : settings;

@@ -8,6 +8,7 @@
 #include "sim/ops/config/addresses.hpp"
 #include "sim/ops/config/containers/cluster.hpp"
 #include "sim/ops/log_file.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::containers {
 namespace {
@@ -30,7 +31,7 @@ void normalise_id(Properties& settings) {
 /// The id of the voter that has one of the node's host names.
 std::string voter_id_of(const Deployment::Node& node) {
   std::set<std::string> hosts;
-  for (const std::string& host : node.hosts) hosts.insert(lower_case(host));
+  for (const std::string& host : node.hosts) hosts.insert(support::lower(host));
   Words ids;
   for (const std::string& voter : node.settings.list("controller.quorum.voters")) {
     const std::size_t at = voter.find('@');

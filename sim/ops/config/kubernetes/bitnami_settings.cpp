@@ -7,6 +7,7 @@
 #include "sim/ops/config/kubernetes/bitnami.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/secrets.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
@@ -82,7 +83,7 @@ class BitnamiSettingsReader {
     for (const Yaml& variable : section(parent, {"extraEnvVars"}).items) {
       const std::string name = variable.text_at({"name"});
       if (!name.starts_with(kPrefix)) continue;
-      std::string key = lower_case(name.substr(kPrefix.size()));
+      std::string key = support::lower(name.substr(kPrefix.size()));
       std::ranges::replace(key, '_', '.');
       const bool is_literal = field(variable, {"valueFrom"}) == nullptr;
       if (!is_literal && (key == "node.id" || key == "broker.id")) continue;

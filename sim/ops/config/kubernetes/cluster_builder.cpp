@@ -9,12 +9,13 @@
 
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/limits.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 
 std::string dns_label(std::string_view name, std::string_view fallback) {
   constexpr std::size_t kMaxLabelLength = 63;
-  std::string label = lower_case(std::string((name.empty() ? fallback : name).substr(0, kMaxLabelLength)));
+  std::string label = support::lower(std::string((name.empty() ? fallback : name).substr(0, kMaxLabelLength)));
   for (char& c : label) {
     if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = '-';
   }
@@ -68,7 +69,7 @@ Properties ClusterBuilder::wiring_settings(const KafkaPod& pod) const {
   const auto add_listener = [&](const GeneratedListener& listener, bool is_open, bool is_advertised) {
     protocols.push_back(listener.name + ":" + listener.protocol);
     if (listener.requires_certificate)
-      set("listener.name." + lower_case(listener.name) + ".ssl.client.auth", "required");
+      set("listener.name." + support::lower(listener.name) + ".ssl.client.auth", "required");
     if (is_open) listeners.push_back(fmt::format("{}://:{}", listener.name, listener.port));
     if (is_advertised) advertised.push_back(fmt::format("{}://{}:{}", listener.name, pod.host, listener.port));
   };

@@ -10,6 +10,7 @@
 #include "sim/ops/config/secrets.hpp"
 #include "sim/ops/limits.hpp"
 #include "sim/ops/log_file.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
@@ -85,7 +86,7 @@ std::optional<std::int32_t> first_id_at(const Yaml& parent, FieldPath path) {
 std::optional<bool> boolean_at(const Yaml& parent, FieldPath path) {
   const Yaml* value = field(parent, path);
   if (value == nullptr) return std::nullopt;
-  const std::string text = lower_case(value->text);  // Kubernetes and Helm read YAML 1.1
+  const std::string text = support::lower(value->text);  // Kubernetes and Helm read YAML 1.1
   if (text == "true" || text == "yes" || text == "on") return true;
   if (text == "false" || text == "no" || text == "off") return false;
   reject_type(*value, dotted(path), "true or false");
@@ -118,13 +119,6 @@ Properties settings_at(const Yaml& parent, FieldPath path) {
 InputText embedded_text(const Yaml& value) {
   const bool is_block = contains(value.text, "\n") && !value.is_plain;
   return {.name = value.origin.source, .text = value.text, .first_line = value.origin.line + (is_block ? 1 : 0)};
-}
-
-std::string lower_case(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
 }
 
 bool contains(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }

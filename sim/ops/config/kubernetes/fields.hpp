@@ -47,7 +47,6 @@ inline const Yaml kAbsentValue{};
 /// The text of a string field as a file of its own, with the line numbers of the file that contains it.
 [[nodiscard]] InputText embedded_text(const Yaml& value);
 
-[[nodiscard]] std::string lower_case(std::string text);
 [[nodiscard]] bool contains(std::string_view text, std::string_view part);
 /// "a, b, c", shortened if there are many.
 [[nodiscard]] std::string name_list(std::span<const std::string> names);

@@ -8,6 +8,7 @@
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/helm.hpp"
 #include "sim/ops/config/readers.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools {
 namespace operators {
@@ -28,8 +29,9 @@ bool is_bitnami_values(const Yaml& values, bool is_named_kafka) {
 
 /// kafka.yaml, kafka-values.yaml, values-kafka.yaml or kafka/values.yaml, but not kafka-ui-values.yaml.
 bool is_file_named_kafka(const std::filesystem::path& path) {
-  std::string name = lower_case(path.stem().string());
-  if (name.starts_with("values") && !contains(name, "kafka")) name = lower_case(path.parent_path().filename().string());
+  std::string name = support::lower(path.stem().string());
+  if (name.starts_with("values") && !contains(name, "kafka"))
+    name = support::lower(path.parent_path().filename().string());
   for (const std::string_view word : {"values", "helm", "bitnami", "config"}) {
     if (const std::size_t at = name.find(word); at != std::string::npos) name.erase(at, word.size());
   }
@@ -57,7 +59,7 @@ void find_subcharts(const Yaml& parent, const std::string& prefix, int depth, st
   }
 }
 
-bool is_enabled(const Yaml& values) { return lower_case(values.text_at({"enabled"})) != "false"; }
+bool is_enabled(const Yaml& values) { return support::lower(values.text_at({"enabled"})) != "false"; }
 
 [[noreturn]] void reject_disabled(const Yaml& values, std::string_view key) {
   reject(values.origin, fmt::format("{}.enabled is false, so these values deploy no Kafka cluster", key));

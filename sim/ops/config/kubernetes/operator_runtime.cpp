@@ -7,6 +7,7 @@
 
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/pod_runtime.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace generated_pods {
@@ -27,7 +28,7 @@ std::optional<DeclaredProbe> bitnami_probe(const Yaml& values, std::string_view 
   if (is_set(values, {custom_key})) return read_probe(section(values, {custom_key}), ports);
   const Yaml& stated = section(values, {key});
   defaults.origin = is_set(values, {key}) ? stated.origin : bitnami_default();
-  const std::string enabled = lower_case(text_or(stated, {"enabled"}, is_enabled ? "true" : "false"));
+  const std::string enabled = support::lower(text_or(stated, {"enabled"}, is_enabled ? "true" : "false"));
   if (enabled == "false" || enabled == "no" || enabled == "off") return std::nullopt;
   if (enabled == "true" || enabled == "yes" || enabled == "on") return with_timing(std::move(defaults), stated);
   return DeclaredProbe{.problem = "`enabled` is neither true nor false", .origin = stated.origin};

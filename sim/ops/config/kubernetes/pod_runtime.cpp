@@ -11,6 +11,7 @@
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/probe_commands.hpp"
 #include "sim/ops/config/properties.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace pod_fields {
@@ -74,7 +75,7 @@ const Yaml& volume_size(const std::string& name, const Yaml& pod, const Yaml& wo
 
 NodeRuntime pod_runtime(const Yaml& pod, Origin origin) {
   NodeRuntime runtime{.manager = {NodeRuntime::Manager::kKubernetes, std::move(origin)},
-                      .has_stable_address = lower_case(pod.text_at({"hostNetwork"})) == "true"};
+                      .has_stable_address = support::lower(pod.text_at({"hostNetwork"})) == "true"};
   if (!is_set(pod, {"terminationGracePeriodSeconds"})) return runtime;
   const Yaml& grace = section(pod, {"terminationGracePeriodSeconds"});
   if (const auto seconds = pod_fields::whole_number(grace)) {

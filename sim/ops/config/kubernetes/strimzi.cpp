@@ -9,6 +9,7 @@
 #include "sim/ops/config/containers/container.hpp"
 #include "sim/ops/config/kubernetes/declared_topics.hpp"
 #include "sim/ops/config/kubernetes/fields.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
@@ -108,7 +109,7 @@ class StrimziReader {
   /// KafkaMetadataStateManager: the status takes precedence over the annotation.
   MetadataMode read_mode() {
     const std::string state = kafka_->yaml->text_at({"status", "kafkaMetadataState"});
-    const std::string annotation = lower_case(kafka_->annotation("strimzi.io/kraft"));
+    const std::string annotation = support::lower(kafka_->annotation("strimzi.io/kraft"));
     const Yaml* zookeeper = field(*kafka_->yaml, {"spec", "zookeeper"});
     if (zookeeper == nullptr) return MetadataMode::kKraft;
     const auto kraft = [&] {
@@ -150,7 +151,7 @@ class StrimziReader {
 
   void select_zookeeper_mode_pools() {
     const Yaml& spec = section(*kafka_->yaml, {"spec", "kafka"});
-    const bool uses_pools = lower_case(kafka_->annotation("strimzi.io/node-pools")) == "enabled";
+    const bool uses_pools = support::lower(kafka_->annotation("strimzi.io/node-pools")) == "enabled";
     if (!uses_pools && (pools_.empty() || field(spec, {"replicas"}) != nullptr)) {
       ignore_resources(pools_, "node pools, because the annotation strimzi.io/node-pools is not enabled", deployment_);
       if (field(spec, {"replicas"}) == nullptr) {

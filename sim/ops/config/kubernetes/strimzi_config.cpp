@@ -6,6 +6,7 @@
 #include "sim/ops/config/kubernetes/fields.hpp"
 #include "sim/ops/config/kubernetes/strimzi.hpp"
 #include "sim/ops/config/secrets.hpp"
+#include "sim/support/text.hpp"
 
 namespace kraftsim::tools::operators {
 namespace {
@@ -43,7 +44,7 @@ constexpr std::string_view kAllowedZookeeperKeys[] = {
 
 bool is_forbidden(const std::string& key, std::span<const std::string_view> prefixes,
                   std::span<const std::string_view> exceptions) {
-  const std::string lower = lower_case(key);
+  const std::string lower = support::lower(key);
   return std::ranges::count(exceptions, lower) == 0 &&
          std::ranges::any_of(prefixes, [&](std::string_view prefix) { return lower.starts_with(prefix); });
 }
