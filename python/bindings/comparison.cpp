@@ -59,6 +59,9 @@ report::RunValues decode_run_values(const std::string& text) {
   report::RunValues values;
   json.at("seed").get_to(values.seed);
   if (json.contains("failure")) values.failure = json.at("failure").get<std::string>();
+  if (json.contains("loss_observed")) {
+    values.data_loss = json.at("loss_observed") ? measure::DataLoss::kObserved : measure::DataLoss::kPossible;
+  }
   json.at("failovers").get_to(values.failovers);
   json.at("ends_in_failover").get_to(values.ends_in_failover);
   json.at("live_brokers_fenced").get_to(values.live_brokers_fenced);
@@ -229,6 +232,7 @@ std::string encode_run_values(const scenario::RunResult& run) {
                   {"live_brokers_fenced", values.live_brokers_fenced},
                   {"means", ValuesJson::object()}};
   if (values.failure) json["failure"] = *values.failure;
+  if (values.data_loss) json["loss_observed"] = values.data_loss == measure::DataLoss::kObserved;
   for (const measure::Metric& metric : measure::metrics()) {
     const report::MetricMeans& means = values.of(metric);
     if (means.observed || means.recorded) json["means"][std::string(metric.name)] = encode_means(means);

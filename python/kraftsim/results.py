@@ -182,6 +182,15 @@ class Run:
         return self._facts.get("impact", [])
 
     @property
+    def data_loss(self) -> Literal["observed", "possible"] | None:
+        """Whether records or metadata were lost, which can happen in a run that passed.
+
+        "possible" concerns records that the run does not simulate. None means that no loss was found; the data loss row
+        of `impact` says whether the run could rule one out. Also None for a run that an earlier release pickled.
+        """
+        return self._facts.get("data_loss")
+
+    @property
     def lower_bounds(self) -> dict[str, int]:
         """The metrics that were still growing when the run ended, each with its value so far."""
         return self._facts["lower_bounds"]
@@ -318,10 +327,15 @@ class Run:
                 for bug in self.known_bugs]
 
     @property
+    def _verdict_text(self) -> str:
+        losses = {None: "", "observed": " with data loss", "possible": " with possible data loss"}
+        return "passed" + losses[self.data_loss] if self.passed else self.verdict
+
+    @property
     def _headline(self) -> str:
         invariant = f" ({self.invariant})" if self.invariant else ""
         engine = f" ({self._engine_text})" if self.engine_release else ""
-        return f"{_MODE_TITLES[self.coordination]}{engine}: {'passed' if self.passed else self.verdict}{invariant}"
+        return f"{_MODE_TITLES[self.coordination]}{engine}: {self._verdict_text}{invariant}"
 
     @property
     def _impact_rows(self) -> list[tuple[str, str]]:
@@ -344,7 +358,7 @@ class Run:
         return "\n\n".join("\n".join(section) for section in sections if section)
 
     def __repr__(self) -> str:
-        verdict = f"{self.verdict} {self.invariant}" if self.invariant else "passed" if self.passed else self.verdict
+        verdict = f"{self.verdict} {self.invariant}" if self.invariant else self._verdict_text
         return (f"<run {self.scenario.name} {self.coordination} seed {self.seed}: {verdict}, {len(self.failovers)} "
                 f"failover{'s' * (len(self.failovers) != 1)}, {self.events} events, digest {self.digest}>")
 

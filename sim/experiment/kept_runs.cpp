@@ -14,6 +14,7 @@
 #include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_members.hpp"
 #include "sim/measure/jmx.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -143,7 +144,7 @@ RunResult kept_run(std::string_view text, int format) {
   if (text.size() < kChecksum || text.substr(0, kChecksum) != checksum(text.substr(kChecksum))) {
     throw std::runtime_error("its checksum does not match, so it was edited or truncated");
   }
-  Json json = Json::parse(text.substr(kChecksum));
+  Json json = scenario::parse_document(text.substr(kChecksum));
   if (format == 1) json = from_format1(json);
   RunResult run;
   decode(json, run);

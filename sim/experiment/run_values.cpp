@@ -54,6 +54,7 @@ RunValues run_values(const scenario::RunResult& run) {
   if (run.verdict != scenario::Verdict::kHeld) {
     values.failure = run.invariant.value_or(line(run.verdict)) + ": " + run.detail;
   }
+  values.data_loss = measure::data_loss(measures);
   values.failovers = std::ssize(measures.failovers);
   values.ends_in_failover = !measures.failovers.empty() && !measures.failovers.back().at(cluster::Phase::kActive);
   values.live_brokers_fenced = count_live_fencings(measures);

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/impact.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/run/run.hpp"
 #include "sim/stats/paired.hpp"
@@ -24,6 +25,7 @@ struct MetricMeans {
 struct RunValues {
   std::uint64_t seed = 0;
   std::optional<std::string> failure;  // the invariant or verdict and its detail, unless the run passed
+  std::optional<measure::DataLoss> data_loss;
   std::int64_t failovers = 0;
   bool ends_in_failover = false;
   std::int64_t live_brokers_fenced = 0;  // they were paused, isolated or slow

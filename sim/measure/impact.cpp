@@ -177,7 +177,7 @@ Clauses partition_effects(const Measures& measures) {
   std::int64_t peak = 0;
   for (const Missed& outage : measures.missed) {
     if (outage.what != Missed::What::kPartitions) continue;
-    // Results of release 0.1.0 do not record the longest wait of an outage.
+    // Results of release 0.2.0 do not record the longest wait of an outage.
     if (outage.longest == Duration{} || outage.longest >= kNoticed)
       peak = std::max(peak, outage.partitions.value_or(0));
   }
@@ -324,17 +324,13 @@ ImpactRow producers_row(const Measures& measures) {
   return row;
 }
 
-ImpactRow data_loss_row(const Measures& measures) {
-  constexpr ImpactArea kArea = ImpactArea::kDataLoss;
-  const bool has_producers = measures.data.has(/*readers=*/false);
-  const bool erased = std::ranges::count(measures.not_modelled, "untracked_records", &NotModelled::mechanism) > 0;
+Clauses observed_losses(const Measures& measures) {
   Clauses losses;
   if (measures.data.lost > 0) {
     const auto lost = find_metric("records_lost")->sample(measures, 0);
     losses.push_back((lost && lost->open ? "at least " : "") +
                      plural(measures.data.lost, "acknowledged record", "acknowledged records") + " lost");
   }
-  append_clauses(losses, partition_loss_effects(measures));
   if (measures.metadata_lost > 0) {
     losses.push_back(plural(measures.metadata_lost, "committed metadata record", "committed metadata records") +
                      " lost");
@@ -345,12 +341,27 @@ ImpactRow data_loss_row(const Measures& measures) {
   if (measures.topics_lost > 0) {
     losses.push_back(plural(measures.topics_lost, "topic", "topics") + " lost in the rollback");
   }
-  if (!has_producers && has_entry(measures, Kind::kUncleanElection)) {
+  return losses;
+}
+
+/// Losses of records that the run does not simulate or track.
+Clauses possible_losses(const Measures& measures) {
+  const bool erased = std::ranges::count(measures.not_modelled, "untracked_records", &NotModelled::mechanism) > 0;
+  Clauses losses = partition_loss_effects(measures);
+  if (!measures.data.has(/*readers=*/false) && has_entry(measures, Kind::kUncleanElection)) {
     losses.emplace_back("possible: an unclean leader election can lose acknowledged records");
   }
   if (erased && measures.unfinished.records_at_risk) {
     losses.emplace_back("possible: acknowledged records on an erased or failed disk may be lost");
   }
+  return losses;
+}
+
+ImpactRow data_loss_row(const Measures& measures) {
+  constexpr ImpactArea kArea = ImpactArea::kDataLoss;
+  const bool has_producers = measures.data.has(/*readers=*/false);
+  Clauses losses = observed_losses(measures);
+  append_clauses(losses, possible_losses(measures));
   if (!losses.empty()) return {kArea, ImpactStatus::kAffected, join_clauses(losses)};
   if (!has_producers && find_metric("records_lost")->recorded(measures)) {
     return {kArea, ImpactStatus::kNotSimulated,
@@ -451,6 +462,16 @@ std::string line(ImpactStatus status) {
     case ImpactStatus::kNotSimulated: return "not_simulated";
   }
   return {};
+}
+
+std::string line(DataLoss loss) { return loss == DataLoss::kObserved ? "observed" : "possible"; }
+
+std::string title(DataLoss loss) { return loss == DataLoss::kObserved ? "data loss" : "possible data loss"; }
+
+std::optional<DataLoss> data_loss(const Measures& measures) {
+  if (!observed_losses(measures).empty()) return DataLoss::kObserved;
+  if (!possible_losses(measures).empty()) return DataLoss::kPossible;
+  return std::nullopt;
 }
 
 std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::ClusterSpec& spec) {

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,13 @@ struct ImpactRow {
 /// Rows in the order of kImpactAreas. Metadata operations and brokers have a row only if they were affected, and
 /// migration only if the run has one.
 [[nodiscard]] std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::ClusterSpec& spec);
+
+/// A run can pass and still lose data, because Kafka guarantees durability only for some configurations.
+enum class DataLoss : std::uint8_t { kObserved, kPossible };
+[[nodiscard]] std::string line(DataLoss loss);   // "possible": the JSON value
+[[nodiscard]] std::string title(DataLoss loss);  // "possible data loss"
+/// Has a value if the data loss row of the impact table is affected.
+[[nodiscard]] std::optional<DataLoss> data_loss(const Measures& measures);
 
 /// The outages and slowdowns of a run as self-contained clauses, the most severe first. Excludes data loss and
 /// migration.

@@ -69,7 +69,7 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) { return who(m, m.story[i].nodes); }},
                    {"text", Unit::kNone, "description of the event",
                     +[](const Measures& m, std::size_t i) { return m.story[i].text; }},
-                   {"cause", Unit::kNone, "zero-based row of its cause within the run; missing if unknown",
+                   {"cause", Unit::kNone, "zero-based row of its inferred cause within the run; missing if unknown",
                     +[](const Measures& m, std::size_t i) {
                       const auto& cause = m.story[i].cause;
                       return cause ? Number(static_cast<std::int64_t>(*cause)) : Number();

@@ -16,6 +16,7 @@
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
@@ -250,7 +251,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
     if (tried.what == Tried::What::kFault) {
       item["faults"] = Json::array();
       for (const std::size_t fault : tried.faults) {
-        item["faults"].push_back(Json::parse(scenario::to_json(explanation.faults[fault].fault)));
+        item["faults"].push_back(scenario::parse_document(scenario::to_json(explanation.faults[fault].fault)));
       }
     } else {
       item["pointers"] = tried.pointers;

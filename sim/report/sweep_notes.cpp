@@ -1,18 +1,36 @@
 // The sides of one grid point are adjacent. Without a grid, all sides belong to the same point.
 #include "sim/report/sweep_notes.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 
 #include "sim/experiment/label_list.hpp"
 #include "sim/experiment/missing_metrics.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/run/sweep_expect.hpp"
+#include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 
 std::string shown_label(const Side& side) { return side.point.empty() ? shown_title(side) : label_of(side); }
 
 std::string shown_title(const Side& side) { return side.label == "as it is" ? "baseline" : title_of(side); }
+
+std::string passes_with_loss(std::span<const Summary> sides) {
+  std::map<measure::DataLoss, std::uint64_t> runs;
+  for (const Summary& summary : sides) {
+    for (const RunValues& run : summary.values) {
+      if (!run.failure && run.data_loss) ++runs[*run.data_loss];
+    }
+  }
+  std::string text;
+  for (const auto& [loss, count] : runs) {
+    text += fmt::format("{}{} with {}", text.empty() ? "" : ", ", count_text(count), title(loss));
+  }
+  return text;
+}
 
 std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
   std::vector<SideCaveats> all;

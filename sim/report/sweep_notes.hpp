@@ -2,6 +2,7 @@
 // They are computed from the summaries, so a merged sweep has the same ones.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,9 @@ inline constexpr std::string_view kLowerBoundNote =
 [[nodiscard]] std::string shown_title(const Side& side);
 /// The same with the values of the side's grid point.
 [[nodiscard]] std::string shown_label(const Side& side);
+
+/// The runs that passed but lost data: "3 with data loss, 1 with possible data loss". Empty if there are none.
+[[nodiscard]] std::string passes_with_loss(std::span<const Summary> sides);
 
 /// The caveats of all sides, losses first.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);

@@ -106,7 +106,9 @@ Document trade_json(const Trade& trade) {
                     {"p99_at_least", value(990'000, true)}};
   };
   Document settings = Document::object();
-  for (const scenario::Override& set : trade.settings) settings[set.pointer] = Document::parse(set.value);
+  for (const scenario::Override& set : trade.settings) {
+    settings[set.pointer] = scenario::parse_document(set.value);
+  }
   return {
       {"timeout_ns", trade.timeout.count()},
       {"settings", std::move(settings)},

@@ -70,6 +70,10 @@ function verdict({result}) {
   const value = result.verdict;
   if (value === "violated") return {value, text: "Violated", hint: result.invariant ?? "", tone: "bad"};
   if (value === "inconclusive") return {value, text: "Inconclusive", hint: result.detail, tone: "warn"};
+  if (result.data_loss) {
+    return {value: result.now_ns === undefined ? value : "running", hint: "no invariant was violated", tone: "warn",
+            text: result.data_loss === "possible" ? "Possible data loss" : "Data loss"};
+  }
   return result.now_ns === undefined ? {value, text: "Passed", hint: "run complete", tone: "ok"}
       : {value: "running", text: "No violation", hint: "invariants hold so far", tone: "ok"};
 }

@@ -95,7 +95,7 @@ Document list() {
   Document faults = Document::array();
   for (const cluster::FaultAction& kind : cluster::fault_kinds()) {
     const cluster::FaultCard& card = cluster::card(kind);
-    const Document example{{card.name, Document::parse(card.example)}};
+    const Document example{{card.name, scenario::parse_document(card.example)}};
     faults.push_back({{"name", card.name}, {"example", example.dump()}});
   }
   return {{"scenarios", std::move(scenarios)}, {"faults", std::move(faults)}, {"metrics", report::metrics_for_page()}};
@@ -194,7 +194,7 @@ Document result(const Simulation& simulation, RunResult run) {
   Document replicas = under_replicated(run, scenario.jmx);
   std::vector<RunResult> runs;
   runs.push_back(std::move(run));
-  Document all = Document::parse(report::run_json(report::this_build(), scenario, runs));
+  Document all = scenario::parse_document(report::run_json(report::this_build(), scenario, runs));
   all["under_replicated"] = std::move(replicas);
   return all;
 }
@@ -202,11 +202,11 @@ Document result(const Simulation& simulation, RunResult run) {
 /// With everything that was put in, for this coordination alone, and with the run that it gives.
 std::string written(const Simulation& simulation, const RunResult& run) {
   const Simulation::Source& source = simulation.source();
-  Document document = Document::parse(source.text);
+  Document document = scenario::parse_document(source.text);
   document.erase("$schema");  // its path led there from another folder
   for (const scenario::Override& set : source.overrides) {
     if (set.pointer == kSamplingPointer) continue;
-    document[Document::json_pointer(set.pointer)] = Document::parse(set.value);
+    document[Document::json_pointer(set.pointer)] = scenario::parse_document(set.value);
   }
   document["coordination"] = Document::array({line(run.coordination)});
   document["replay"] = {{"seed", std::to_string(run.seed)}, {"digest", kraft::hex(run.digest)}};
@@ -218,7 +218,7 @@ std::string written(const Simulation& simulation, const RunResult& run) {
 
 std::string Playground::answer(std::string_view request) {
   try {
-    const Document asked = Document::parse(request);
+    const Document asked = scenario::parse_document(request);
     const std::string what = text_at(asked, "do");
     if (what == "list") return list().dump();
     if (what == "scenario") return built_in(text_at(asked, "name")).dump();
@@ -232,7 +232,7 @@ std::string Playground::answer(std::string_view request) {
       const std::string text = text_at(asked, "text");
       const Scenario scenario = read_for_browser(text);
       Simulation started({text, kPath, sampling_for(scenario)}, seed_of(asked), text_at(asked, "coordination"));
-      Document state = Document::parse(started.state());
+      Document state = scenario::parse_document(started.state());
       state["racks"] = racks_of(scenario.spec(started.coordination()));
       runs_.emplace(++last_, std::move(started));
       state["run"] = last_;
@@ -247,7 +247,7 @@ std::string Playground::answer(std::string_view request) {
     }
     if (what == "inject") {
       const std::string did = simulation.inject(asked.at("fault").dump());
-      Document state = Document::parse(simulation.state());
+      Document state = scenario::parse_document(simulation.state());
       state["did"] = did;
       return state.dump();
     }
@@ -271,7 +271,7 @@ std::string Playground::answer(std::string_view request) {
       options.trace = true;
       const RunResult again = scenario::run(scenario, ended.coordination, ended.seed, options);
       Document all = result(copy, again);
-      all["events"] = Document::parse(report::packed_events(again));
+      all["events"] = scenario::parse_document(report::packed_events(again));
       return all.dump();
     }
     if (what == "drop") {

@@ -2,6 +2,7 @@
 #include "sim/measure/narrative/summary_sentence.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>

@@ -2,6 +2,7 @@
 #include "sim/measure/narrative/upgrade_entries.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

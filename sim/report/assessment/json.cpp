@@ -36,7 +36,7 @@ Document figures_json(const assess::Figures& figures) {
 }
 
 Document override_json(const scenario::Override& change) {
-  const Document value = Document::parse(change.value, nullptr, false);
+  const Document value = scenario::try_parse_document(change.value);
   return {{"pointer", change.pointer}, {"value", value.is_discarded() ? Document(change.value) : value}};
 }
 

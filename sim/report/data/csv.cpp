@@ -128,15 +128,6 @@ std::string compare_csv(const std::vector<Summary>& sides, double error) {
   return csv;
 }
 
-std::string metrics_csv() {
-  std::string csv = "name,unit,per,what,kafka\n";
-  for (const measure::Metric& metric : measure::metrics()) {
-    csv += fmt::format("{},{},{},{},{}\n", metric.name, line(metric.unit), metric.per, csv_field(metric.what),
-                       csv_field(metric.kafka));
-  }
-  return csv;
-}
-
 std::string csv(const Frame& frame) {
   std::string text;
   const auto separate = [&](const Column& column) { return &column == &frame.columns.back() ? '\n' : ','; };

@@ -22,8 +22,6 @@ namespace kraftsim::report {
 /// One line per metric, all sides in it, and how each differs from the first: what `compare` prints. `error`: how often
 /// an interval may miss.
 [[nodiscard]] std::string compare_csv(const std::vector<Summary>& sides, double error = 0.05);
-/// The table of metrics itself: name,unit,per,what,kafka.
-[[nodiscard]] std::string metrics_csv();
 /// RFC 4180, with a header line; a missing number is an empty field.
 [[nodiscard]] std::string csv(const Frame& frame);
 

@@ -18,6 +18,7 @@
 #include "sim/report/data/roll_json.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/trade_offs.hpp"
+#include "sim/support/document.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -161,6 +162,7 @@ Json impact_json(const scenario::Scenario& scenario, const RunResult& run) {
 
 Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
   const bool violated = run.verdict == scenario::Verdict::kViolated;
+  const auto loss = measure::data_loss(run.measures);
   Json failovers = Json::array();
   for (const auto& failover : run.measures.failovers) {
     failovers.push_back(failover_json(failover, run.coordination, phases_of(run.coordination)));
@@ -201,6 +203,7 @@ Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
           {"ended_ns", (run.simulated - run.began.value_or(kraft::Time{}).time_since_epoch()).count()},
           {"wall_ns", run.wall.count()},
           {"summary", measures.summary},
+          {"data_loss", loss ? Json(line(*loss)) : Json()},
           {"impact", impact_json(scenario, run)},
           {"story", story_json(run)},
           {"failovers", std::move(failovers)},
@@ -233,7 +236,9 @@ Json one_run_json(const scenario::Scenario& scenario, const RunResult& run) {
 
 // ---- sweeps ----
 
-Json mean_json(const std::optional<double>& mean) { return mean ? Json::parse(mean_data(*mean)) : Json(); }
+Json mean_json(const std::optional<double>& mean) {
+  return mean ? scenario::parse_document(mean_data(*mean)) : Json();
+}
 
 /// The first release listed the metrics of failovers for both modes, so they keep their keys even without samples.
 bool has_key(const measure::Metric& metric, const Side& side) {
@@ -362,7 +367,8 @@ Json side_json(const Summary& summary, const SweepFacts& facts) {
   for (const check::Marker marker : summary.unmet) unmet.push_back(line(marker));
   Json point = Json::object();
   for (const PointValue& value : side.point) {
-    point[value.pointer] = Json::accept(value.value) ? Json::parse(value.value) : Json(value.value);
+    const Json parsed = scenario::try_parse_document(value.value);
+    point[value.pointer] = parsed.is_discarded() ? Json(value.value) : parsed;
   }
   Json json{{"label", side.label},
             {"point", std::move(point)},

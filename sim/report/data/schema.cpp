@@ -168,6 +168,9 @@ Json run() {
       {"ended_ns", count()},
       {"wall_ns", count()},
       {"summary", text()},
+      {"data_loss",
+       {{"enum", Json::array({line(measure::DataLoss::kObserved), line(measure::DataLoss::kPossible), nullptr})},
+        {"description", "null unless the data_loss row of the impact table is affected"}}},
       {"impact", impact()},
       {"story", list_of(ref("entry"))},
       {"failovers", list_of(ref("failover"))},
@@ -208,7 +211,7 @@ Json run() {
                                  {"core", list_of(integer())},
                                  {"took_ns", value()}}))},
       {"markers", ref("markers")},
-  }, {"impact"});
+  }, {"data_loss", "impact"});
 }
 
 Json failover() {

@@ -12,6 +12,12 @@ const IMPACTS = {
   not_simulated: {tone: "neutral", sign: "–", text: "Not measured"},  // also if the run ended too early to tell
 };
 
+/// A run that passed but lost data must not look like one without loss.
+function verdictOf({verdict, data_loss: loss}) {
+  if (verdict !== "held" || !loss) return VERDICTS[verdict];
+  return {tone: "warn", sign: "!", text: `Passed with ${loss === "possible" ? "possible " : ""}data loss`};
+}
+
 const titleOf = (run) => run.title ?? SPELLED[run.coordination];
 const statusOf = (run, area) => run.impact?.find((row) => row.area === area)?.status;
 const isMeasured = (run, area) => statusOf(run, area) !== "not_simulated";
@@ -131,7 +137,7 @@ function impactOf(run) {
 }
 
 function overviewOf(run, first, cluster, seed, metrics, assumptions) {
-  const verdict = VERDICTS[run.verdict];
+  const verdict = verdictOf(run);
   return element("section", {className: "overview card", data: {verdict: run.verdict}},
       element("div", {className: "overview-head", data: {tone: verdict.tone}},
           element("div", {className: "headline"}, badgeOf(verdict), element("h2", {}, titleOf(run)),

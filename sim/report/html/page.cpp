@@ -18,6 +18,7 @@
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/fields.hpp"
 #include "sim/scenario/versions.hpp"
+#include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
@@ -106,7 +107,7 @@ Document compared_means(const std::vector<Summary>& sides, const Comparison& com
   const auto mean = [](const std::vector<double>& values) {
     if (values.empty()) return Document();
     const double sum = std::accumulate(values.begin(), values.end(), 0.0);
-    return Document::parse(mean_data(sum / static_cast<double>(values.size())));
+    return scenario::parse_document(mean_data(sum / static_cast<double>(values.size())));
   };
   Document means = Document::array();
   for (const Versus& versus : comparison.versus) {
@@ -148,7 +149,7 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, bool wit
     Document means = Document::array(), bounds = Document::array();
     for (const RunValues& run : summary.values) {
       const auto& mean = run.of(metric).observed;
-      means.push_back(mean ? Document::parse(mean_data(mean->mean)) : Document());
+      means.push_back(mean ? scenario::parse_document(mean_data(mean->mean)) : Document());
       bounds.push_back(mean && mean->open);
     }
     if (!std::ranges::all_of(means, &Document::is_null)) values[metric.name] = std::move(means);
@@ -157,7 +158,7 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, bool wit
   const std::string label = shown_title(side) + label_of(side).substr(title_of(side).size());
   for (const auto& [place, why] : notable(summary.values)) {
     const std::vector<RunResult> runs{run_at(summary, place)};
-    Document result = Document::parse(run_json(this_build(), *side.scenario, runs));
+    Document result = scenario::parse_document(run_json(this_build(), *side.scenario, runs));
     examples.push_back({{"side", label},
                         {"seed", seeds[place]},
                         {"why", why},
@@ -181,7 +182,7 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
   const Document about{{"description", scenario.description},
                        {"command", command},
                        {"duration_ns", scenario.duration.count()},
-                       {"details", details_for_page(scenario, Document::parse(result), /*with_series=*/true)},
+                       {"details", details_for_page(scenario, scenario::parse_document(result), /*with_series=*/true)},
                        {"metrics", metrics_for_page()}};
   std::string page(scenario::report_page());
   put(page, "about", compact(about));
@@ -227,6 +228,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
   many["notes"] = source.notes;
+  many["passes_with_loss"] = passes_with_loss(sides);
   many["preferred"] = source.preferred;
   if (comparison != nullptr) {
     many["comparison"] = comparison_for_page(sides, *comparison);
@@ -257,7 +259,7 @@ Document values_for_page(const RunResult& run) {
   for (const measure::Metric& metric : measure::metrics()) {
     if (metric.only && metric.only != run.coordination) continue;
     const auto value = measure::run_value(metric.observed(run.measures));
-    values[metric.name] = value ? Document::parse(mean_data(value->mean)) : Document();
+    values[metric.name] = value ? scenario::parse_document(mean_data(value->mean)) : Document();
   }
   return values;
 }

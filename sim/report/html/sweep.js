@@ -1,12 +1,12 @@
 "use strict";
 // The report of many runs (a sweep or a comparison): totals, the distribution of a metric, and the embedded runs.
 
-function totalsOf(sides) {
+function totalsOf({sides, passes_with_loss: losses = ""}) {
   const sum = (of) => sides.reduce((total, side) => total + of(side), 0);
   const runs = sum(({seeds}) => seeds.length), failed = sum(({broken}) => Object.keys(broken).length);
   return element("dl", {className: "stats totals"},
-      statOf("Runs passed", `${count(runs - failed)} of ${count(runs)}`, "",
-          {total: "passed", tone: failed ? undefined : "ok"}),
+      statOf("Runs passed", `${count(runs - failed)} of ${count(runs)}`, losses,
+          {total: "passed", tone: losses ? "warn" : failed ? undefined : "ok"}),
       statOf("Violated or inconclusive", count(failed), "", {total: "failed", tone: failed ? "bad" : undefined}),
       statOf("Configurations", count(sides.length), "", {total: "configurations"}),
       statOf("Seeds per configuration", count(Math.max(...sides.map(({seeds}) => seeds.length))), "",
@@ -53,7 +53,7 @@ function tellMany(about, many) {
   const notes = [...failuresOf(sides), ...many.notes.map((note) => noteOf("warn", "", note))];
   document.getElementById("kind").textContent = comparison ? "Comparison report" : "Sweep report";
   document.getElementById("spread").append(
-      ...comparison ? [...comparisonOf(many, notes), totalsOf(sides)] : [totalsOf(sides), ...caveatsOf(notes)],
+      ...comparison ? [...comparisonOf(many, notes), totalsOf(many)] : [totalsOf(many), ...caveatsOf(notes)],
       element("section", {className: "card"}, element("h2", {className: "card-title"}, "Distribution over seeds"),
           spread.element, element("p", {className: "method faint"},
               "Each dot is one run, or the mean of its samples. Red squares are runs that did not pass. The line " +

@@ -8,6 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
+#include "sim/measure/impact.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report {
@@ -69,7 +70,9 @@ std::string replay_outcome_text(const scenario::Scenario& scenario, const scenar
   const scenario::Replay& told = scenario.replay;
   if (run.verdict != scenario::Verdict::kViolated) {
     const std::string why = run.verdict == scenario::Verdict::kInconclusive ? ": " + run.detail : "";
-    const std::string verdict = run.verdict == scenario::Verdict::kHeld ? "passed" : "inconclusive";
+    const auto loss = measure::data_loss(run.measures);
+    const std::string passed = loss ? "passed with " + title(*loss) : "passed";
+    const std::string verdict = run.verdict == scenario::Verdict::kHeld ? passed : "inconclusive";
     if (told.invariant.empty()) return verdict + why;
     return fmt::format("{}{}; it no longer violates {}", verdict, why, told.invariant);
   }

@@ -22,9 +22,11 @@ using scenario::RunResult;
 using scenario::Verdict;
 using enum Table::Align;
 
-std::string verdict_text(Verdict verdict, const Paint& paint) {
+std::string verdict_text(const RunResult& run, const Paint& paint) {
+  const Verdict verdict = run.verdict;
+  const auto loss = measure::data_loss(run.measures);
   switch (verdict) {
-    case Verdict::kHeld: return paint.good("passed");
+    case Verdict::kHeld: return loss ? paint.doubtful("passed with " + title(*loss)) : paint.good("passed");
     case Verdict::kViolated: return paint.bad(line(verdict));
     case Verdict::kInconclusive: return paint.doubtful(line(verdict));
   }
@@ -200,7 +202,7 @@ std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Coo
 std::string verdict_section(const RunResult& run, const Paint& paint) {
   const std::string mode =
       run.coordination == cluster::Coordination::kMigration ? "Migration" : std::string(title(run.coordination));
-  const std::string text = paint.bold(mode) + ": " + verdict_text(run.verdict, paint) +
+  const std::string text = paint.bold(mode) + ": " + verdict_text(run, paint) +
                            (run.invariant ? " (" + invariant_text(run) + ")" : "") + '\n';
   return text + paragraph(run.detail, 2);
 }

@@ -98,14 +98,18 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
     }
   }
   const auto has_known_bugs = [](const Summary& summary) { return !known_bug_runs(*summary.side).empty(); };
-  if (all.held == runs && std::ranges::any_of(sides, has_known_bugs)) {
+  const std::string losses = passes_with_loss(sides);
+  if (all.held == runs && !losses.empty()) {
+    text += paint.doubtful("All runs passed, but " + losses + ".") + '\n';
+  } else if (all.held == runs && std::ranges::any_of(sides, has_known_bugs)) {
     text += "All runs passed, apart from known Kafka bugs that let a run continue.\n";
   } else if (all.held == runs && !over_sweep.empty()) {
     text += "All runs passed their invariants and per-run expectations.\n";
   } else if (all.held == runs) {
     text += paint.good("All runs passed: no invariant or expectation was violated.") + '\n';
   } else {
-    text += fmt::format("{} passed, {} violated, {} inconclusive.\n", count_text(all.held), count_text(all.violated),
+    text += fmt::format("{} passed{}, {} violated, {} inconclusive.\n", count_text(all.held),
+                        losses.empty() ? "" : " (" + losses + ")", count_text(all.violated),
                         count_text(all.inconclusive));
   }
   text += over_sweep;

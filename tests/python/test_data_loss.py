@@ -1,0 +1,61 @@
+"""Every report distinguishes a run that passed but lost data from one that lost nothing."""
+
+import json
+import pickle
+import re
+
+import pytest
+from scenario_cli import on_scenario, run
+
+import kraftsim
+
+
+def paused_leader(acks):
+    return {
+        "cluster": {"topics": [{"partitions": 6, "replication": 3, "min_insync_replicas": 2}]},
+        "workload": [{"clients": {"producers": 2, "acks": acks}}],
+        "faults": [{"at": "5s", "pause": {"node": "broker:1", "for": "15s"}}],
+    }
+
+
+UNCLEAN_ELECTION = {
+    "cluster": {
+        "controllers": {"count": 3, "config": {"unclean.leader.election.enable": True}},
+        "brokers": {"count": 2},
+        "topics": [{"partitions": 2, "replication": 2}],
+    },
+    "faults": [
+        {"at": "1s", "crash": {"node": "broker:1", "restart_after": "35s"}},
+        {"at": "20s", "crash": {"node": "broker:2"}},
+    ],
+}
+
+
+def losses_in(page):
+    return json.loads(re.search(r'"passes_with_loss":(".*?")', page)[1])
+
+
+@pytest.mark.parametrize(
+    ("scenario", "loss", "suffix"),
+    [
+        (paused_leader("all"), None, ""),
+        (paused_leader(1), "observed", " with data loss"),
+        (UNCLEAN_ELECTION, "possible", " with possible data loss"),
+    ],
+)
+def test_a_pass_names_its_data_loss(tmp_path, scenario, loss, suffix):
+    result = run(scenario)
+    assert (result["verdict"], result["data_loss"]) == ("held", loss)
+    assert f"KRaft: passed{suffix}\n" in on_scenario("run", scenario)
+
+    page = tmp_path / "sweep.html"
+    text = on_scenario("sweep", scenario, "--seeds", "1", "--html", str(page))
+    assert (f"All runs passed, but 1{suffix}." if loss else "All runs passed: ") in text
+    assert losses_in(page.read_text()) == (f"1{suffix}" if loss else "")
+
+    loaded = kraftsim.load({"version": 1, "duration": "60s"} | scenario)
+    in_python = kraftsim.run(loaded)
+    assert (in_python.passed, in_python.data_loss) == (True, loss)
+    assert f"passed{suffix}\n" in str(in_python) and f"passed{suffix}," in repr(in_python)
+    sweep = pickle.loads(pickle.dumps(kraftsim.sweep(loaded, "1-1")))
+    assert losses_in(sweep.html()) == losses_in(page.read_text())
