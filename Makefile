@@ -12,8 +12,8 @@ demo: ## build the CLI and compare KRaft with ZooKeeper over 200 seeds
 	@tools/build release kraftsim
 	@tools/demo
 
-test: ## run the quick C++ and Python tests
-	@tools/test
+test: ## run the quick C++ and Python tests; MODULE=sim/report builds and runs only those of one module
+	@tools/test $(MODULE)
 	@$(if $(filter 1,$(WHOLE)),tools/test long)
 
 test-all: ## run the quick and the long tests (real Kafka, linters, WebAssembly, validation, documentation)
@@ -31,55 +31,55 @@ trained: ## build the profile-guided (PGO) CLI, build/trained/sim/cli/kraftsim, 
 	@tools/trained kraftsim
 
 bench: ## compare speed with commit BASE and with Kafka's simulation, and measure growth; PROGRAM=path WHAT="speed kafka"
-	@tools/setup
+	@tools/setup bench
 	@tools/bench $(WHAT) $(addprefix --base=,$(BASE)) $(addprefix --program=,$(PROGRAM)) --json build/bench/results.json
 
 figures: ## compare simulated results with published and measured ones; plots go to build/figures
-	@tools/setup
+	@tools/setup test
 	@tools/build release kraftsim
-	@/usr/bin/python3 tools/validation/figures
+	@tools/python tools/validation/figures
 
 coverage: ## measure C++ test coverage; fails below 90% line coverage of core/
-	@tools/setup
+	@tools/setup coverage
 	@tools/coverage
 
 fuzz: ## fuzz every parser of external input, for TIME=600 seconds each
-	@tools/setup
+	@tools/setup clang
 	@tools/fuzz
 
 campaign: ## check invariants in SEEDS=100000 runs of each crash_*, election_* and partition_* scenario; JOBS=2
-	@tools/setup
+	@tools/setup build
 	@tools/build release kraftsim
 	@tools/validation/campaign --seeds $(or $(SEEDS),100000) --jobs $(or $(JOBS),2)
 
 try: ## after a protocol change: build, search for violations for TIME=60 seconds, shrink the first
-	@tools/setup
+	@tools/setup build
 	@tools/try $(or $(TIME),60)
 
 mutants: ## run mutation testing and update docs/mutants.md; SAMPLE=2 only tests two, chosen by commit hash
-	@tools/setup
+	@tools/setup test
 	@tools/validation/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
 
 determinism: ## compare digests across g++ -O2, g++ -O0 and clang -O2, repeated runs and forks
-	@tools/setup
+	@tools/setup clang
 	@tools/validation/determinism
 
 web: ## build the browser playground in build/web; SERVE=1 serves it on http://127.0.0.1:8000
 	@tools/web $(if $(SERVE),--serve)
 
 docs: ## build the HTML manual, build/docs/index.html
-	@tools/setup
+	@tools/setup docs
 	@tools/build ci _core
-	@PYTHONPATH=build/release/python /usr/bin/python3 -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
+	@PYTHONPATH=build/release/python tools/python -m sphinx -W --keep-going -q -d build/doctrees docs build/docs
 	@echo "docs: build/docs/index.html"
 
 documents: ## run the examples in README.md and docs/, and update their output and the demo plot
-	@tools/setup
+	@tools/setup test
 	@tools/build ci kraftsim _core
-	@KRAFTSIM_BIN=build/release/sim/cli/kraftsim PYTHONPATH=build/release/python /usr/bin/python3 tools/documents
+	@KRAFTSIM_BIN=build/release/sim/cli/kraftsim PYTHONPATH=build/release/python tools/python tools/documents
 
 sanitize: ## run the C++ tests under AddressSanitizer and UndefinedBehaviorSanitizer
-	@tools/setup
+	@tools/setup test
 	@tools/build asan-ubsan
 	@ctest --preset asan-ubsan
 

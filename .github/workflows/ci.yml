@@ -18,6 +18,29 @@ jobs:
       - uses: actions/checkout@v7.0.1
       - uses: docker://rhysd/actionlint:1.7.12
 
+  # The first two commands of the README, with apt on Ubuntu and conda-forge elsewhere.
+  platforms:
+    name: ${{ matrix.name }}
+    runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: Ubuntu, os: ubuntu-24.04}
+          - {name: Fedora, os: ubuntu-24.04, container: "fedora:latest", conda: true}
+          - {name: macOS, os: macos-15, conda: true}
+    steps:
+      - if: matrix.container
+        run: dnf install -y bzip2 diffutils git make tar
+      - uses: actions/checkout@v7.0.1
+      - run: git config --global --add safe.directory "$PWD"
+      - if: matrix.conda
+        uses: mamba-org/setup-micromamba@v2
+      - run: make demo
+      - run: env -u CI make test  # tests that need Linux or Debian's packages may be skipped
+
   test:
     runs-on: ubuntu-latest
     container: debian:12

@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [sanitizers, fuzzers, assertions, mutants, installation, swarms, determinism, includes, tests]
+        part: [sanitizers, fuzzers, assertions, mutants, installation, swarms, determinism, includes, macos, tests]
     steps:
       - name: Install what the checkout needs
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
@@ -31,3 +31,18 @@ jobs:
             build/release/reports
             build/checked/reports
             build/fuzz/crash-*
+
+  newest-toolchains:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        compiler: [g++, clang++]
+    env:
+      CXX: ${{ matrix.compiler }}
+    steps:
+      - uses: actions/checkout@v7.0.1
+      - uses: mamba-org/setup-micromamba@v2
+      - run: micromamba create --yes --prefix "$PWD/build/conda" --channel conda-forge gxx clangxx
+      - run: make test
