@@ -14,12 +14,12 @@ from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
 
-from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, speed
+from . import cpp_programs, growth, importing, instructions, jobs, kafka, partitions, python_sweep, speed
 from .options import Options, ProgramError
 from .output import Record, notice, show
 from .process import INTERRUPTS, BenchError
 
-DEFAULT_BASE = "b66ebc8"
+DEFAULT_BASE = "73101d0"  # the latest release
 INTERRUPTED = 130
 DESCRIPTION = """\
 Benchmarks kraftsim with all invariants checked. Use an otherwise idle machine.
@@ -48,7 +48,13 @@ BENCHMARKS = {
     "growth": Benchmark("CPU time and peak memory at ten times the size", growth.run, growth.ROWS),
     "jobs": Benchmark("speed-up of a sweep with --jobs 2; needs two idle cores", jobs.run),
     "partitions": Benchmark("clusters with 2,000,000 partitions", partitions.run, partitions.ROWS),
-    "import": Benchmark("`kraftsim import` of 20,000 and 200,000 partitions", importing.run),
+    "import": Benchmark("`kraftsim import` of ten times the partitions or brokers", importing.run),
+    "python": Benchmark(
+        "Python's sweep against the command; needs a --program that pip installed",
+        python_sweep.run,
+        python_sweep.ROWS,
+        False,
+    ),
     "instructions": Benchmark(
         "instruction counts against the committed budget; needs valgrind", instructions.run, instructions.ROWS, False
     ),

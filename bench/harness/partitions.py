@@ -16,6 +16,7 @@ SCENARIO = "bench/two_million_partitions.json"
 TARGET_CPU_SECONDS, TARGET_GIB = 15, 3.5
 ROWS = {
     "broker_crash": {"crash": {"node": "broker:1"}},
+    "broker_restart": {"crash": {"node": "broker:1", "restart_after": "40s"}},
     "controlled_shutdown": {"stop": {"node": "broker:1"}},
     "controller_crash": {"crash": {"node": "active_controller"}},
 }
