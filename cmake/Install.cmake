@@ -16,5 +16,5 @@ install(DIRECTORY core sim ${PROJECT_BINARY_DIR}/generated/core DESTINATION ${he
 
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/kraftsim)
 install(EXPORT kraftsim NAMESPACE kraftsim:: FILE kraftsim-targets.cmake DESTINATION ${package})
-write_basic_package_version_file(kraftsim-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(kraftsim-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES cmake/kraftsim-config.cmake ${PROJECT_BINARY_DIR}/kraftsim-config-version.cmake DESTINATION ${package})

@@ -45,33 +45,59 @@ function(kraftsim_library name)
   set_target_properties(kraftsim_${name} PROPERTIES LINKER_LANGUAGE CXX EXPORT_NAME ${name})
 endfunction()
 
-# kraftsim_modules(<group> IN <library> [HOT] MODULES <module>...)
-#
-# Compiles these modules together into the library, and makes each module's target an alias of it.
-# HOT: the code runs for every event, and is fully optimised. Release builds compile all other code with -O1.
-function(kraftsim_modules group)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT" "IN" "MODULES")
-  set(objects kraftsim_group_${group})
-  set(library kraftsim_${ARG_IN})
-  add_library(${objects} OBJECT)
-  foreach(module IN LISTS ARG_MODULES)
-    kraftsim_sources(sources ${module})
-    target_sources(${objects} PRIVATE ${sources})
-    kraftsim_target_names(alias ${module})
-    add_library(${alias} ALIAS ${library})
-  endforeach()
-  kraftsim_together(${objects} ${KRAFTSIM_UNITY_FILES})
+# g++ compiles a quarter faster with -Og than with -O1. Clang does not.
+set(kraftsim_cold_options $<$<CONFIG:Release>:$<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O1>>)
+
+# kraftsim_objects(<target> <library> <files per unit> <source>...)
+function(kraftsim_objects objects library files)
+  add_library(${objects} OBJECT ${ARGN})
+  kraftsim_together(${objects} ${files})
   target_sources(${library} PRIVATE $<TARGET_OBJECTS:${objects}>)
   get_target_property(dependencies ${library} LINK_LIBRARIES)
   target_link_libraries(${objects} PRIVATE ${dependencies})
+endfunction()
+
+# kraftsim_modules(<group> IN <library> [HOT | COLD] MODULES <module>...)
+#
+# Compiles these modules together into the library, and makes each module's target an alias of it. Release builds
+# optimise by how often the code runs: HOT for every event, COLD once per command, and otherwise once per run.
+function(kraftsim_modules group)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "HOT;COLD" "IN" "MODULES")
+  set(objects kraftsim_group_${group})
+  set(library kraftsim_${ARG_IN})
+  set(sources)
+  foreach(module IN LISTS ARG_MODULES)
+    kraftsim_sources(module_sources ${module})
+    list(APPEND sources ${module_sources})
+    kraftsim_target_names(alias ${module})
+    add_library(${alias} ALIAS ${library})
+  endforeach()
+
+  set(edited ${sources})
+  list(FILTER edited INCLUDE REGEX "^${KRAFTSIM_EDITED_MODULE}/")
+  if(edited)
+    list(REMOVE_ITEM sources ${edited})
+    kraftsim_objects(${objects}_edited ${library} 2 ${edited})
+    target_compile_options(${objects}_edited PRIVATE -O0)
+  endif()
+  if(NOT sources)
+    return()
+  endif()
+
+  kraftsim_objects(${objects} ${library} ${KRAFTSIM_UNITY_FILES} ${sources})
   if(ARG_HOT)
     target_link_libraries(${objects} PRIVATE kraftsim_training)
     target_sources(kraftsim_hot_objects INTERFACE $<TARGET_OBJECTS:${objects}>)
+  elseif(ARG_COLD)
+    target_compile_options(${objects} PRIVATE ${kraftsim_cold_options})
   else()
     target_compile_options(${objects} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_sources(kraftsim_per_run_objects INTERFACE $<TARGET_OBJECTS:${objects}>)
   endif()
 endfunction()
 
 # Of several copies of a template or an inline function, the linker keeps the first. A program that links this target has
 # the fully optimised copies before those of the libraries.
 add_library(kraftsim_hot_objects INTERFACE)
+add_library(kraftsim_per_run_objects INTERFACE)
+target_link_libraries(kraftsim_hot_objects INTERFACE kraftsim_per_run_objects)

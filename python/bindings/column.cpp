@@ -213,7 +213,7 @@ py::object made(const std::string& name, const std::string& unit, const std::str
   Data out{.name = name, .unit = unit, .what = what, .values = {}};
   const bool text = values.size() > 0 && py::isinstance<py::str>(values[0]);
   if (text) out.values = Data::Texts{};
-  for (const py::handle value : values) {
+  for (const py::handle& value : values) {
     if (text) {
       const std::string one = py::cast<std::string>(value);
       for (std::size_t i = 0; i < rows; ++i) get<Data::Texts>(out.values).push_back(one);

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -26,6 +27,10 @@ def kraftsim(*arguments: str | Path, **environment: str) -> subprocess.Completed
 
 
 def cpu_seconds(pid: int) -> float:
+    if sys.platform == "darwin":
+        shown = subprocess.run(["ps", "-o", "time=", "-p", str(pid)], capture_output=True, text=True).stdout
+        minutes, seconds = (shown or "0:0").split(":")
+        return 60 * int(minutes) + float(seconds)
     user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 

@@ -20,6 +20,8 @@ with pytest.MonkeyPatch.context() as patch:  # the scripts in bench/ must not sh
     from harness.pairs import EVENT_RATE, Comparison, Spread, alternate
     from harness.workloads import Sample
 
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the benchmarks read /proc")
+
 BUDGET = "bench/instruction_budget.json"
 
 # A shell script starts quickly. It logs each sweep or swarm, and prints a result that has the keys of both.

@@ -3,12 +3,13 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 CAMPAIGN = Path(__file__).resolve().parents[2] / "tools/validation/campaign"
 
 # Stands in for kraftsim: prints what a sweep of one coordination would, with seed 2500 violated, and notes its seeds.
-FAKE = """#!/usr/bin/python3
+FAKE = """#!/usr/bin/env python3
 import json, sys
 first, last = map(int, sys.argv[sys.argv.index("--seeds") + 1].split("-"))
 open({log!r}, "a").write(f"{{sys.argv[2]}} {{first}} {{last}}\\n")
@@ -27,7 +28,7 @@ def campaign(tmp_path: Path, broken: bool, *arguments: str) -> tuple[subprocess.
     fake, log = tmp_path / "kraftsim", tmp_path / "log"
     fake.write_text(FAKE.format(log=str(log), broken=broken))
     fake.chmod(0o755)
-    done = subprocess.run([str(CAMPAIGN), *arguments], env=os.environ | {"KRAFTSIM_BIN": str(fake)},
+    done = subprocess.run([sys.executable, str(CAMPAIGN), *arguments], env=os.environ | {"KRAFTSIM_BIN": str(fake)},
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)
     return done, log.read_text().splitlines()
 

@@ -61,7 +61,7 @@ def test_a_project_that_includes_kraftsim_builds_only_what_it_links(tmp_path):
     build = tmp_path / "build"
     succeeded(configure(tmp_path, build, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", *without("yaml-cpp", "doctest")))
     steps = subprocess.check_output(["ninja", "-C", build, "-t", "commands", "all"], text=True)
-    assert set(re.findall(r"kraftsim_group_(\w+)", steps)) == {"core"}
+    assert set(re.findall(r"kraftsim_group_(\w+)", steps)) == {"raft", "metadata"}
     assert "CMAKE_BUILD_TYPE:STRING=\n" in (build / "CMakeCache.txt").read_text()
     [entry] = [row for row in json.loads((build / "compile_commands.json").read_text()) if "mine.dir" in row["command"]]
     assert "-Wall" not in entry["command"]

@@ -3,13 +3,14 @@ from __future__ import annotations
 
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 
 
 def test_a_sample_is_named():
-    done = subprocess.run([str(ROOT / "tools/validation/explained"), "--faults", "8", "--settings", "2", "--splits", "2"],
+    done = subprocess.run([sys.executable, ROOT / "tools/validation/explained", "--faults", "8", "--settings", "2", "--splits", "2"],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
     assert done.returncode == 0, done.stdout + done.stderr
     assert re.search(r"^faults: named in 8 of 8 ", done.stdout, re.M), done.stdout

@@ -46,7 +46,7 @@ class DataPromises {
                                                   first->second.value(), led.broker.value(), led.partition, led.epoch)};
   }
 
-  std::map<std::pair<std::int32_t, std::int64_t>, NodeId> leaders_;  // by partition and epoch
+  std::map<std::pair<std::int32_t, std::int64_t>, kraft::NodeId> leaders_;  // by partition and epoch
 };
 
 }  // namespace kraftsim::check

@@ -140,9 +140,11 @@ TEST_CASE("whichever bit of a snapshot is turned over: it is refused, or says no
       ++refused;
       return;
     }
-    CHECK(found->batches.size() <= written.batches.size());
-    for (std::size_t i = 0; i + 1 < found->batches.size(); ++i) {
-      CHECK(found->batches[i]->same_content(*written.batches[i]));
+    const auto read = found->batches();
+    const auto original = written.batches();
+    CHECK(read.size() <= original.size());
+    for (std::size_t i = 0; i + 1 < read.size(); ++i) {
+      CHECK(read[i]->same_content(*original[i]));
     }
   });
   CHECK(refused > whole.size() * 8 / 2);

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+import sys
 
 import pytest
 from cli_process import BIN, BOTH, ROOT, SMALL, kraftsim
@@ -92,6 +93,7 @@ def test_commit_hashes_and_hexadecimal_are_seeds():
     assert shown == [str(0x123456789ABCDEF)] * 3
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /dev/full")
 def test_what_cannot_be_written_is_said():
     with open("/dev/full", "w") as full:
         done = subprocess.run([BIN, "run", SMALL, "--quiet"], cwd=ROOT, stdout=full, stderr=subprocess.PIPE, text=True)

@@ -6,6 +6,7 @@ import resource
 import shlex
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -120,6 +121,7 @@ def test_a_run_does_not_replace_its_scenario(cli, tmp_path, option):
     assert path.read_bytes() == (INPUTS / "small.json").read_bytes()
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces RLIMIT_AS")
 def test_running_out_of_memory_has_a_message_and_an_exit_code(cli):
     def limit():
         resource.setrlimit(resource.RLIMIT_AS, (200 << 20, 200 << 20))

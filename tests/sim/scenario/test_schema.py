@@ -5,6 +5,7 @@ import copy
 import json
 import os
 import subprocess
+import sys
 from pathlib import Path
 
 import jsonschema
@@ -25,7 +26,7 @@ def schema(name: str) -> dict:
 
 
 def test_what_is_generated_is_what_the_program_says():
-    done = subprocess.run([ROOT / "tools/schema", "--check"], env={**os.environ, "KRAFTSIM_BIN": BIN},
+    done = subprocess.run([sys.executable, ROOT / "tools/schema", "--check"], env={**os.environ, "KRAFTSIM_BIN": BIN},
                           stdin=subprocess.DEVNULL, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
 

@@ -15,7 +15,7 @@
 namespace kraftsim::tools::operators {
 namespace {
 
-std::string dotted(FieldPath path) { return fmt::format("{}", fmt::join(path, ".")); }
+std::string dotted(FieldPath path) { return fmt::format("{}", fmt::join(path.begin(), path.end(), ".")); }
 
 [[noreturn]] void reject_type(const Yaml& value, std::string_view name, std::string_view expected) {
   constexpr std::size_t kMaxShown = 40;
