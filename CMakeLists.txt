@@ -205,8 +205,6 @@ if(KRAFTSIM_TESTS)
   foreach(name IN ITEMS kafka_metadata zookeeper_data)
     file(ARCHIVE_EXTRACT INPUT ${PROJECT_SOURCE_DIR}/tests/interop/${name}.tar.xz
          DESTINATION ${PROJECT_BINARY_DIR}/kafka_metadata)
-    # The archives have read-only directories, which only root could overwrite or remove.
-    execute_process(COMMAND chmod -R u+w ${PROJECT_BINARY_DIR}/kafka_metadata)
   endforeach()
 endif()
 kraftsim_tests(interop LABELS interop MODULES sim/ops

@@ -53,9 +53,9 @@ def test_a_pass_names_its_data_loss(tmp_path, scenario, loss, suffix):
     assert (f"All runs passed, but 1{suffix}." if loss else "All runs passed: ") in text
     assert losses_in(page.read_text()) == (f"1{suffix}" if loss else "")
 
-    loaded = kraftsim.load({"version": 1, "duration": "60s"} | scenario)
+    loaded = kraftsim.load({"version": 1, "description": "test", "duration": "60s"} | scenario)
     in_python = kraftsim.run(loaded)
     assert (in_python.passed, in_python.data_loss) == (True, loss)
     assert f"passed{suffix}\n" in str(in_python) and f"passed{suffix}," in repr(in_python)
     sweep = pickle.loads(pickle.dumps(kraftsim.sweep(loaded, "1-1")))
-    assert losses_in(sweep.html()) == losses_in(page.read_text())
+    assert losses_in(sweep.to_html()) == losses_in(page.read_text())

@@ -18,7 +18,7 @@ import pytest
 
 import kraftsim
 
-INSTALLED = ["pytest", "pluggy", "iniconfig", "packaging", "attrs", "hypothesis", "sortedcontainers"]
+INSTALLED = ["pytest", "pluggy", "iniconfig", "packaging", "attrs", "hypothesis", "sortedcontainers", "pygments"]
 GOOD, BAD = 'timeout.ms": 2000', 'timeout.ms": 400'
 
 
@@ -47,7 +47,8 @@ def install(site: Path, repository: Path) -> None:
     """What `pip install '.[test]'` does, without a network: from the distribution, and from the build tree."""
     for name in INSTALLED:
         distribution = metadata.distribution(name)
-        modules = (distribution.read_text("top_level.txt") or name).split()
+        listed = {file.parts[0] for file in distribution.files or () if file.suffix == ".py"}
+        modules = (distribution.read_text("top_level.txt") or "").split() or listed or [name]
         for entry in [distribution._path, *(distribution._path.with_name(module) for module in modules)]:
             entry = entry if entry.exists() else entry.with_suffix(".py")
             (site / entry.name).symlink_to(entry)

@@ -80,11 +80,11 @@ def test_the_headline_is_like_for_like(command: Path, repository: Path) -> None:
     assert demo["comparison"]["different_roles"] == []
     assert [side["coordination"] for side in demo["sides"]] == ["kraft", "zookeeper"]
     results = (repository / "README.md").read_text().split("\n## Results\n")[1].split("\n## ")[0]
-    assert "| Median | KRaft | ZooKeeper |" in results
-    rows = re.findall(r"^\| (.+) \| ([\d.]+) s \| ([\d.]+) s \|$", results, re.MULTILINE)
+    assert re.search("median +KRaft +ZooKeeper", results)
+    rows = re.findall(r"^(.+?) +([\d.]+) s +([\d.]+) s$", results, re.MULTILINE)
     metrics = {
-        "No active controller": "unavailable_controller_longest",
-        "The broker's partitions are offline": "unavailable_partitions_longest",
+        "no active controller": "unavailable_controller_longest",
+        "longest partition outage": "unavailable_partitions_longest",
     }
     assert [label for label, *_ in rows] == list(metrics)
     for label, *stated in rows:

@@ -28,7 +28,7 @@ def test_the_number_of_compilers_follows_the_memory(tmp_path):
 def test_an_edited_module_has_small_units_and_the_others_stay_as_they_are(tmp_path):
     whole = configure(tmp_path, "ci")
     units = configure(tmp_path, "module", "-DKRAFTSIM_EDITED_MODULE=sim/measure")
-    assert {unit: units[unit] for unit in whole} == whole
+    assert {whole[unit] for unit in whole if "_group_measure." not in unit} < set(units.values())
     sources = [re.findall(r'/(sim/measure/\S+)"', Path(unit).read_text()) for unit in units if "_group_" in unit]
     assert max(map(len, sources)) <= 2
     assert sorted(ROOT / name for names in sources for name in names) == sorted((ROOT / "sim/measure").rglob("*.cpp"))

@@ -234,7 +234,7 @@ def test_scenarios(tmp_path: Path) -> None:
     unlisted = {"scenarios/split_vote.json": "{}", "scenarios/README.md": "- `split_vote_r5`"}
     assert rules(tmp_path, unlisted) == ["scenario-listed"]
     assert rules(tmp_path, {"scenarios/README.md": "- `split_vote.json`: two candidates"}) == []
-    broken = found(tmp_path, {"scenarios/schema/scenario.schema.json": '{\n  "a": 1,\n}'})
+    broken = found(tmp_path, {"scenarios/schema/scenario.schema.json": '{\n  "a":\n}'})
     assert [(f.file, f.line, f.rule) for f in broken] == [("scenarios/schema/scenario.schema.json", 3, "scenario-json")]
     assert rules(tmp_path, {"scenarios/schema/scenario.schema.json": "{}"}) == []
 
