@@ -23,11 +23,11 @@ namespace {
 
 /// Empty if the option was not given.
 std::string value_of(const Arguments& arguments, const char* option) {
-  return arguments.count(option) > 0 ? arguments[option].as<std::string>() : std::string();
+  return arguments.contains(option) ? arguments[option].as<std::string>() : std::string();
 }
 
 std::string argument_text(const Arguments& arguments, const char* option) {
-  if (arguments.count(option) == 0) return {};
+  if (!arguments.contains(option)) return {};
   return fmt::format(" --{} {}", option, scenario::shell_word(value_of(arguments, option)));
 }
 
@@ -40,7 +40,7 @@ void check_release(const std::string& release) {
 /// One of two values for the same key would be ignored.
 void expect_not_overridden(const Arguments& arguments, const std::string& option) {
   for (const char* other : {"set", "grid"}) {
-    if (arguments.count(other) == 0) continue;
+    if (!arguments.contains(other)) continue;
     for (const std::string& setting : arguments[other].as<std::vector<std::string>>()) {
       if (!setting.starts_with("/" + option + "=")) continue;
       throw UsageError(fmt::format("expected either --{} or --{} {}, got both", option, other, setting));
@@ -83,19 +83,19 @@ std::vector<scenario::Override> engine_overrides(const Arguments& arguments) {
     expect_not_overridden(arguments, "engine");
     result.push_back(scenario::engine_override(*engine));
   }
-  if (arguments.count("kafka") > 0) {
+  if (arguments.contains("kafka")) {
     expect_not_overridden(arguments, "kafka");
     const auto refusal = scenario::engine_refuses_release(value_of(arguments, "kafka"));
     if (refusal && scenario::is_kafka_engine(value_of(arguments, "engine"))) throw UsageError("--kafka: " + *refusal);
     result.push_back({"/kafka", value_of(arguments, "kafka")});
   }
-  if (arguments.count("kafka-home") > 0) result.push_back(home_override(arguments));
+  if (arguments.contains("kafka-home")) result.push_back(home_override(arguments));
   return result;
 }
 
 std::string selected_release(const Arguments& arguments) {
   std::string named = engine_options::value_of(arguments, "kafka");
-  if (arguments.count("kafka-home") == 0) return named;
+  if (!arguments.contains("kafka-home")) return named;
   const std::string jars = engine_options::home_override(arguments).value;
   if (const auto conflict = scenario::kafka_home_conflict(jars, named); conflict && !named.empty()) {
     throw UsageError("--kafka: " + *conflict);
@@ -114,7 +114,7 @@ std::string kafka_home_argument(const Arguments& arguments) {
 
 scenario::Diagnostic with_engine_option(scenario::Diagnostic diagnostic, const Arguments& arguments) {
   for (const char* option : {"engine", "kafka"}) {
-    if (arguments.count(option) == 0 || !diagnostic.path.starts_with(fmt::format("--set /{}=", option))) continue;
+    if (!arguments.contains(option) || !diagnostic.path.starts_with(fmt::format("--set /{}=", option))) continue;
     diagnostic.path = fmt::format("--{} {}", option, engine_options::value_of(arguments, option));
   }
   return diagnostic;
@@ -139,7 +139,7 @@ void prepare_engines(const Arguments& arguments, const std::vector<const scenari
         "--engine {}: expected a KRaft controller to run on it, found none; ZooKeeper mode has no Kafka engine",
         engine));
   }
-  if (!selected && arguments.count("kafka-home") > 0) {
+  if (!selected && arguments.contains("kafka-home")) {
     throw UsageError("--kafka-home: expected a Kafka engine, but every controller is native; add --engine kafka");
   }
   for (const std::string& release : releases) prepare_release(arguments, release);

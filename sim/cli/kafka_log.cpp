@@ -63,17 +63,17 @@ void add_kafka_log_options(Options& options) {
 }
 
 external::LogLevel kafka_log_level(const Arguments& arguments) {
-  if (arguments.count("kafka-log-level") > 0) {
+  if (arguments.contains("kafka-log-level")) {
     return kafka_log::parse_level(arguments["kafka-log-level"].as<std::string>());
   }
-  return arguments.count("kafka-log") > 0 ? external::LogLevel::kInfo : external::LogLevel::kOff;
+  return arguments.contains("kafka-log") ? external::LogLevel::kInfo : external::LogLevel::kOff;
 }
 
 KafkaLog::KafkaLog(const Arguments& arguments, const scenario::Scenario& scenario)
-    : to_stdout_(arguments.count("kafka-log") > 0 && arguments["kafka-log"].as<std::string>() == "-"),
+    : to_stdout_(arguments.contains("kafka-log") && arguments["kafka-log"].as<std::string>() == "-"),
       file_(to_stdout_ ? std::nullopt : output(arguments, "kafka-log")) {
   if (kafka_log_level(arguments) == external::LogLevel::kOff) return;
-  if (!to_stdout_ && !file_ && arguments.count("trace") == 0) {
+  if (!to_stdout_ && !file_ && !arguments.contains("trace")) {
     throw UsageError("expected --kafka-log FILE or --trace FILE for Kafka's log lines, got no file");
   }
   if (!scenario::engine_release(scenario)) {

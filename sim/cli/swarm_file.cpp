@@ -19,14 +19,14 @@ namespace {
 constexpr std::array kSwarmFileOptions{"set", "overlap", "faults", "settle", "keep-faults"};
 
 bool is_given_explicitly(const Arguments& arguments, const char* option) {
-  return arguments.count(option) > 0 && !arguments[option].defaulted();
+  return arguments.contains(option) && !arguments[option].defaulted();
 }
 
 scenario::FaultSearchSettings fault_search_settings(const Arguments& arguments) {
   scenario::FaultSearchSettings settings{.overlap = arguments["overlap"].as<int>(),
                                          .settle = duration(arguments, "settle"),
                                          .keep_faults = flag(arguments, "keep-faults")};
-  if (arguments.count("faults") == 0) return settings;
+  if (!arguments.contains("faults")) return settings;
   settings.types.emplace_back();
   for (const char c : arguments["faults"].as<std::string>()) {
     if (c == ',') {
@@ -64,7 +64,7 @@ std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments) {
     }
     return std::nullopt;
   }
-  if (arguments.count("engine") > 0 && arguments["engine"].as<std::string>() == "mixed") {
+  if (arguments.contains("engine") && arguments["engine"].as<std::string>() == "mixed") {
     throw UsageError("--engine mixed: not available with FILE; set the engine of each controller in cluster.nodes");
   }
   const std::string path = operands(arguments).front();
@@ -79,7 +79,7 @@ std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments) {
 
 std::string swarm_file_arguments(const Arguments& arguments, const scenario::FaultSearch& search) {
   std::string text = " " + scenario::shell_word(search.path()) + engine_arguments(arguments);
-  if (arguments.count("set") > 0) {
+  if (arguments.contains("set")) {
     for (const std::string& set : arguments["set"].as<std::vector<std::string>>()) {
       text += " --set " + scenario::shell_word(set);
     }

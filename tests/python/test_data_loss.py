@@ -4,10 +4,9 @@ import json
 import pickle
 import re
 
+import kraftsim
 import pytest
 from scenario_cli import on_scenario, run
-
-import kraftsim
 
 
 def paused_leader(acks):

@@ -68,7 +68,7 @@ void add_options(Options& options) {
 
 assess::Options options_from(const Arguments& arguments) {
   const auto limit = [&](const char* option) {
-    return arguments.count(option) > 0 ? std::optional(duration(arguments, option)) : std::nullopt;
+    return arguments.contains(option) ? std::optional(duration(arguments, option)) : std::nullopt;
   };
   assess::Options options;
   const scenario::SeedRange range = seeds(arguments);
@@ -79,8 +79,8 @@ assess::Options options_from(const Arguments& arguments) {
   options.seeds.clear();
   for (std::uint64_t i = 0; i < range.count(); ++i) options.seeds.push_back(range.first + i);
   options.depth = arguments["depth"].as<int>();
-  if (arguments.count("only") > 0) options.kinds = parse_kinds(arguments["only"].as<std::vector<std::string>>());
-  if (arguments.count("show") > 0) {
+  if (arguments.contains("only")) options.kinds = parse_kinds(arguments["only"].as<std::vector<std::string>>());
+  if (arguments.contains("show")) {
     options.only = arguments["show"].as<std::string>();
     if (options.only.empty()) throw UsageError("--show: expected a case such as crash:broker:1, got ''");
     if (!options.kinds.empty()) throw UsageError("expected either --show or --only, got both");
@@ -97,7 +97,7 @@ assess::Options options_from(const Arguments& arguments) {
 }
 
 scenario::ScenarioInput input_from(const Arguments& arguments) {
-  const bool saves = arguments.count("save-scenario") > 0;
+  const bool saves = arguments.contains("save-scenario");
   try {
     return tools::read_scenario_input(operands(arguments),
                                       {.anonymous = flag(arguments, "anonymise"),

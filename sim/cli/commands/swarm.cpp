@@ -60,7 +60,7 @@ std::string write(const fs::path& path, const std::string& text) {
 scenario::SwarmOptions selected_options(const Arguments& arguments) {
   scenario::SwarmOptions options;
   options.coordination = only(arguments).value_or(cluster::Coordination::kKraft);
-  if (arguments.count("engine") > 0) {
+  if (arguments.contains("engine")) {
     const auto& names = scenario::kSwarmEngineNames;
     const auto found = std::ranges::find(names, arguments["engine"].as<std::string>());
     options.engine = static_cast<scenario::SwarmEngine>(found - names.begin());
@@ -137,7 +137,7 @@ int swarm_main(const Arguments& arguments) {
   }
   const Clock::time_point began = Clock::now();
   Clock::time_point end = Clock::time_point::max();
-  if (arguments.count("for") > 0) {
+  if (arguments.contains("for")) {
     constexpr std::uint64_t kEndless = 100'000'000;
     end = began + duration(arguments, "for");
     range.last = range.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - range.first);
