@@ -13,7 +13,7 @@ demo: ## build the CLI and compare KRaft with ZooKeeper over 200 seeds
 	@tools/demo
 
 test: ## run the quick C++ and Python tests; MODULE=sim/report builds and runs only those of one module
-	@tools/test $(MODULE)
+	@tools/test $(if $(filter command line,$(origin MODULE)),"$(MODULE)")
 	@$(if $(filter 1,$(WHOLE)),tools/test long)
 
 test-all: ## run the quick and the long tests (real Kafka, linters, WebAssembly, validation, documentation)

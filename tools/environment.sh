@@ -2,6 +2,7 @@
 # Sourced by the scripts that build and test, before they change directory. Selects the toolchain: the conda environment
 # if it exists, otherwise the system's. Works with Bash 3.2, which macOS ships.
 conda_prefix=${KRAFTSIM_CONDA:-$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/build/conda}
+conda_prefix=${conda_prefix/#\~\//${HOME:-}/} # make and zsh pass a tilde on
 if [[ $conda_prefix != /* ]]; then export KRAFTSIM_CONDA=$PWD/$conda_prefix && conda_prefix=$KRAFTSIM_CONDA; fi
 
 if [[ -x $conda_prefix/bin/python3 ]]; then

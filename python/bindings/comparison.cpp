@@ -13,6 +13,7 @@
 #include "python/bindings/bindings.hpp"
 #include "sim/report/comparison_notes.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/sweep_notes.hpp"
 
 namespace kraftsim::python {
 namespace {
@@ -242,6 +243,16 @@ std::string encode_run_values(const scenario::RunResult& run) {
 
 void bind_comparison(py::module_& module) {
   module.attr("MOST_COMPARED_SEEDS") = report::kMostComparedSeeds;
+  module.def(
+      "passes_with_loss",
+      [](const std::vector<std::string>& runs) {
+        report::Summary summary;
+        for (const std::string& run : runs) {
+          if (run.find("loss_observed") != std::string::npos) summary.values.push_back(decode_run_values(run));
+        }
+        return report::passes_with_loss(std::span(&summary, 1));
+      },
+      py::arg("runs"), "Counts, in words, the runs that passed but lost data. Takes their encoded values.");
   module.def("next_look", &report::next_look, py::arg("done"), py::arg("most"),
              "The number of seeds at the next interim analysis.");
   module.def("compare", &compare_sides, py::arg("sides"), py::arg("analysis"),

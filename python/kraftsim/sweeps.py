@@ -306,11 +306,13 @@ class Sweep:
 
     def __repr__(self) -> str:
         held = list(self.runs["verdict"]).count("held")
+        losses = _core.passes_with_loss([row[1] for side in sides.sides_of(self) for row in side.rows("_run_values")])
+        passed = f"passed ({losses})" if losses else "passed"
         missing = sum(self.plan.runs(gap) for gap in self.gaps())
         of = f" of {len(self) + missing}" if missing else ""
         return "\n".join([
             *self._engine_notes, *self.caveats, *(result.text for result in self.expectations),
-            f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} passed, {self.failovers.rows} failovers>"])
+            f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} {passed}, {self.failovers.rows} failovers>"])
 
 
 def _with_engine_columns(runs: Table, engines: Table) -> Table:

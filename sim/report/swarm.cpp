@@ -10,12 +10,17 @@
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
 #include "sim/report/markup.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 
 namespace kraftsim::report {
 namespace {
+
+std::string passed_text(const scenario::SwarmResult& result) {
+  return result.passed_with_loss.empty() ? "passed" : "passed (" + passes_with_loss(result.passed_with_loss) + ")";
+}
 
 using Json = nlohmann::ordered_json;
 using scenario::ShrinkResult;
@@ -249,9 +254,9 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   for (const auto& [reason, alike] : result.inconclusive) {
     text += fmt::format("  inconclusive {}: {} (for example, seed {})\n", count_text(alike.runs), reason, alike.seed);
   }
-  text += fmt::format("seeds {}-{}: {}, {} passed, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
-                      count_text(result.runs(), "run", "runs"), count_text(result.held), count_text(result.violated),
-                      count_text(result.runs() - result.held - result.violated));
+  text += fmt::format("seeds {}-{}: {}, {} {}, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
+                      count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
+                      count_text(result.violated), count_text(result.runs() - result.held - result.violated));
   text += engine_summary(facts, result);
   const double s = static_cast<double>(facts.wall_ns) / 1e9;
   text += fmt::format("{}, {} simulated, {:.1f} s, {:.0f} runs/s, digest {}\n",
@@ -325,9 +330,9 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   std::string text = fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
       "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\"{} time=\"{:.3f}\">\n{}"
-      "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} passed\" time=\"{:.3f}\"/>\n",
+      "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} {}\" time=\"{:.3f}\"/>\n",
       failures + (result.engine_error ? 2 : 1), failures, result.engine_error ? " errors=\"1\"" : "", s,
-      junit_properties(facts, result), result.held, facts.seeds.first, facts.seeds.last, s);
+      junit_properties(facts, result), result.held, facts.seeds.first, facts.seeds.last, passed_text(result), s);
   for (const SwarmFailure& failure : result.failures) {
     text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"
                         "</testcase>\n",

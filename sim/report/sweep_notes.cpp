@@ -25,6 +25,10 @@ std::string passes_with_loss(std::span<const Summary> sides) {
       if (!run.failure && run.data_loss) ++runs[*run.data_loss];
     }
   }
+  return passes_with_loss(runs);
+}
+
+std::string passes_with_loss(const std::map<measure::DataLoss, std::uint64_t>& runs) {
   std::string text;
   for (const auto& [loss, count] : runs) {
     text += fmt::format("{}{} with {}", text.empty() ? "" : ", ", count_text(count), title(loss));

@@ -2,6 +2,7 @@
 // They are computed from the summaries, so a merged sweep has the same ones.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@ inline constexpr std::string_view kLowerBoundNote =
 
 /// The runs that passed but lost data: "3 with data loss, 1 with possible data loss". Empty if there are none.
 [[nodiscard]] std::string passes_with_loss(std::span<const Summary> sides);
+[[nodiscard]] std::string passes_with_loss(const std::map<measure::DataLoss, std::uint64_t>& runs);
 
 /// The caveats of all sides, losses first.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);

@@ -2,6 +2,7 @@
 #include "sim/scenario/cluster_builder.hpp"
 
 #include <algorithm>
+#include <span>
 #include <set>
 
 #include <fmt/format.h>
@@ -213,8 +214,10 @@ NodeSpec ClusterBuilder::node(std::string_view of, Coordination coordination, Ke
                 .config = {},
                 .disk = surroundings_.disk,
                 .service = surroundings_.service};
-  const std::vector<ObjectView::Item> racks = view.items("racks");
-  if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].value->text;
+  if (const Value* stated = view.find("racks")) {
+    const auto racks = stated->kind == Value::Kind::kArray ? std::span(stated->items) : std::span(stated, 1);
+    if (!racks.empty()) node.rack = racks[static_cast<std::size_t>(number - 1) % racks.size()].text;
+  }
   node.disk_size = surroundings_.disk_size;
   if (role == KeyRole::kBroker) node.log_dirs = view.count("log_dirs");
   if (role == KeyRole::kController && coordination == Coordination::kKraft) {

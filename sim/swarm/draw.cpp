@@ -78,7 +78,8 @@ class Drawing : private Dice {
                       {"warm_up", duration_value(tempo_)},
                       {"replay", {{"seed", std::to_string(seed_)}, {"shuffle_ties", chance(1, 4)}}}};
     // Latency grows with the session timeout, and a follower must acknowledge each proposal within syncLimit.
-    const std::int64_t limit = std::max(weighted<std::int64_t>({{5, 3}, {2, 1}}), tempo_ / milliseconds(2 * tick));
+    const std::int64_t limit =
+        std::max<std::int64_t>(weighted<std::int64_t>({{5, 3}, {2, 1}}), tempo_ / milliseconds(2 * tick));
     document["cluster"] = {
         {"zookeeper", {{"count", controllers_}, {"config",
                         {{"tickTime", tick},

@@ -66,9 +66,13 @@ void describe_engine(const Scenario& scenario, SwarmResult& result) {
   }
 }
 
-void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult& run, SwarmResult& total) {
+void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult& run,
+         std::optional<measure::DataLoss> loss, SwarmResult& total) {
   switch (run.verdict) {
-    case Verdict::kHeld: ++total.held; break;
+    case Verdict::kHeld:
+      ++total.held;
+      if (loss) ++total.passed_with_loss[*loss];
+      break;
     case Verdict::kInconclusive: {
       SwarmResult::Alike& alike = total.inconclusive[reason_of(run.detail)];
       if (alike.runs++ == 0 || seed < alike.seed) alike.seed = seed;
@@ -151,6 +155,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   struct Ended {
     std::set<std::string> kinds;
     RunResult run;
+    std::optional<measure::DataLoss> loss;
   };
   SwarmResult total;
   total.coordination = options.coordination;
@@ -189,6 +194,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     }
     if (stopped) return;
     if (!total.of_file) exempt_epoch_lockout(run);
+    const auto loss = total.of_file ? data_loss(run.measures) : std::nullopt;
     std::vector<measure::NotModelled> gaps = std::move(run.measures.not_modelled);
     run.measures = {};
     if (total.of_file) run.measures.not_modelled = std::move(gaps);
@@ -200,9 +206,10 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
       failure = failure_of(seed, run);
       if (options.stop_at_first) workers.end_after(number);
     }
-    waiting.emplace(number, Ended{kinds_of(document), std::move(run)});
+    waiting.emplace(number, Ended{kinds_of(document), std::move(run), loss});
     for (auto first = waiting.begin(); first != waiting.end() && first->first == next; first = waiting.begin()) {
-      if (workers.wanted(next)) add(seeds.first + next, first->second.kinds, first->second.run, total);
+      const Ended& one = first->second;
+      if (workers.wanted(next)) add(seeds.first + next, one.kinds, one.run, one.loss, total);
       waiting.erase(first);
       ++next;
     }
@@ -210,7 +217,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   });
   // Of an interrupted swarm, what ended after a run that was cut off counts too.
   for (const auto& [number, one] : waiting) {
-    if (workers.wanted(number)) add(seeds.first + number, one.kinds, one.run, total);
+    if (workers.wanted(number)) add(seeds.first + number, one.kinds, one.run, one.loss, total);
   }
   total.interrupted = (engine_stopped || workers.interrupted()) && !total.engine_error;
   return total;

@@ -13,6 +13,7 @@
 
 #include "sim/check/marker.hpp"
 #include "sim/external/error.hpp"
+#include "sim/measure/impact.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/support/document.hpp"
@@ -54,6 +55,7 @@ struct SwarmResult {
   std::uint64_t planned = 0;
   std::uint64_t last = 0;  // the greatest seed that counts; of an interrupted swarm one or another before it may not
   std::uint64_t held = 0;
+  std::map<measure::DataLoss, std::uint64_t> passed_with_loss;  // of a file only; generated clusters are not measured
   std::uint64_t violated = 0;
   std::uint64_t events = 0;
   Duration simulated{};

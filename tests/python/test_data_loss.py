@@ -58,3 +58,11 @@ def test_a_pass_names_its_data_loss(tmp_path, scenario, loss, suffix):
     assert f"passed{suffix}\n" in str(in_python) and f"passed{suffix}," in repr(in_python)
     sweep = pickle.loads(pickle.dumps(kraftsim.sweep(loaded, "1-1")))
     assert losses_in(sweep.to_html()) == losses_in(page.read_text())
+    assert (f"1 passed (1{suffix})," if loss else "1 passed,") in repr(sweep)
+
+
+def test_a_swarm_of_a_file_counts_its_passes_with_data_loss(tmp_path):
+    junit = tmp_path / "swarm.xml"
+    options = ["--keep-faults", "--seeds", "1-4", "--junit", str(junit), "--out", str(tmp_path)]
+    [count] = re.findall(r"passed \(\d with data loss", on_scenario("swarm", paused_leader(1), *options))
+    assert count in junit.read_text()

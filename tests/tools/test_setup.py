@@ -78,6 +78,12 @@ def test_the_choice_between_apt_and_conda(system, user, recent, variables, expec
     assert [name for name in ("apt-get", "micromamba") if system.calls(name)] == [expected]
 
 
+def test_a_tilde_names_the_home_directory(system):
+    system.fake("conda", FAKE_CONDA)
+    assert system.setup("build", KRAFTSIM_CONDA="~/env").returncode == 0
+    assert (system.root / "env/conda-meta").is_dir()
+
+
 def test_a_directory_with_other_files_does_not_become_an_environment(system):
     system.fake("conda", FAKE_CONDA)
     done = system.setup("build", KRAFTSIM_CONDA="tools")

@@ -85,7 +85,8 @@ std::string grid_table(const std::vector<Summary>& sides, std::span<const GridCo
       const std::string runs = count_text(summary.side->runs.size());
       const bool all = summary.verdicts.held == summary.side->runs.size();
       cells.insert(cells.end(), {"|", (all ? "all " : count_text(summary.verdicts.held) + " of ") + runs});
-      if (const std::string losses = passes_with_loss({&summary, 1}); !losses.empty()) cells.back() += ", " + losses;
+      const std::string losses = passes_with_loss({&summary, 1});
+      if (!losses.empty()) cells.back() += " (" + losses + ")";
     }
     table.row(std::move(cells));
   }
