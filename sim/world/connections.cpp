@@ -150,9 +150,13 @@ void World::connect(ConnectionRef ref, Time departs) {
 
 void World::attempt_handshake(Handshake attempt) {
   Connection& connection = network_[attempt.connection.index];
+  network_.forget_last_damage();
   const Duration there = network_.packet_latency(connection, Direction::kToServer);
   const Duration back = network_.packet_latency(connection, Direction::kToClient);
   const Time answered = attempt.sent + there + back + network_.connect_delay(connection);
+  if (const Duration delay = network_.last_damage().delay; delay > Duration{}) {
+    note_damage(connection, attempt.sent, std::min(attempt.sent + delay, attempt.deadline), /*is_delay=*/true);
+  }
   if (answered <= attempt.deadline) {
     push(answered, attempt);
   } else {
@@ -175,6 +179,9 @@ bool World::handle(Handshake& attempt) {
   };
   if (!connection.dialled.address) {
     remark("unknown host");
+    if (server.state != ProcessState::kDown || server.start_wanted) {
+      note_dropped(connection, Direction::kToServer, now_, std::max(now_, connection.dialled.expires));
+    }
     note_failure(NameProblem::kUnresolved, std::max(now_, connection.dialled.expires));
     return lose_client(attempt.connection);
   }
@@ -188,6 +195,7 @@ bool World::handle(Handshake& attempt) {
       !server.machine_up || network_.loses_handshake(connection)) {
     remark("no answer");
     attempt.sent = std::max(now_, attempt.sent + attempt.retry_after);
+    note_dropped(connection, Direction::kToServer, now_, std::min(attempt.sent, attempt.deadline));
     if (++attempt.retransmissions > network_.profile().syn_linear_timeouts) attempt.retry_after *= 2;
     attempt_handshake(attempt);
     return false;
@@ -203,6 +211,7 @@ bool World::handle(Handshake& attempt) {
   connection.flow(Direction::kToClient) = Flow{};
   const ChannelPolicy& policy = network_.policy(connection);
   if (!policy.is_kafka || !policy.negotiates) return connected(attempt.connection);
+  if (server.state == ProcessState::kPaused) note_paused(server, connection.client, connection.channel);
   const Time ready = server.state == ProcessState::kPaused ? server.paused_until : now_;
   const Duration negotiation = network_.profile().negotiation.sample(connection.rng);
   if (ready + negotiation == now_) return connected(attempt.connection);
@@ -268,6 +277,9 @@ void World::send(Process& sender, ConnectionRef ref, Direction direction, Payloa
 
 void World::transmit(Connection& connection, Deliver&& message) {
   const Network::Arrival arrival = network_.transmit(connection, message.direction, message.departs, *message.payload);
+  if (!network_.is_whole(connection, message.direction) && !network_.is_cut(connection, message.direction)) {
+    note_damage(connection, arrival.at - network_.last_damage().delay, arrival.at, /*is_delay=*/true);
+  }
   if (arrival.copy_at) {
     Deliver copy = message;
     copy.duplicate = true;
@@ -338,6 +350,7 @@ bool World::handle(Deliver& message) {
   Arrived arrived{receiver.node, from, std::move(message.payload), connection.channel, message.connection.generation,
                   now_};
   if (receiver.is_idle(thread, now_)) return begin_turn(receiver, thread, std::move(arrived));
+  if (receiver.state == ProcessState::kPaused) note_paused(receiver, from, connection.channel);
   const ConnectionRef of_client = message.direction == Direction::kToClient ? message.connection : ConnectionRef{};
   return offer(receiver, thread, {.event = current_, .what = std::move(arrived), .connection = of_client});
 }
@@ -347,6 +360,7 @@ void World::stall(Deliver&& message) {
   if (flow.stalled.empty()) {
     // What is in flight behind it must have joined the queue before any of it is sent again.
     const Time due = std::max(network_.next_retransmission(flow, message.departs), flow.last_arrival + Duration(1));
+    note_dropped(network_[message.connection.index], message.direction, now_, std::max(due, now_));
     push(std::max(due, now_), Retransmit{message.connection, message.direction});
   }
   // It was sent before anything that was written while the head was missing.
@@ -359,7 +373,9 @@ bool World::handle(Retransmit& due) {
   if (!connection.sender_open(due.direction, due.connection.generation) || flow.stalled.empty()) return false;
   if (is_silent(due.connection, due.direction)) {
     remark("no answer");
-    push(network_.next_retransmission(flow, now_), due);
+    const Time next = network_.next_retransmission(flow, now_);
+    note_dropped(connection, due.direction, now_, next);
+    push(next, due);
     return false;
   }
   flow.stalled_on_wire = 0;

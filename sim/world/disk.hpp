@@ -55,8 +55,11 @@ class Disk {
 
   [[nodiscard]] Duration write(std::int64_t bytes, bool sync) {
     const Duration own = own_.write(bytes, sync);
-    return own + extra_.write(bytes, sync);
+    last_added_ = extra_.write(bytes, sync);
+    return own + last_added_;
   }
+  /// The time that a fault added to the latest write.
+  [[nodiscard]] Duration last_added() const { return last_added_; }
 
   void add_streams_to(kraft::Digest& digest) const {
     for (const Layer* layer : {&own_, &extra_}) {
@@ -82,6 +85,7 @@ class Disk {
 
   Layer own_;
   Layer extra_;
+  Duration last_added_{};
   Time stalled_until_{};
   DiskError error_ = DiskError::kNone;
 };

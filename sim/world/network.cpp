@@ -164,11 +164,18 @@ Time Network::departure(Link& wire, Time departs, const Payload& payload) {
   return departs;
 }
 
+Duration Network::delayed_by(DamageId id, Duration delay) {
+  if (delay > last_damage_.delay) last_damage_ = {id, delay};
+  return delay;
+}
+
 Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload) {
   DamagedLink& damaged = damaged_[link];
   Duration latency = flow.latency;
   bool twice = false;
+  forget_last_damage();
   for (const auto& [id, damage] : damaged.damages) {
+    const Time undamaged = departs + latency;
     const bool copied = damaged.rng.chance(damage.duplicate_millionths, kMillion);
     if (damage.bandwidth_bytes_per_s != 0) {
       departs = std::max(departs, damaged.free_at) +
@@ -178,6 +185,7 @@ Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, c
     latency += damage.latency.sample(damaged.rng);
     // Overtaken: it takes the way three times as long, and what would have overtaken it waits (head of line).
     if (damaged.rng.chance(damage.reorder_millionths, kMillion)) latency *= 3;
+    delayed_by(id, departs + latency - undamaged);
     twice = twice || copied;
   }
   const Time arrives = flow.arrive_in_order(departs + latency);
@@ -188,7 +196,9 @@ Duration Network::packet_latency(Connection& connection, Direction direction) {
   const std::uint32_t index = link_index(connection, direction);
   Duration latency = profiles_[links_[index].profile].latency.sample(connection.rng);
   if (links_[index].damages != 0) {
-    for (const auto& [id, damage] : damaged_[index].damages) latency += damage.latency.sample(damaged_[index].rng);
+    for (const auto& [id, damage] : damaged_[index].damages) {
+      latency += delayed_by(id, damage.latency.sample(damaged_[index].rng));
+    }
   }
   return latency;
 }
@@ -198,6 +208,7 @@ bool Network::damage_loses(std::uint32_t link) {
   bool lost = false;
   for (const auto& [id, damage] : damaged.damages) {
     const bool this_one = damaged.rng.chance(damage.loss_millionths, kMillion);
+    if (this_one && !lost) last_damage_ = {.id = id};
     lost = lost || this_one;
   }
   return lost;
@@ -207,7 +218,9 @@ Duration Network::connect_delay(Connection& connection) {
   const std::uint32_t index = link_index(connection, Direction::kToServer);
   Duration delay{};
   if (links_[index].damages == 0) return delay;
-  for (const auto& [id, damage] : damaged_[index].damages) delay += damage.connect.sample(damaged_[index].rng);
+  for (const auto& [id, damage] : damaged_[index].damages) {
+    delay += delayed_by(id, damage.connect.sample(damaged_[index].rng));
+  }
   return delay;
 }
 
@@ -218,8 +231,13 @@ bool Network::loses_handshake(Connection& connection) {
     lost = lost || this_one;
   }
   const std::uint32_t index = link_index(connection, Direction::kToServer);
-  return lost || (links_[index].damages != 0 &&
-                  std::ranges::any_of(damaged_[index].damages, [](const auto& d) { return d.what.unreachable; }));
+  if (links_[index].damages == 0) return lost;
+  for (const auto& [id, damage] : damaged_[index].damages) {
+    if (!damage.unreachable) continue;
+    last_damage_ = {.id = id};
+    return true;
+  }
+  return lost;
 }
 
 Time Network::next_retransmission(Flow& flow, Time sent) const {

@@ -194,6 +194,14 @@ class Network {
   /// When the retransmission of what was sent at `sent` is due; each one doubles the time-out.
   [[nodiscard]] Time next_retransmission(Flow& flow, Time sent) const;
 
+  /// The damage that last dropped a packet or delayed it most, and the delay.
+  struct DamageEffect {
+    DamageId id = 0;
+    Duration delay{};
+  };
+  [[nodiscard]] const DamageEffect& last_damage() const { return last_damage_; }
+  void forget_last_damage() { last_damage_ = {}; }
+
   void add_streams_to(kraft::Digest& digest) const;
 
  private:
@@ -212,6 +220,8 @@ class Network {
   /// Puts on top of a message's times what the link's damages do to it.
   [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
   bool damage_loses(std::uint32_t link);
+  /// Returns `delay`.
+  Duration delayed_by(DamageId id, Duration delay);
 
   std::uint64_t seed_;
   ConnectionProfile connection_profile_;
@@ -219,6 +229,7 @@ class Network {
   PairTable<Link> links_;
   std::map<std::uint32_t, DamagedLink> damaged_;  // by the link's index; a stream outlives its damages
   DamageId damages_ = 0;
+  DamageEffect last_damage_;
   PairTable<Connection> connections_;
 };
 

@@ -69,6 +69,8 @@ struct Thread {
   std::uint32_t timer = 0;  // counts settings
   EventId timer_set_by = 0;
   bool timer_first = false;  // see World::check_timer_first
+  Time slowed_until{};       // see World::note_slowed
+  Duration slowed_by{};
 
   /// Something could be dealt with, were the processor free.
   [[nodiscard]] bool has_work() const {

@@ -215,6 +215,7 @@ void World::occupy(ThreadOf who, Duration cpu) {
   const Machine& machine = machines_[process.machine];
   const bool full_speed = machine.cores == 0 && process.cpu_percent == 100 && machine.percent == 100;
   thread.busy_until = begins + (full_speed ? cpu : slowed(process, thread, begins, cpu));
+  if (!full_speed) note_slowed(process, thread, begins);
 }
 
 /// A machine shares its cores evenly among all threads that compute there. How many these are is taken for the whole
@@ -317,6 +318,10 @@ void World::write(ThreadOf who, std::int64_t bytes, bool sync) {
   thread.write = Thread::Write::kInFlight;
   thread.write_synced = sync;
   const Time done = process.ready_at(thread, now_) + process.disk.write(bytes, sync);
+  if (const Duration added = process.disk.last_added(); added > Duration{}) {
+    note_obstruction(
+        {.mechanism = Mechanism::kSlowDisk, .node = who.node, .from = done - added, .to = done, .is_delay = true});
+  }
   push(done, WriteCompleted{who.node, process.boot(), who.thread});
 }
 
@@ -326,6 +331,8 @@ bool World::handle(WriteCompleted& completed) {
   Thread& thread = process.threads[completed.thread];
   if (process.disk.stalled_until() > now_) {
     remark("stalls");
+    note_obstruction(
+        {.mechanism = Mechanism::kDiskStall, .node = process.node, .from = now_, .to = process.disk.stalled_until()});
     push(process.disk.stalled_until(), completed);
     return false;
   }
@@ -415,6 +422,7 @@ bool World::handle(StartDue& due) {
     if (std::ranges::any_of(all, [this](NodeId each) { return at(each).lacks_disk; })) {
       for (const NodeId each : all) {
         at(each).start_wanted = false;
+        note_obstruction({.mechanism = Mechanism::kDiskError, .node = each, .from = now_, .to = now_});
         note_launch(at(each), ProcessChange::Kind::kStartFailed);
       }
       remark("cannot read its disk");
@@ -453,6 +461,7 @@ void World::crash_one(Process& process, bool machine) {
 }
 
 void World::die_of_disk(NodeId node) {
+  note_obstruction({.mechanism = Mechanism::kDiskError, .node = node, .from = now_, .to = now_});
   crash(node);
   at(node).lacks_disk = true;
 }

@@ -35,6 +35,7 @@
 #include "sim/world/event.hpp"
 #include "sim/world/happening.hpp"
 #include "sim/world/network.hpp"
+#include "sim/world/obstruction.hpp"
 #include "sim/world/payload.hpp"
 #include "sim/world/process.hpp"
 #include "sim/world/process_table.hpp"
@@ -237,6 +238,10 @@ class World {
   /// How long work that takes `cpu` by itself takes the process now, on a core that nobody else uses.
   [[nodiscard]] Duration at_its_pace(NodeId node, Duration cpu) const { return at_its_pace(at(node), cpu); }
 
+  /// From now on the world notes what it drops or delays. The caller empties the list.
+  void note_obstructions() { notes_obstructions_ = true; }
+  [[nodiscard]] std::vector<Obstruction>& obstructions() { return obstructions_; }
+
   // ---- the end of faults, however many there were ----
   /// The node is as good as new: its pause ends, its disk and CPU are as fast as ever, its clock runs at the right
   /// pace. So are the disks of others in its process, without which it could not start. What is down stays down.
@@ -359,6 +364,13 @@ class World {
   /// When the thread that speaks on the connection can say more.
   [[nodiscard]] Time can_say_at(const Connection& connection, Direction direction);
 
+  // ---- obstructions (obstruction.cpp) ----
+  [[gnu::noinline]] void note_obstruction(const Obstruction& obstruction);
+  [[gnu::noinline]] void note_dropped(const Connection& connection, Direction direction, Time from, Time to);
+  [[gnu::noinline]] void note_damage(const Connection& connection, Time from, Time to, bool is_delay);
+  [[gnu::noinline]] void note_paused(const Process& receiver, NodeId sender, Channel channel);
+  [[gnu::noinline]] void note_slowed(const Process& process, Thread& thread, Time begins);
+
   // ---- what happened (describe.cpp) ----
   [[nodiscard]] engine::TraceEntry describe(const Event& event) const;
   /// What became of the present event, if not the usual.
@@ -379,6 +391,8 @@ class World {
   Network network_;
   NameService names_;
   std::vector<NameFailure> name_failures_;  // not taken yet
+  std::vector<Obstruction> obstructions_;
+  bool notes_obstructions_ = false;
   engine::Trace trace_;
   kraft::Digest digest_;
 
