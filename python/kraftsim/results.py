@@ -227,7 +227,9 @@ class Run:
     def failovers(self) -> list[dict[str, Any]]:
         """The failovers in chronological order. Each is a dict with these keys:
 
-        - fault, fault_at_ns, cause, epochs, leader.
+        - fault, fault_at_ns, cause, epochs, previous_leader, leader, epoch.
+        - faults: its recorded causes, as rows of `timeline.faults`.
+        - rounds: each attempt to be elected, with at_ns, type, candidate, epoch, trigger, won, votes and text.
         - elections: the epochs that had a candidate.
         - phases: for each phase, the nanoseconds from the fault until it was reached, or None.
         """

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/data/config.hpp"
+#include "sim/measure/narrative/narrative.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/support/text.hpp"
 
@@ -28,6 +29,7 @@ class CauseFinder {
   std::vector<Cause> find() && {
     add_entry(CauseKind::kOther, measure::Kind::kDiskFull);
     add_entry(CauseKind::kOther, measure::Kind::kIncompatibleNode);
+    explain_collateral_fencing();
     if (figures_.loses_data()) explain_data_loss();
     if (figures_.quorum_lasting) explain_quorum();
     if (figures_.partitions_lasting > 0) explain_partitions();
@@ -65,6 +67,17 @@ class CauseFinder {
 
   void add_entry(CauseKind kind, measure::Kind of) {
     if (const measure::Entry* const entry = longest_entry(of)) add(kind, entry->text);
+  }
+
+  /// Brokers that were fenced because of a fault on other nodes.
+  void explain_collateral_fencing() {
+    for (const measure::Entry& entry : measures_.story) {
+      if (entry.kind != measure::Kind::kBrokersFenced || entry.faults.empty()) continue;
+      const auto hit_them = [&](std::size_t fault) {
+        return measure::share_a_node(measures_.faults[fault].nodes, entry.nodes);
+      };
+      if (std::ranges::none_of(entry.faults, hit_them)) return add(CauseKind::kOther, entry.text);
+    }
   }
 
   void explain_data_loss() {
@@ -217,8 +230,15 @@ class CauseFinder {
       if (measures_.is_open(measure::Missed::What::kController)) {
         return add_entry(CauseKind::kOther, measure::Kind::kControllerLost);
       }
-      add(CauseKind::kControllerFailover,
-          fmt::format("controller failover takes {}", cluster::about(figures_.controller_outage)));
+      const measure::Entry* const lost = longest_entry(measure::Kind::kControllerLost);
+      if (lost == nullptr && figures_.partition_outage > figures_.controller_outage) return;  // a brief handover
+      if (measures_.failovers.empty() && measures_.ensemble.empty()) {
+        return add_entry(CauseKind::kOther, measure::Kind::kControllerLost);
+      }
+      const bool of_ensemble = measures_.failovers.empty();
+      add(of_ensemble ? CauseKind::kOther : CauseKind::kControllerFailover,
+          fmt::format("{} failover takes {}", of_ensemble ? "ZooKeeper leader" : "controller",
+                      cluster::about(figures_.controller_outage)));
     };
     if (is_roll()) {
       explain_stale_address();

@@ -49,6 +49,7 @@ struct SlowDiskFault {
   static void set(ControlPlane& plane, NodeId node, const SlowDiskFault* to) {
     plane.world().slow_disk(node, to == nullptr ? nothing_extra() : to->disk);
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowDisk}; }
   friend bool operator==(const SlowDiskFault&, const SlowDiskFault&) = default;
 };
 
@@ -64,7 +65,7 @@ struct StallDiskFault {
     keys.targets(kNode, node.targets);
     keys.span(kFor, length);
   }
-  [[nodiscard]] static FaultEffects effects() { return {.stalls_disks = true}; }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDiskStall}; }
   [[nodiscard]] std::string text() const { return "stalled disk of " + line(node); }
   [[nodiscard]] std::string told(const Telling& of) const { return of.disks("stalls", "stall"); }
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
@@ -109,6 +110,7 @@ struct FailDiskFault {
       plane.world().start(node);
     }
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDiskError}; }
   friend bool operator==(const FailDiskFault&, const FailDiskFault&) = default;
 };
 
@@ -140,6 +142,7 @@ struct FailLogDirFault {
   void strike(Hand& hand) const {
     hand.each(node, [&](NodeId each) { return hand.plane().fail_log_dir(each, directory); });
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kLogDirFailure}; }
   friend bool operator==(const FailLogDirFault&, const FailLogDirFault&) = default;
 };
 

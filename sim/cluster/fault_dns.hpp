@@ -32,6 +32,7 @@ struct DnsFailureFault {
   static void set(ControlPlane& plane, NodeId node, const DnsFailureFault* to) {
     plane.world().fail_name(node, to != nullptr);
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kDnsFailure}; }
   friend bool operator==(const DnsFailureFault&, const DnsFailureFault&) = default;
 };
 

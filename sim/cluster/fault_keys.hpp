@@ -18,6 +18,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/engine/quantiles.hpp"
+#include "sim/world/obstruction.hpp"
 
 namespace kraftsim::cluster {
 
@@ -65,8 +66,8 @@ struct FaultCard {
 struct FaultEffects {
   bool ends_processes = false;
   bool asks_first = false;           // a process that is to end may finish what it is at
-  bool stalls_disks = false;         // whoever waits for such a disk does nothing else
   bool refuses_connections = false;  // new ones; those that stand live on
+  world::Mechanism sets{};           // the state that it gives its nodes while it lasts
 };
 
 /// A key of a fault's object in a scenario.

@@ -54,6 +54,7 @@ struct PauseFault {
       hand.world().pause(nodes.front(), length.fixed());
     });
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kPause}; }
   friend bool operator==(const PauseFault&, const PauseFault&) = default;
 };
 
@@ -260,6 +261,7 @@ struct SlowCpuFault {
   static void set(ControlPlane& plane, NodeId node, const SlowCpuFault* to) {
     plane.world().slow_cpu(node, to == nullptr ? 100 : to->percent);
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kSlowCpu}; }
   friend bool operator==(const SlowCpuFault&, const SlowCpuFault&) = default;
 };
 
@@ -312,6 +314,7 @@ struct ClockFault {
       if (plane.world().sharing(each).front() == each) plane.world().jump_clock(each, back - forward);
     }
   }
+  [[nodiscard]] static FaultEffects effects() { return {.sets = world::Mechanism::kClock}; }
   friend bool operator==(const ClockFault&, const ClockFault&) = default;
 };
 

@@ -98,6 +98,8 @@ std::string line(const Fact& fact) {
           [](const ZookeeperBehind& f) { return fmt::format("ZooKeeper behind by {}", f.records); },
           [](const OperatorActed& f) { return f.what; },
           [](const TopicVanished& f) { return fmt::format("a topic vanished partitions={}", f.partitions); },
+          [](const RoundStarted& f) { return fmt::format("round {} e{}", line(f.type), f.epoch); },
+          [](const VoteDecided& f) { return fmt::format("vote for n{} {}", f.candidate.value(), line(f.result)); },
           [](const Reason& f) { return line(f); },
           [](const LeadersMoved& f) { return fmt::format("leaders changed partitions={}", f.moves.size()); },
           [](const TopicsCounted& f) { return fmt::format("topics {} partitions={}", f.topics, f.partitions); },

@@ -13,6 +13,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/election_facts.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/cluster/recovery_facts.hpp"
@@ -54,6 +55,7 @@ struct PhaseReached {
 struct RoleChanged {
   std::string role;
   std::int64_t epoch = 0;
+  bool follows = false;  // it follows a leader
 };
 /// Who may write changed: the active controller, or none. A node that merely believes it is active while a newer one
 /// exists does not count.
@@ -250,6 +252,7 @@ struct PartitionLed {
   std::int32_t partition = 0;
   std::int64_t epoch = 0;
   NodeId broker;
+  std::vector<NodeId> replicas{};
 };
 /// A fault has made the broker's disk slower than the data that the broker receives, or no longer does. Rates are in
 /// bytes per second.
@@ -291,7 +294,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             PartitionsChanged,
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
-                            UnmodelledRelease>;
+                            UnmodelledRelease, RoundStarted, VoteDecided>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

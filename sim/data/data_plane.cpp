@@ -258,8 +258,10 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
     const Leadership begun = replicas.leadership(partition);
-    facts_.emplace_back(
-        cluster::PartitionLed{.partition = partition.value(), .epoch = begun.epoch.value(), .broker = node});
+    facts_.emplace_back(cluster::PartitionLed{.partition = partition.value(),
+                                              .epoch = begun.epoch.value(),
+                                              .broker = node,
+                                              .replicas = replicas.replicas(partition)});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
     if (latest.leader == kNobody) {
       for (Client& client : clients_) visit([&](auto& each) { each.created(world.now(), partition); }, client);

@@ -82,6 +82,7 @@ class ReplicaManager {
   /// By the broker's own metadata.
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const { return at(partition).state.now; }
   [[nodiscard]] const std::vector<NodeId>& isr(PartitionIndex partition) const { return at(partition).state.isr; }
+  [[nodiscard]] const std::vector<NodeId>& replicas(PartitionIndex index) const { return at(index).state.replicas; }
   [[nodiscard]] LeaderEpoch leader_epoch(PartitionIndex partition) const { return at(partition).state.now.epoch; }
 
  private:

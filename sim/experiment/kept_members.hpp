@@ -37,8 +37,11 @@ KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses);
 KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
 KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);
-KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total);
-KRAFTSIM_KEPT(measure::Failover, fault, fault_at, cause, epochs, elections, leader, phases, brokers);
+KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total, faults);
+KRAFTSIM_KEPT(measure::ElectionRound, type, at, candidate, epoch, trigger, won, votes);
+KRAFTSIM_KEPT(measure::RoundVote, voter, result, after);
+KRAFTSIM_KEPT(measure::Failover, fault, fault_at, cause, epochs, elections, leader, phases, brokers, previous_leader,
+              epoch, faults, is_of_a_fault, rounds);
 KRAFTSIM_KEPT(measure::Fenced, broker, from, to, asked, after, back);
 KRAFTSIM_KEPT(measure::JmxSample, at, node, metric, value);
 KRAFTSIM_KEPT(measure::Missed, what, from, to, partitions, why, longest);
@@ -62,9 +65,9 @@ KRAFTSIM_KEPT(measure::Unavailable, controller, controller_longest, changes, cha
 KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write, brokers, established, recent_fault,
               pending_fault, records_at_risk, silent_broker, zookeeper_lags);
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
-              ensemble, commit, propagations, operations, unavailable, data, sessions, recovery, voters_behind,
-              shutdown_ns, terms, roles, processes, faults, rolls, fencings, missed, disks, jmx, migration,
-              zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary, story,
+              ensemble, commit, propagations, operations, unavailable, data, sessions, recovery, admin_changes_failed,
+              voters_behind, shutdown_ns, terms, roles, processes, faults, rolls, fencings, missed, disks, jmx,
+              migration, zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary, story,
               availability);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);

@@ -126,6 +126,20 @@ template <class T> void decode(Json& json, T& value) {
   }
 }
 
+/// Results of releases up to 0.3.0 hold these only as text, or in their timeline.
+void derive_typed_members(measure::Measures& measures) {
+  for (measure::Failover& failover : measures.failovers) {
+    failover.is_of_a_fault = !failover.fault.empty() && !failover.fault.starts_with(measure::kEndOf);
+    const auto fault = std::ranges::find(measures.faults, failover.fault_at, &measure::Struck::at);
+    if (fault != measures.faults.end()) failover.faults = {static_cast<std::size_t>(fault - measures.faults.begin())};
+  }
+  for (const measure::Entry& entry : measures.story) {
+    if (entry.kind == measure::Kind::kVotersChange || entry.kind == measure::Kind::kAdminChange) {
+      measures.admin_changes_failed += entry.count.value_or(0);
+    }
+  }
+}
+
 std::string checksum(std::string_view text) {
   kraft::Digest digest;
   digest.add(text);
@@ -148,6 +162,7 @@ RunResult kept_run(std::string_view text, int format) {
   if (format == 1) json = from_format1(json);
   RunResult run;
   decode(json, run);
+  if (!json.at("measures").contains("admin_changes_failed")) derive_typed_members(run.measures);
   return run;
 }
 

@@ -1,10 +1,9 @@
-// What a trace adds to the story: who gave up waiting for whom, and why nothing came; who stood, and who was elected.
-// The trace's own notation is read for it, "follower -> prospective e1 leader=2 (fetch timeout)".
+// The steps are the recorded episodes and election rounds that share a cause with the effect. The trace supplies only
+// their event numbers.
 #include "sim/explain/chain.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <set>
 #include <string_view>
@@ -12,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/measure/narrative/round_text.hpp"
 #include "sim/measure/narrative/chronicle.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/supervised_fault_words.hpp"
@@ -27,47 +27,6 @@ using measure::Entry;
 constexpr std::size_t kMostSteps = 10;
 constexpr std::size_t kMostAlike = 3;  // of the same kind, before the others are left out
 
-/// A change of role, as a trace has it.
-struct Move {
-  const TraceEntry* entry;
-  std::string_view from;
-  std::string_view to{};
-  std::string_view reason{};
-  std::int64_t epoch = 0;
-  std::optional<NodeId> leader{};
-};
-
-std::int64_t number(std::string_view text) {
-  std::int64_t value = -1;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
-
-/// "follower -> prospective e1 leader=2 (fetch timeout)".
-std::optional<Move> parse_move(const TraceEntry& entry, std::string_view clause) {
-  constexpr std::string_view kArrow = " -> ";
-  const std::size_t arrow = clause.find(kArrow);
-  const std::size_t reason = clause.find(" (");
-  if (arrow == std::string_view::npos || reason == std::string_view::npos || !clause.ends_with(')')) return {};
-  Move move{.entry = &entry, .from = clause.substr(0, arrow)};
-  std::string_view rest = clause.substr(arrow + kArrow.size(), reason - arrow - kArrow.size());
-  const std::size_t epoch = rest.find(" e");
-  const std::size_t leader = rest.find(" leader=");
-  if (epoch == std::string_view::npos || leader == std::string_view::npos) return {};
-  move.to = rest.substr(0, epoch);
-  move.epoch = number(rest.substr(epoch + 2));
-  if (const std::int64_t id = number(rest.substr(leader + 8)); id >= 0) move.leader = NodeId(static_cast<int>(id));
-  move.reason = clause.substr(reason + 2, clause.size() - reason - 3);
-  return move;
-}
-
-/// The trace also lists messages that the network dropped or holds back, with a remark in brackets.
-bool was_delivered(const TraceEntry& message) {
-  constexpr std::array kRemarks{" [lost]", " [stalls]", " [never sent]", " [no such connection]",
-                                " [a duplicate, dropped]"};
-  return std::ranges::none_of(kRemarks, [&](const char* remark) { return message.text.ends_with(remark); });
-}
-
 class Chain {
  public:
   Chain(const RunResult& run, const std::vector<Settled>& faults, const Entry& effect)
@@ -75,15 +34,16 @@ class Chain {
 
   std::vector<Step> tell(const std::vector<std::size_t>& roots) {
     ends_ = effect_.at + effect_.duration.value_or(Duration{});
-    Time last{};  // root before the effect: what came before it had no part in this
     for (const std::size_t root : roots) {
       const Settled& fault = faults_[root];
-      if (fault.fault.at <= effect_.at) last = std::max(last, fault.fault.at);
-      add(fault.fault.at, event_of_fault(fault), fault.nodes, words(fault, run_.coordination));
-      if (holds_alternative<cluster::RollingRestartFault>(fault.fault.action)) last = std::max(last, tell_roll(fault));
+      add(fault.fault.at, fault.nodes, words(fault, run_.coordination));
+      for (std::size_t i = 0; i < run_.measures.faults.size(); ++i) {
+        const measure::Struck& struck = run_.measures.faults[i];
+        if (struck.at == fault.fault.at && struck.nodes == fault.nodes) causes_.insert(i);
+      }
     }
-    begins_ = roots.empty() ? last_move() : last;
-    tell_story(roots);
+    causes_.insert(effect_.faults.begin(), effect_.faults.end());
+    tell_story();
     if (run_.coordination == Coordination::kKraft) {
       if (is_about_partitions()) {
         tell_still_heard(roots);
@@ -103,25 +63,6 @@ class Chain {
   }
 
  private:
-  /// Adds the last restart before the effect, and the one before it if that node was not serving yet. Returns the time
-  /// of the first that it adds.
-  Time tell_roll(const Settled& fault) {
-    const auto roll = std::ranges::find(run_.measures.rolls, fault.fault.at, &measure::RollResult::from);
-    if (roll == run_.measures.rolls.end()) return {};
-    const auto end = std::ranges::upper_bound(roll->steps, effect_.at, {}, &cluster::RollStep::stopped);
-    if (end == roll->steps.begin()) return {};
-    auto first = std::prev(end);
-    if (first != roll->steps.begin() && !std::prev(first)->serving) --first;
-    for (const Entry& entry : run_.measures.story) {
-      const auto is_its_step = [&](const cluster::RollStep& step) {
-        return step.stopped == entry.at && std::ranges::count(entry.nodes, step.node) > 0;
-      };
-      if (entry.kind != measure::Kind::kFault || std::none_of(first, end, is_its_step)) continue;
-      add(entry.at, event_at(entry.at, entry.nodes), entry.nodes, entry.text);
-    }
-    return first->stopped;
-  }
-
   // ---- finding things in the trace ----
 
   [[nodiscard]] Time since_zero(Time at) const { return at - zero_; }
@@ -140,56 +81,25 @@ class Chain {
     }
     return any;
   }
-  [[nodiscard]] engine::EventId event_of_fault(const Settled& fault) const {
-    const std::string text = line(fault.fault.action);
-    for (auto entry = first_at(fault.fault.at);
-         entry != run_.trace.entries().end() && since_zero(entry->at) == fault.fault.at; ++entry) {
-      if (entry->kind == TraceEntry::Kind::kNote && entry->text == text) return entry->event;
-    }
-    return 0;
-  }
-  /// When `node` last got such a message of `from`, before `until`.
-  [[nodiscard]] std::optional<Time> last_heard(NodeId node, NodeId from, std::string_view what, Time until) const {
-    const std::string link = fmt::format("{}->{} ", from.value(), node.value());
-    for (auto entry = first_at(until); entry != run_.trace.entries().begin();) {
-      --entry;
-      if (entry->kind != TraceEntry::Kind::kMessage || entry->node != node || !entry->text.starts_with(link)) continue;
-      if (!was_delivered(*entry)) continue;
-      // One that says that the sender does not lead is no sign of a leader.
-      if (entry->text.find(what) != std::string::npos && entry->text.find("NOT_LEADER") == std::string::npos) {
-        return since_zero(entry->at);
-      }
-    }
-    return {};
+  /// ", because broker 1 pauses for 12 s". Empty if no fault is recorded.
+  [[nodiscard]] std::string because_of(const std::vector<std::size_t>& faults) const {
+    if (faults.empty()) return {};
+    const measure::Struck& struck = run_.measures.faults[faults.front()];
+    const auto settled = std::ranges::find_if(
+        faults_, [&](const Settled& each) { return each.fault.at == struck.at && each.nodes == struck.nodes; });
+    return settled == faults_.end() ? "" : ", because " + words(*settled, run_.coordination);
   }
 
-  /// ", because broker 1 is paused": what kept `from` from being heard by `node` at that time. Empty if unknown.
-  [[nodiscard]] std::string why_silent(NodeId from, NodeId node, Time since, Time until) const {
-    for (const NodeId each : {from, node}) {
-      for (const measure::Stretch& stretch : run_.measures.processes) {
-        const Time over = std::min(stretch.to.value_or(until), until);
-        const Duration overlap = over - std::max(stretch.from, since);
-        if (stretch.node != each || stretch.from > until || 2 * overlap < until - since) continue;
-        const std::string was = stretch.to && *stretch.to < until ? "was " : "is ";
-        return fmt::format(", because {} {}{}", each == from ? name(each) : name(each) + " itself", was, stretch.what);
-      }
-    }
-    std::string why;  // the last to strike, which most likely made the difference
-    for (const Settled& settled : faults_) {
-      const cluster::Fault& fault = settled.fault;
-      const Duration length = cluster::length(fault.action);
-      const bool stands = fault.at <= until && (length == Duration{} || fault.at + length >= since);
-      const bool touches = std::ranges::count(settled.nodes, from) + std::ranges::count(settled.nodes, node) > 0;
-      if (!stands || !touches || holds_alternative<cluster::RollingRestartFault>(fault.action)) continue;
-      const std::string text = words(settled, run_.coordination);
-      why = ", because " + text.substr(0, text.find(';'));
-    }
-    return why;
+  /// An effect without a recorded fault is related to what else has none since the operator's last action.
+  [[nodiscard]] bool is_related(Time at, const std::vector<std::size_t>& faults) const {
+    if (faults.empty()) return at >= (causes_.empty() ? last_move() : run_.measures.faults[*causes_.rbegin()].at);
+    return std::ranges::any_of(faults, [&](std::size_t fault) { return causes_.contains(fault); });
   }
 
   [[nodiscard]] bool is_about_partitions() const {
     return effect_.kind == measure::Kind::kPartitionsUnserved || effect_.kind == measure::Kind::kWritingStood ||
-           effect_.kind == measure::Kind::kReadingStood || effect_.kind == measure::Kind::kRecordsLost;
+           effect_.kind == measure::Kind::kReadingStood || effect_.kind == measure::Kind::kRecordsLost ||
+           effect_.kind == measure::Kind::kRollIncomplete;
   }
 
   /// Of an operator before the effect, which is the likeliest cause where there was no fault.
@@ -210,71 +120,19 @@ class Chain {
   }
 
   /// What the story has between the root and the effect that can have led there.
-  void tell_story(const std::vector<std::size_t>& roots) {
+  void tell_story() {
     const Time until = is_about_move() ? effect_.at : ends_;
     for (const Entry& entry : run_.measures.story) {
-      if (entry.at < begins_ || entry.at > until) continue;
+      if (entry.at > until || !is_related(entry.at, entry.faults)) continue;
       const bool is_effect = start_of(entry) == effect_.at && entry.kind == effect_.kind;
       if (entry.kind == measure::Kind::kBrokersFenced && (is_effect || is_about_partitions())) tell_silence(entry);
-      if (is_effect) continue;
-      switch (entry.kind) {
-        case measure::Kind::kIsrShrunk:
-        case measure::Kind::kLogLoading:
-        case measure::Kind::kCatchUp:
-        case measure::Kind::kLeftDuringRecovery:
-        case measure::Kind::kPreferredElection:
-        case measure::Kind::kUncleanElection:
-        case measure::Kind::kBrokersFenced:  // which is no reason why there is no controller
-          if (!is_about_partitions()) continue;
-          break;
-        case measure::Kind::kFaultOver:
-          if (ends_ - entry.at > measure::kNoticed || !ended_root(entry, roots)) continue;
-          break;  // and with it the effect
-        case measure::Kind::kController:
-        case measure::Kind::kControllerLost:
-        case measure::Kind::kDamageFound:
-        case measure::Kind::kGaveUp:
-        case measure::Kind::kProcessEnded:
-        case measure::Kind::kCrashLoop:
-        case measure::Kind::kProbeFailed:
-        case measure::Kind::kSupervisorRestart:
-        case measure::Kind::kStartLimitReached:
-        case measure::Kind::kSessionsExpired:
-        case measure::Kind::kEnsembleLeader:
-        case measure::Kind::kMove:
-        case measure::Kind::kMoveState:
-        case measure::Kind::kMoveStuck:
-        case measure::Kind::kMoveEnded:
-        case measure::Kind::kTopicsDeleted:
-        case measure::Kind::kMetadataLost:
-        case measure::Kind::kRegistrationFailed:
-        case measure::Kind::kNameFailure:
-        case measure::Kind::kAppendsBlocked:
-        case measure::Kind::kDiskFull:
-        case measure::Kind::kAdminChange:
-        case measure::Kind::kIncompatibleNode:
-        case measure::Kind::kVotersChange: break;
-        case measure::Kind::kFault:
-        case measure::Kind::kStopped:
-        case measure::Kind::kSessionsBack:
-        case measure::Kind::kWritesCached:
-        case measure::Kind::kBrokersBack:
-        case measure::Kind::kIsrExpanded:
-        case measure::Kind::kPartitionsUnserved:
-        case measure::Kind::kWritingStood:
-        case measure::Kind::kReadingStood:
-        case measure::Kind::kRecordsLost:
-        case measure::Kind::kChangesStood:
-        case measure::Kind::kChangesHung:
-        case measure::Kind::kMoveStood:
-        case measure::Kind::kNeverStruck:
-        case measure::Kind::kCondition:
-        case measure::Kind::kRoll:
-        case measure::Kind::kRollCompleted:
-        case measure::Kind::kRollIncomplete:
-        case measure::Kind::kVoterBehind: continue;
-      }
-      add(entry.at, event_at(entry.at, entry.nodes), entry.nodes, entry.text);
+      const measure::Affects affects = descriptor(entry.kind).affects;
+      const bool is_roll_step = entry.kind == measure::Kind::kFault && entry.total;
+      const bool ends_effect =
+          entry.kind == measure::Kind::kFaultOver && entry.cause && ends_ - entry.at <= measure::kNoticed;
+      const bool is_step = affects == measure::Affects::kAnything || is_roll_step || ends_effect ||
+                           (affects == measure::Affects::kPartitions && is_about_partitions());
+      if (is_step && !is_effect) add(entry.at, entry.nodes, entry.text);
     }
   }
 
@@ -283,17 +141,9 @@ class Chain {
     if (effect_.open || effect_.reasons.empty()) return;
     const cluster::Reason& reason = effect_.reasons.front();
     if (!reason.client || !reason.timeout) return;
-    add(std::min(ends_, effect_.at + *reason.timeout), 0, {},
+    add(std::min(ends_, effect_.at + *reason.timeout), {},
         measure::describe(reason, run_.coordination) +
             "; the client refreshes its metadata and retries only after this timeout");
-  }
-
-  [[nodiscard]] bool ended_root(const Entry& over, const std::vector<std::size_t>& roots) const {
-    if (!over.cause) return false;
-    const Entry& fault = run_.measures.story[*over.cause];
-    return std::ranges::any_of(roots, [&](std::size_t root) {
-      return faults_[root].fault.at == fault.at && faults_[root].nodes == fault.nodes;
-    });
   }
 
   /// A broker that its clients or the other brokers miss, and the controller does not: nobody takes over from it.
@@ -309,122 +159,45 @@ class Chain {
         if (cluster::is_broker(node)) brokers.insert(node);
       }
     }
-    const Time until = std::min(ends_, effect_.at + effect_.duration.value_or(Duration{}) / 2);
     for (const NodeId broker : brokers) {
-      for (const NodeId controller : active_at(until)) {
-        const auto heard = last_heard(controller, broker, "BrokerHeartbeat", until);
-        constexpr Duration kLately = std::chrono::seconds(4);  // two heartbeats, if nobody has changed their interval
-        if (!heard || *heard < effect_.at || until - *heard > kLately) continue;
-        add(*heard, event_at(*heard, {controller}), {controller, broker},
-            fmt::format("heartbeats from {} still reach {}, so the broker is not fenced and no new leaders are elected "
-                        "for its partitions",
-                        name(broker), name(controller)));
-      }
+      const auto is_fenced = [&](const measure::Fenced& fenced) {
+        return fenced.broker == broker && fenced.from <= ends_ && fenced.to.value_or(ends_) >= effect_.at;
+      };
+      if (std::ranges::any_of(run_.measures.fencings, is_fenced)) continue;
+      add(effect_.at, {broker}, name(broker) + " is not fenced, so no new leaders are elected for its partitions");
     }
-  }
-  [[nodiscard]] std::vector<NodeId> active_at(Time at) const {
-    for (const measure::Term& term : run_.measures.terms) {
-      if (term.from <= at && at <= term.to.value_or(kraft::kNever)) return {term.controller};
-    }
-    return {};
   }
 
-  void add(Time at, engine::EventId event, std::vector<NodeId> nodes, std::string text) {
+  void add(Time at, std::vector<NodeId> nodes, std::string text) {
+    const engine::EventId event = event_at(at, nodes);
     steps_.push_back({.at = at, .event = event, .nodes = std::move(nodes), .text = std::move(text)});
   }
 
-  /// The controller that fenced a broker had not heard from it.
-  void tell_silence(const Entry& entry) {
-    const bool kraft = run_.coordination == Coordination::kKraft;
-    const std::vector<NodeId> active = active_at(entry.at);
-    if (kraft && !active.empty() && !entry.nodes.empty()) {
-      const NodeId broker = entry.nodes.front();
-      if (const auto heard = last_heard(active.front(), broker, "BrokerHeartbeat", entry.at)) {
-        add(entry.at, event_at(entry.at, active), {active.front(), broker},
-            fmt::format("no heartbeat from {} has reached {} for {}{} (sessions are checked periodically)",
-                        name(broker), name(active.front()),
-                        about(entry.at - *heard), why_silent(broker, active.front(), *heard, entry.at)));
-      }
-    }
-  }
-
-  [[nodiscard]] std::vector<Move> moves() const {
-    std::vector<Move> found;
-    const auto end = first_at(ends_ + Duration(1));
-    for (auto entry = first_at(begins_); entry != end; ++entry) {
-      if (entry->kind != TraceEntry::Kind::kNote || !cluster::is_coordinator(entry->node)) continue;
-      std::string_view text = entry->text;
-      while (!text.empty()) {
-        const std::size_t length = std::min(text.find("; "), text.size());
-        if (auto move = parse_move(*entry, text.substr(0, length))) found.push_back(*move);
-        text.remove_prefix(std::min(length + 2, text.size()));
-      }
-    }
-    return found;
+  void tell_silence(const Entry& fenced) {
+    const auto expiry = std::ranges::find_if(fenced.reasons, cluster::is_session_expiry);
+    if (run_.coordination != Coordination::kKraft || expiry == fenced.reasons.end()) return;
+    add(fenced.at, fenced.nodes,
+        fmt::format("no heartbeat from {} has reached the controller for {}{}",
+                    cluster::names(fenced.nodes, run_.coordination), about(expiry->timeout.value_or(Duration{})),
+                    because_of(fenced.faults)));
   }
 
   void tell_elections() {
-    const std::vector<Move> all = moves();
-    std::map<NodeId, std::vector<const Move*>> gave_up;  // by whom they gave up
-    std::map<std::int64_t, std::vector<const Move*>> stood;
-    std::set<std::int64_t> won;
-    for (const Move& move : all) {
-      const Time at = since_zero(move.entry->at);
-      const NodeId node = move.entry->node;
-      if (move.reason == "fetch timeout" && move.leader) {
-        gave_up[*move.leader].push_back(&move);
-      } else if (move.from == "leader" && move.to == "resigned") {
-        add(at, move.entry->event, {node},
-            fmt::format(
-                "{} resigns as leader ({}){}", name(node), move.reason,
-                move.reason == "check quorum" ? ": it did not receive Fetch requests from a majority in time" : ""));
-      } else if (move.to == "candidate") {
-        stood[move.epoch].push_back(&move);
-      } else if (move.to == "leader") {
-        won.insert(move.epoch);
-        add(at, move.entry->event, {node}, fmt::format("{} wins the election in epoch {}", name(node), move.epoch));
+    for (const measure::Failover& failover : run_.measures.failovers) {
+      const Time over = failover.fault_at + failover.at(cluster::Phase::kActive).value_or(ends_ - failover.fault_at);
+      if (failover.rounds.empty() || failover.fault_at > ends_) continue;
+      if (over < effect_.at && !is_related(failover.fault_at, failover.faults)) continue;
+      const measure::ElectionRound& first = failover.rounds.front();
+      if (failover.previous_leader && first.at <= ends_) {
+        add(first.at, {first.candidate, *failover.previous_leader},
+            fmt::format("{} starts an election to replace {} ({}){}", name(first.candidate),
+                        name(*failover.previous_leader), first.trigger, because_of(failover.faults)));
       }
-    }
-    for (const auto& [leader, who] : gave_up) tell_gave_up(leader, who);
-    tell_lost_elections(stood, won);
-  }
-
-  /// What did not come: the first to give up had waited for it, and the others as well.
-  void tell_gave_up(NodeId leader, const std::vector<const Move*>& who) {
-    const TraceEntry& first = *who.front()->entry;
-    const Time at = since_zero(first.at);
-    std::vector<NodeId> nodes;
-    for (const Move* move : who) {
-      if (std::ranges::count(nodes, move->entry->node) == 0) nodes.push_back(move->entry->node);
-    }
-    const std::string names = cluster::names(nodes, run_.coordination);
-    const bool one = nodes.size() == 1;
-    const auto heard = last_heard(first.node, leader, "FetchResponse", at);
-    std::string text = fmt::format("{} {} out waiting for the leader, {}", names, one ? "times" : "time", name(leader));
-    if (heard) {
-      text += fmt::format(": no Fetch response from it for {}{}", about(at - *heard),
-                          why_silent(leader, first.node, *heard, at));
-    }
-    nodes.push_back(leader);
-    add(at, first.event, std::move(nodes), std::move(text));
-  }
-
-  void tell_lost_elections(const std::map<std::int64_t, std::vector<const Move*>>& stood,
-                           const std::set<std::int64_t>& won) {
-    std::size_t lost = 0;
-    for (const auto& [epoch, candidates] : stood) {
-      if (won.contains(epoch)) continue;
-      if (++lost > kMostAlike) continue;
-      std::vector<NodeId> nodes;
-      for (const Move* move : candidates) nodes.push_back(move->entry->node);
-      const bool split = candidates.size() > 1;
-      add(since_zero(candidates.back()->entry->at), candidates.back()->entry->event, nodes,
-          fmt::format("{} {} in epoch {} {}", cluster::names(nodes, run_.coordination),
-                      split ? "become candidates" : "becomes a candidate", epoch,
-                      split ? "and split the vote: no leader is elected" : "but does not win a majority"));
-    }
-    if (lost > kMostAlike) {
-      steps_.back().text += fmt::format("; further failed elections: {}", lost - kMostAlike);
+      std::size_t lost = 0;
+      for (const measure::ElectionRound& round : failover.rounds) {
+        if (round.type != cluster::RoundType::kVote || round.at > ends_) continue;
+        if (round.won || ++lost <= kMostAlike) add(round.at, {round.candidate}, round_text(round, run_.coordination));
+      }
     }
   }
 
@@ -444,7 +217,7 @@ class Chain {
   const std::vector<Settled>& faults_;
   const Entry& effect_;
   Duration zero_;
-  Time begins_{};
+  std::set<std::size_t> causes_;  // in Measures::faults: the recorded ones, and those that the reruns found
   Time ends_{};
   std::vector<Step> steps_;
 };

@@ -13,7 +13,6 @@ namespace kraftsim::scenario {
 namespace {
 
 using measure::about;
-using measure::Entry;
 
 std::int64_t median(std::vector<std::int64_t> values) {
   if (values.empty()) return 0;
@@ -164,13 +163,7 @@ std::string Explainer::last_move() const {
 
 void Explainer::tell(RunResult traced) {
   // It ends with the effect, and some things had not: how they ended the whole run tells.
-  for (Entry& entry : traced.measures.story) {
-    const auto same = std::ranges::find_if(result_.run.measures.story, [&](const Entry& whole) {
-      return whole.at == entry.at && whole.kind == entry.kind && whole.nodes == entry.nodes &&
-             whole.client == entry.client;
-    });
-    if (same != result_.run.measures.story.end()) entry.text = same->text;
-  }
+  traced.measures = result_.run.measures;
   std::vector<std::size_t> roots;
   for (const Tried& tried : result_.tried) {
     if (!matters(tried)) continue;

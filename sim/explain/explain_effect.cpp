@@ -158,6 +158,7 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
         if (const auto sample = metric->sample(run.measures, i); !sample || sample->value != effect.size) continue;
         const Duration length = failover.at(cluster::Phase::kActive).value_or(run.measures.end - failover.fault_at);
         effect.entry = as_entry(failover.fault_at, length, effect.text);
+        effect.entry->faults = failover.faults;
       }
       for (const measure::Failover& other : run.measures.failovers) {
         if (other.fault_at != effect.entry->at) effect.others.push_back(other.fault_at);
@@ -204,6 +205,8 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
     }
     return effect;
   }
+  const auto gave_up = [](const Entry& entry) { return entry.kind == measure::Kind::kRollIncomplete && !entry.open; };
+  if (const auto roll = std::ranges::find_if(story, gave_up); roll != story.end()) return effect_of(*roll, story);
   if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
     return Effect{.what = Effect::What::kPromise, .text = "the run is inconclusive: " + run.detail, .size = 1};
   }
@@ -236,7 +239,8 @@ std::int64_t size_in(const RunResult& run, const Effect& effect, const Parts& pa
     const Time at = start_of(entry);
     if (entry.kind != wanted.kind || entry.client != wanted.client) continue;
     if (effect.has_sibling && entry.open != wanted.open) continue;
-    const bool in_time = whenever || (at <= until && at + length >= wanted.at - kShift);
+    const bool in_time = whenever || wanted.kind == measure::Kind::kRollIncomplete ||
+                         (at <= until && at + length >= wanted.at - kShift);
     if (effect.follows_rebalance ? !follows_rebalance(entry, run.measures.story) : !in_time) continue;
     // The steps of a migration come at different times with each seed, but in the same order.
     if ((!whenever || run.coordination == Coordination::kMigration) && is_another(effect, at)) continue;

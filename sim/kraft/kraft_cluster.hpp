@@ -266,6 +266,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void observe(Host& host, const kraft::raft::Notice& notice);
   void observe(Host& host, const kraft::node::BatchCommitted& batch);
   void observe(Host& host, const kraft::node::Notice& notice);
+  [[gnu::noinline]] void observe_vote(const Host& voter, NodeId candidate, const kraft::raft::VoteRequest& request);
   void observe_transition(Host& host, const kraft::raft::Transitioned& transition);
   void note_established(const kraft::raft::Transitioned& transition);
   void note_served();

@@ -14,6 +14,24 @@ namespace raft = kraft::raft;
 using cluster::Phase;
 using cluster::PhaseReached;
 
+namespace {
+
+/// A Vote response does not say why it is a refusal, so that is read from the voter's state.
+cluster::VoteResult vote_result(const HostedReplica& voter, const raft::VoteRequest& request,
+                                const raft::VoteResponse& response) {
+  using cluster::VoteResult;
+  if (response.vote_granted) return VoteResult::kGranted;
+  if (response.error == kraft::Error::kFencedLeaderEpoch) return VoteResult::kStaleEpoch;
+  if (response.error != kraft::Error::kNone) return VoteResult::kError;
+  const auto end = voter.log().end();
+  if (std::pair(request.last_epoch, request.last_offset) < std::pair(end.epoch, end.offset)) {
+    return VoteResult::kLogBehind;
+  }
+  return voter.leader_id() ? VoteResult::kHasLeader : VoteResult::kAlreadyVoted;
+}
+
+}  // namespace
+
 void KraftCluster::emit(NodeId id, cluster::Fact&& fact) {
   observations_.emplace_back(world_->now(), world_->current_event(), id, std::move(fact));
 }
@@ -161,16 +179,21 @@ void KraftCluster::observe_transition(Host& host, const raft::Transitioned& tran
   if (!spec_->raft_paper) {  // whose timeouts are not Kafka's keys
     report(host.id, reason_for(transition, host.replica()->config().election, host.process.known_leader));
   }
-  emit(host.id, cluster::RoleChanged{line(transition.to), epoch});
+  emit(host.id, cluster::RoleChanged{line(transition.to), epoch, transition.to == raft::Role::kFollower});
+  const auto start_round = [&](cluster::RoundType type) {
+    emit(host.id, cluster::RoundStarted{type, epoch, cause, host.replica()->voters().ids()});
+  };
   switch (transition.to) {
     case raft::Role::kProspective:
       emit(host.id, PhaseReached{Phase::kDetected, epoch, cause});
       emit(host.id, PhaseReached{Phase::kPreVote, epoch, cause});
+      if (transition.reason != raft::Reason::kVoteGranted) start_round(cluster::RoundType::kPreVote);
       break;
     case raft::Role::kCandidate:
       // Without pre-vote the time-out and the candidacy are one.
       if (transition.from != raft::Role::kProspective) emit(host.id, PhaseReached{Phase::kDetected, epoch, cause});
       emit(host.id, PhaseReached{Phase::kCandidate, epoch, cause});
+      start_round(cluster::RoundType::kVote);
       break;
     case raft::Role::kLeader:
       note_loss_on_leader(host);
@@ -185,6 +208,21 @@ void KraftCluster::observe_transition(Host& host, const raft::Transitioned& tran
     case raft::Role::kResigned:
       break;
   }
+}
+
+/// To be called after the step that handled the request.
+void KraftCluster::observe_vote(const Host& voter, NodeId candidate, const raft::VoteRequest& request) {
+  const auto observe_among = [&](const auto& messages) {
+    for (const raft::Message& message : messages) {
+      const auto* const response = get_if<raft::VoteResponse>(&message.body);
+      if (response == nullptr || message.to != candidate) continue;
+      emit(voter.id, cluster::VoteDecided{request.pre_vote ? cluster::RoundType::kPreVote : cluster::RoundType::kVote,
+                                          request.epoch.value(), candidate,
+                                          vote_result(*voter.replica(), request, *response)});
+    }
+  };
+  observe_among(raft_effects_.raft.sends);
+  if (raft_effects_.raft.persist) observe_among(raft_effects_.raft.persist->then);
 }
 
 /// Established: every voter that is up and that the leader can reach follows it.

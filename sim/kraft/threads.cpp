@@ -69,6 +69,7 @@ void KraftCluster::arrived(Host& host, const world::Arrived& arrived) {
   if (upgrades_.active && refuses(host, *raft_message)) return;
   begin_raft_step(host);
   host.process.raft->step(world_->local_now(host.id), *raft_message, raft_effects_);
+  if (const auto* vote = get_if<raft::VoteRequest>(&raft_message->body)) observe_vote(host, arrived.from, *vote);
   settle_raft(host);
 }
 

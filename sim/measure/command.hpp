@@ -5,6 +5,7 @@
 // Under ZooKeeper the active controller is a broker, and needs an ensemble with a leader and a quorum that it reaches.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -54,6 +55,10 @@ class Command {
   void finish(Time end);
 
   [[nodiscard]] const std::optional<NodeId>& active() const { return active_; }
+  [[nodiscard]] bool is_voter(NodeId node) const { return std::ranges::count(voters_, node) > 0; }
+  /// A majority of the voters is running and connected.
+  [[nodiscard]] bool could_elect() const { return majority_; }
+  [[nodiscard]] const std::set<NodeId>& replaced_disks() const { return strangers_; }
   /// Since when nobody could commit, if so.
   [[nodiscard]] std::optional<Time> lost_since() const;
   /// Since when the ZooKeeper ensemble has had no leader with a quorum, if so.

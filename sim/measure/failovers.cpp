@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/measure/causes/cause_tracker.hpp"
+#include "sim/measure/narrative/chronicle.hpp"
 
 namespace kraftsim::measure {
 namespace {
@@ -32,25 +34,11 @@ void reach(Failover& failover, Phase phase, Time at) {
   if (auto& reached = failover.at(phase); !reached) reached = at - failover.fault_at;
 }
 
-/// Effects of a fault may come a minute later, or twice the longest time-out that the scenario sets.
-Duration reach_of(const cluster::ClusterSpec& spec) {
-  Duration longest = std::chrono::seconds(60);
-  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
-    for (const cluster::NodeSpec& node : *nodes) {
-      for (const auto& [key, value] : node.config) {
-        if (key.ends_with("timeout.ms")) longest = std::max<Duration>(longest, std::chrono::milliseconds(2 * value));
-      }
-    }
-  }
-  return longest;
-}
-
 }  // namespace
 
 Failovers::Failovers(const cluster::ClusterSpec& spec)
     : kraft_(spec.coordination == cluster::Coordination::kKraft),
-      quorum_(spec.coordinators.size() > 1),
-      reach_(reach_of(spec)) {
+      quorum_(spec.coordinators.size() > 1) {
   for (const cluster::NodeSpec& broker : spec.brokers) brokers_up_.insert(broker.id);
 }
 
@@ -64,7 +52,7 @@ void Failovers::begin(Time at) {
 // ---- signals ----
 
 void Failovers::reached(const cluster::Observation& observation, const cluster::PhaseReached& reached,
-                        const FaultsSeen& faults, std::optional<Time> lost_since) {
+                        const FailoverContext& run) {
   if (reached.phase == Phase::kBrokersServed) return;  // folded from BrokerServed, for both coordinations alike
   if (reached.phase == Phase::kElected && reached.epoch > leader_epoch_) {
     leader_ = observation.node;
@@ -82,7 +70,7 @@ void Failovers::reached(const cluster::Observation& observation, const cluster::
                       .node = observation.node,
                       .at = observation.at,
                       .cause = reached.cause});
-  if (reached.phase == Phase::kActive) controller_is_active(observation.node, observation.at, faults, lost_since);
+  if (reached.phase == Phase::kActive) controller_is_active(observation.node, observation.at, run);
 }
 
 void Failovers::served(NodeId broker, const cluster::BrokerServed& by, Time at) {
@@ -145,7 +133,7 @@ const Failovers::Signal* Failovers::last_elected() const {
 }
 
 /// The failover is decided: reads the signals back, and keeps those that are already about the next one.
-void Failovers::controller_is_active(NodeId node, Time at, const FaultsSeen& faults, std::optional<Time> lost_since) {
+void Failovers::controller_is_active(NodeId node, Time at, const FailoverContext& run) {
   const auto won = std::find_if(signals_.rbegin(), signals_.rend(), [&](const Signal& signal) {
     return signal.phase == Phase::kElected && signal.node == node;
   });
@@ -153,7 +141,7 @@ void Failovers::controller_is_active(NodeId node, Time at, const FaultsSeen& fau
   const Signal elected = *won;
   last_is_won_ = at >= began_;
   if (last_is_won_) {
-    failovers_.push_back(fold(origin_of(elected.at, faults, lost_since), elected.epoch, elected.at));
+    failovers_.push_back(fold(origin_of(elected.at, run), elected.epoch, elected.at));
     reach(failovers_.back(), Phase::kActive, at);
   }
 
@@ -168,60 +156,59 @@ void Failovers::controller_is_active(NodeId node, Time at, const FaultsSeen& fau
   }
   signals_ = std::move(next);
   won_ = elected.epoch;
+  winner_ = node;
   won_at_ = elected.at;
   settle_brokers();
 }
 
-/// The fault that took the controller away, and those that struck before there was another; or the latest fault or end
-/// of one that comes before the first signal and near it; or that signal.
-Failovers::Origin Failovers::origin_of(Time until, const FaultsSeen& faults, std::optional<Time> lost_since) const {
-  const Time first = signals_.empty() ? until : signals_.front().at;
-  Origin origin{.fault = {}, .at = first};
-  bool found = false;
-  for (const FaultSeen& fault : faults) {
-    if (!fault.struck_leader || fault.at < won_at_ || fault.at > until) continue;
-    // The controller was lost before, or by the one that struck at the same moment: this one prolongs the outage.
-    if (found && lost_since && (fault.at > *lost_since || origin.at == *lost_since)) {
-      if (!origin.fault.ends_with(fault.text)) origin.fault += " and " + fault.text;
-      continue;
-    }
-    const auto next = std::ranges::find_if(signals_, [&](const Signal& s) { return s.at >= fault.at; });
-    const Time effect = next == signals_.end() ? until : next->at;
-    if (fault.ended && effect > *fault.ended + reach_) continue;
-    origin = {fault.text, fault.at};
-    found = true;
+/// A failover with its causes and start. It starts with the initiating fault, unless the previous leader was elected
+/// under that fault, or lost only after it had ended.
+Failover Failovers::origin_of(Time until, const FailoverContext& run) const {
+  const Episodes& episodes = run.causes.episodes();
+  const FaultsSeen& faults = run.seen.faults;
+  const Causes causes = run.causes.behind_election(until);
+  Failover failover{};
+  failover.previous_leader = winner_;
+  failover.faults = episodes.faults(causes);
+  failover.fault_at = signals_.empty() ? until : signals_.front().at;
+  const Episode* const initiator = episodes.initiator(causes);
+  if (initiator != nullptr && initiator->kind == Kind::kMove) {
+    failover.fault = "the operator: " + run.seen.acts[*initiator->index].what;
+    failover.is_of_a_fault = true;
+    return failover;
   }
-  if (found) return origin;
-
-  // The end of a fault can take the controller away too: a process that has not shut down by its restart is killed.
-  if (lost_since && *lost_since >= won_at_ && *lost_since <= first) {
-    const auto ended = std::ranges::find(faults, lost_since, &FaultSeen::ended);
-    if (ended != faults.end()) return {std::string(kEndOf) + ended->text, *lost_since};
+  const auto hit_leader = [&](std::size_t i) { return faults[i].struck_leader && faults[i].at >= won_at_; };
+  if (initiator == nullptr || initiator->at < won_at_) {  // an earlier outage can continue into this one
+    const auto recent = std::ranges::find_if(failover.faults, hit_leader);
+    if (recent != failover.faults.end()) std::rotate(failover.faults.begin(), recent, recent + 1);
+    if (recent == failover.faults.end() && initiator == nullptr) return failover;
   }
-
-  Time latest = std::max(won_at_, first - reach_);
-  for (const FaultSeen& fault : faults) {
-    if (fault.at >= latest && fault.at <= first) {
-      // From an operator's act it takes as long as he wants until the controller is lost.
-      origin = {fault.text, fault.action ? fault.at : first};
-      latest = fault.at;
-    }
-    if (fault.ended && *fault.ended >= latest && *fault.ended <= first) {
-      origin = {std::string(kEndOf) + fault.text, *fault.ended};
-      latest = *fault.ended;
+  const FaultSeen& fault = faults[failover.faults.front()];
+  const Time lost = run.lost_since >= won_at_ ? std::min(*run.lost_since, failover.fault_at) : failover.fault_at;
+  if (!hit_leader(failover.faults.front()) && fault.ended && *fault.ended <= lost) {
+    failover.fault = std::string(kEndOf) + fault.text;
+    failover.fault_at = *fault.ended >= won_at_ ? *fault.ended : lost;
+    return failover;
+  }
+  failover.is_of_a_fault = true;
+  failover.fault_at = fault.at >= won_at_ && fault.at <= until ? fault.at : lost;
+  failover.fault = fault.text;
+  std::set<std::string> named{fault.text};
+  for (const std::size_t other : failover.faults) {
+    if (faults[other].at >= failover.fault_at && named.insert(faults[other].text).second) {
+      failover.fault += " and " + faults[other].text;
     }
   }
-  return origin;
+  return failover;
 }
 
 /// One failover that ends in the leadership of epoch `won`, if any.
-Failover Failovers::fold(const Origin& origin, std::optional<std::int64_t> won, Time until) const {
-  Failover failover{.fault = origin.fault, .fault_at = origin.at, .cause = {}, .epochs = 0, .leader = {}, .phases = {}};
+Failover Failovers::fold(Failover failover, std::optional<std::int64_t> won, Time until) const {
   std::optional<std::int64_t> base = won_;
   std::int64_t newest = won.value_or(base.value_or(0));
   std::set<std::int64_t> stood;
   for (const Signal& signal : signals_) {
-    if (signal.at < origin.at) continue;
+    if (signal.at < failover.fault_at) continue;
     const bool beginning = begins_failover(signal.phase);
     if (beginning && signal.at > until) continue;  // about what comes after the election
     if (!beginning && signal.epoch != won) continue;
@@ -269,7 +256,7 @@ bool Failovers::settled(const FaultsSeen& faults) const {
          (!kraft_ || !quorum_ || last.at(Phase::kEstablished));
 }
 
-std::vector<Failover> Failovers::finish(Time end, const FaultsSeen& faults, std::optional<Time> lost_since) const {
+std::vector<Failover> Failovers::finish(Time end, const FailoverContext& run) const {
   std::vector<Failover> failovers = failovers_;
   if (kraft_) {
     for (const NodeId broker : awaited_brokers()) {
@@ -280,9 +267,9 @@ std::vector<Failover> Failovers::finish(Time end, const FaultsSeen& faults, std:
   // One that never ended is one if there is a new leader, or no controller, to show for it.
   const Signal* elected = last_elected();
   if (elected != nullptr) {
-    failovers.push_back(fold(origin_of(elected->at, faults, lost_since), elected->epoch, elected->at));
-  } else if (lost_since && (leader_is_struck(faults) || !signals_.empty())) {
-    failovers.push_back(fold(origin_of(end, faults, lost_since), std::nullopt, end));
+    failovers.push_back(fold(origin_of(elected->at, run), elected->epoch, elected->at));
+  } else if (run.lost_since && (leader_is_struck(run.seen.faults) || !signals_.empty())) {
+    failovers.push_back(fold(origin_of(end, run), std::nullopt, end));
   }
   return failovers;
 }
@@ -295,7 +282,7 @@ void EnsembleFailovers::begin(Time at) {
   detected_.clear();
 }
 
-void EnsembleFailovers::reached(NodeId server, Phase phase, Time at, const FaultsSeen& faults) {
+void EnsembleFailovers::reached(NodeId server, Phase phase, Time at, const FailoverContext& run) {
   if (phase == Phase::kDetected) {
     detected_.push_back(at);
   } else if (phase == Phase::kElected) {
@@ -303,19 +290,24 @@ void EnsembleFailovers::reached(NodeId server, Phase phase, Time at, const Fault
   } else if (phase == Phase::kEstablished) {
     const auto won = elected_.find(server);
     const Time elected = won == elected_.end() ? at : won->second;
-    const FaultSeen* struck = nullptr;
-    for (const FaultSeen& fault : faults) {
-      const bool hit = fault.ensemble_leader && std::ranges::count(fault.nodes, *fault.ensemble_leader) > 0;
-      if (hit && fault.at >= led_since_ && fault.at <= elected) struck = &fault;
-    }
+    const Episodes& episodes = run.causes.episodes();
+    const Causes causes = episodes.latest(Kind::kEnsembleLeader, server);
+    const Episode* const initiator = episodes.initiator(causes);
+    const FaultSeen* const cause =
+        initiator != nullptr && initiator->kind == Kind::kFault ? &run.seen.faults[*initiator->index] : nullptr;
+    const FaultSeen* const struck =
+        cause != nullptr && cause->at >= led_since_ && cause->at <= elected ? cause : nullptr;
     const auto detected = std::ranges::find_if(detected_, [&](Time t) { return struck == nullptr || t >= struck->at; });
     const bool known = detected != detected_.end() && *detected <= elected;
-    Failover failover{.fault = struck != nullptr ? struck->text : "",
+    Failover failover{.fault = cause != nullptr ? cause->text : "",
                       .fault_at = struck != nullptr ? struck->at : known ? *detected : elected,
                       .cause = {},
                       .epochs = 1,
                       .leader = server,
-                      .phases = {}};
+                      .phases = {},
+                      .previous_leader = leader_,
+                      .faults = episodes.faults(causes),
+                      .is_of_a_fault = cause != nullptr};
     if (known) reach(failover, Phase::kDetected, *detected);
     reach(failover, Phase::kElected, elected);
     reach(failover, Phase::kEstablished, at);

@@ -2,10 +2,9 @@
 //
 // Signals (a voter gave up, asked for votes, won; a session expired) are collected as they come; only once a controller
 // is active again are they read back, because only then is it known which leadership won and which were on the way to
-// it. One outage is one failover, however many faults prolong it: it starts with the fault that took the controller
-// away and names those that struck meanwhile. Failing that, it starts with the latest fault, or end of one, near enough
-// before the first signal; failing that, with the signal itself. Each phase is the first time it was reached after
-// that: detected, pre-vote and candidate by anyone; elected and what follows by the leadership that lasted.
+// it. One outage is one failover, however many faults prolong it: it starts with its initiating cause, or with the
+// first signal if that is unknown. Each phase is the first time it was reached after that: detected, pre-vote and
+// candidate by anyone; elected and what follows by the leadership that lasted.
 //
 // Signals that lead nowhere (a voter that was paused itself wakes up, finds its timer expired, and is told that the
 // leader lives) are no failover: under KRaft a commit by the leader that was given up clears them.
@@ -27,6 +26,16 @@
 
 namespace kraftsim::measure {
 
+class CauseTracker;
+struct Chronicle;
+
+/// The state of the run from which a failover takes its causes.
+struct FailoverContext {
+  const Chronicle& seen;
+  const CauseTracker& causes;
+  std::optional<Time> lost_since;  // when the last controller that could commit was lost
+};
+
 class Failovers {
  public:
   explicit Failovers(const cluster::ClusterSpec& spec);
@@ -34,10 +43,9 @@ class Failovers {
   /// What ends before `at` does not count.
   void begin(Time at);
 
-  /// `lost_since`: since when nobody could commit, if so.
-  void reached(const cluster::Observation& observation, const cluster::PhaseReached& reached, const FaultsSeen& faults,
-               std::optional<Time> lost_since);
-  void controller_is_active(NodeId node, Time at, const FaultsSeen& faults, std::optional<Time> lost_since);
+  void reached(const cluster::Observation& observation, const cluster::PhaseReached& reached,
+               const FailoverContext& run);
+  void controller_is_active(NodeId node, Time at, const FailoverContext& run);
   void served(NodeId broker, const cluster::BrokerServed& by, Time at);
   /// Nobody waits for a broker that was thrown out to find the leader, unless it runs and could.
   void excused(NodeId broker, bool excused);
@@ -56,7 +64,7 @@ class Failovers {
   /// Brokers that were up at the last election and have yet to get a response from its winner.
   [[nodiscard]] std::vector<NodeId> awaited_brokers() const;
   /// With what is open at the end.
-  [[nodiscard]] std::vector<Failover> finish(Time end, const FaultsSeen& faults, std::optional<Time> lost_since) const;
+  [[nodiscard]] std::vector<Failover> finish(Time end, const FailoverContext& run) const;
 
  private:
   struct Signal {
@@ -67,22 +75,16 @@ class Failovers {
     std::string cause;
   };
   using Signals = std::vector<Signal>;
-  /// What a failover counts from.
-  struct Origin {
-    std::string fault;
-    Time at{};
-  };
 
   [[nodiscard]] const Signal* last_elected() const;
-  [[nodiscard]] Origin origin_of(Time until, const FaultsSeen& faults, std::optional<Time> lost_since) const;
-  [[nodiscard]] Failover fold(const Origin& origin, std::optional<std::int64_t> won, Time until) const;
+  [[nodiscard]] Failover origin_of(Time until, const FailoverContext& run) const;
+  [[nodiscard]] Failover fold(Failover failover, std::optional<std::int64_t> won, Time until) const;
   [[nodiscard]] bool leader_is_struck(const FaultsSeen& faults) const;
   [[nodiscard]] bool counts(NodeId broker) const;
   void settle_brokers();
 
   bool kraft_ = true;
   bool quorum_ = false;      // more than one coordinator
-  Duration reach_{};         // how long after a fault has ended its effects may still begin
   Time began_{};
 
   std::set<NodeId> brokers_up_;
@@ -96,6 +98,7 @@ class Failovers {
   std::vector<Failover> failovers_;
   Signals signals_;                  // since the last failover was complete
   std::optional<std::int64_t> won_;  // epoch of the last leadership that became active
+  std::optional<NodeId> winner_;
   Time won_at_{};                    // its election: earlier faults have had their effect
   bool last_is_won_ = false;         // the last of failovers_ is how it won, and may still reach phases
 };
@@ -105,7 +108,7 @@ class Failovers {
 class EnsembleFailovers {
  public:
   void begin(Time at);
-  void reached(NodeId server, Phase phase, Time at, const FaultsSeen& faults);
+  void reached(NodeId server, Phase phase, Time at, const FailoverContext& run);
   [[nodiscard]] const std::optional<NodeId>& leader() const { return leader_; }
   [[nodiscard]] const std::vector<Failover>& decided() const { return failovers_; }
 

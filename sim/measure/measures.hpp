@@ -35,6 +35,22 @@ struct Turned {
 
 inline constexpr std::string_view kEndOf = "end of: ";  // before a fault, where a failover came after that was over
 
+struct RoundVote {
+  std::optional<NodeId> voter{};  // none: ZooKeeper's response to the creation of /controller
+  cluster::VoteResult result{};
+  std::optional<Duration> after{};  // from the start of the round to the voter's decision
+};
+/// One attempt of one node to be elected.
+struct ElectionRound {
+  cluster::RoundType type{};
+  Time at{};
+  NodeId candidate{};
+  std::int64_t epoch = 0;
+  std::string trigger{};
+  bool won = false;
+  std::vector<RoundVote> votes{};
+};
+
 /// One failover: from the fault (or, without one, from the detection) to the last broker served. Of the ZooKeeper
 /// ensemble itself: detected, elected, established.
 struct Failover {
@@ -47,8 +63,12 @@ struct Failover {
   std::array<std::optional<Duration>, cluster::kPhases> phases;  // from fault_at
   std::vector<Turned> brokers{};  // in the order in which they had turned
 
-  /// A fault struck, and this came of it; false: nothing had, or it came after the end of one.
-  [[nodiscard]] bool is_of_a_fault() const { return !fault.empty() && !fault.starts_with(kEndOf); }
+  std::optional<NodeId> previous_leader{};
+  std::optional<std::int64_t> epoch{};  // of the new leader
+  std::vector<std::size_t> faults{};    // its recorded causes in Measures::faults, the initiating one first
+  bool is_of_a_fault = false;           // a fault or an operator started it, and not the end of a fault
+  std::vector<ElectionRound> rounds{};
+
   [[nodiscard]] std::optional<Duration>& at(Phase phase) { return phases[static_cast<std::size_t>(phase)]; }
   [[nodiscard]] const std::optional<Duration>& at(Phase phase) const { return phases[static_cast<std::size_t>(phase)]; }
 };
@@ -237,6 +257,7 @@ struct Measures {
   Data data;
   Sessions sessions;
   RecoveryTimes recovery;
+  std::int64_t admin_changes_failed = 0;
   std::int64_t voters_behind = 0;         // that ran at the end and had not caught up
   std::vector<std::int64_t> shutdown_ns;  // from SIGTERM to the end of the process, one entry per clean stop
   std::vector<Term> terms;                // who was the active controller, in order

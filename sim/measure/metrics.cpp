@@ -153,15 +153,7 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(m.operations.failed); }}.open_if(so_far::changes),
     Metric{"admin_changes_failed", Unit::kCount, "run",
            "voter changes, feature upgrades and unregistrations that were refused, timed out or remained pending", "",
-           [](const Measures& m, std::size_t) {
-             std::int64_t failed = 0;
-             for (const Entry& entry : m.story) {
-               if (entry.kind == Kind::kVotersChange || entry.kind == Kind::kAdminChange) {
-                 failed += entry.count.value_or(0);
-               }
-             }
-             return Value(failed);
-           }},
+           [](const Measures& m, std::size_t) { return Value(m.admin_changes_failed); }},
     Metric{"commit_latency_before", Unit::kNanoseconds, "run", "median commit_latency before the first fault", "",
            commit_median<When::kBefore>},
     Metric{"commit_latency_during", Unit::kNanoseconds, "run",
@@ -245,10 +237,10 @@ constexpr std::array kMetrics{
            "time until the broker forwards requests to the new controller", "",
            turned<&Turned::forwarding>, kKraft},
     Metric{"fenced_after", Unit::kNanoseconds, "fencing",
-           "time from the inferred fault until the broker is fenced (ZooKeeper: deregistered)", "",
+           "time from the initiating fault until the broker is fenced (ZooKeeper: deregistered)", "",
            fenced<&Fenced::after>},
     Metric{"back_after", Unit::kNanoseconds, "fencing",
-           "time from the inferred fault until the broker can lead partitions again", "",
+           "time from the initiating fault until the broker can lead partitions again", "",
            fenced<&Fenced::back>}.open_if(so_far::unfenced),
     Metric{"shutdown", Unit::kNanoseconds, "run", "longest controlled shutdown, from SIGTERM to process exit", "",
            [](const Measures& m, std::size_t) { return longest(m.shutdown_ns); }}.open_if(so_far::shutdown),
@@ -358,7 +350,7 @@ std::vector<std::int64_t> Metric::samples(const Measures& measures) const {
 }
 
 bool is_compared(const Measures& measures, const Failover& failover) {
-  return measures.faults.empty() || failover.is_of_a_fault();
+  return measures.faults.empty() || failover.is_of_a_fault;
 }
 
 std::vector<std::int64_t> Metric::compared(const Measures& measures) const {

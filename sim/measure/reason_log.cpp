@@ -69,12 +69,4 @@ std::vector<Reason> ReasonLog::behind(Time from, Time to, const Filter& filter) 
   return reasons;
 }
 
-Time silent_by(const ReasonLog& log, NodeId broker, Time fenced) {
-  constexpr Duration kCommit = std::chrono::seconds(2);
-  const auto expired = log.between(fenced - kCommit, fenced + kCommit, [broker](NodeId node, const Reason& reason) {
-    return node == broker && is_session_expiry(reason);
-  });
-  return expired.empty() ? fenced : fenced - expired.front().reason->timeout.value_or(Duration{}) / 2;
-}
-
 }  // namespace kraftsim::measure

@@ -43,8 +43,4 @@ class ReasonLog {
   std::map<NodeId, std::map<Reason, std::vector<Time>>> times_;  // retries repeat the same few reasons
 };
 
-/// A broker that is fenced at this time because its session expired had failed by the returned time, half a session
-/// earlier. A later fault is not the cause.
-[[nodiscard]] Time silent_by(const ReasonLog& log, NodeId broker, Time fenced);
-
 }  // namespace kraftsim::measure

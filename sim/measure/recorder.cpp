@@ -53,7 +53,10 @@ void count_from_zero(Measures& measures, Duration zero) {
   stretches(measures.fencings);
   stretches(measures.missed);
   for (auto* failovers : {&measures.failovers, &measures.ensemble}) {
-    for (Failover& failover : *failovers) failover.fault_at -= zero;
+    for (Failover& failover : *failovers) {
+      failover.fault_at -= zero;
+      for (ElectionRound& round : failover.rounds) round.at -= zero;
+    }
   }
   for (Moving& moving : measures.migration) {
     moving.from -= zero;
@@ -72,7 +75,7 @@ void count_from_zero(Measures& measures, Duration zero) {
 }  // namespace
 
 Recorder::Recorder(const cluster::ClusterSpec& spec)
-    : command_(spec), failovers_(spec), knows_disks_(spec.kraft_version > 0) {
+    : command_(spec), failovers_(spec), causes_(spec), knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
   chronicle_.recovery.is_modelled = spec.recovery != nullptr;
@@ -145,6 +148,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .ensemble_leader = ensemble_.leader(),
                                .struck_leader = hits(failovers_.leader()) || hits(command_.active()),
                                .planned = planned});
+  causes_.fault_started(fault, at);
   if (chronicle_.faults.back().is_of_roll()) chronicle_.faults.back().lasts = true;
   const cluster::FaultEffects effects = cluster::effects(fault.action);
   for (const NodeId node : fault.nodes) {
@@ -174,15 +178,23 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
     }
   }
   if (chronicle_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
-  if (effects.stalls_disks) stall(fault.nodes, true, at);
+  if (effects.sets == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
   return chronicle_.faults.size() - 1;
+}
+
+void Recorder::cold_start(Time at) {
+  cluster::Injected start;
+  start.text = "cold start";
+  fault_started(start, at);
+  causes_.cold_start();
 }
 
 void Recorder::fault_ended(std::size_t fault, Time at) {
   ENSURE_LT(fault, chronicle_.faults.size());
+  causes_.fault_ended(fault, at);
   const FaultSeen& over = chronicle_.faults[fault];
   const cluster::FaultEffects effects = over.action ? cluster::effects(*over.action) : cluster::FaultEffects{};
-  if (effects.stalls_disks) stall(over.nodes, false, at);
+  if (effects.sets == world::Mechanism::kDiskStall) stall(over.nodes, false, at);
   if (effects.asks_first) killed_while_stopping(over.nodes, at);
   chronicle_.faults[fault].ended = at;
   --standing_;
@@ -210,14 +222,14 @@ void Recorder::planned(const std::vector<cluster::Fault>& faults) {
 
 void Recorder::stall(const std::vector<NodeId>& nodes, bool stalled, Time at) {
   for (const NodeId node : nodes) presence_.set_stalled(node, stalled);
-  command_.look(presence_, at);
-  blame_faults(at);
+  look_at_command(at);
 }
 
 void Recorder::process(NodeId node, ProcessState state, Time at) {
   const ProcessState before = presence_.state(node);
   if (state == before) return;
   presence_.set(node, state);
+  causes_.process(node, before, state, at);
   if (chronicle_.is_supervised && (state == ProcessState::kDown || before == ProcessState::kDown)) {
     note_process_run(node, /*began=*/before == ProcessState::kDown, at);
   }
@@ -247,25 +259,29 @@ void Recorder::process(NodeId node, ProcessState state, Time at) {
     if (chronicle_.start_delay == Duration{}) note_restart(node, at);
   }
   if (state == ProcessState::kDown && command_.active() == node) command_.set_active(std::nullopt, presence_, at);
-  command_.look(presence_, at);
-  blame_faults(at);
+  look_at_command(at);
   look_at_broker(node, at);
 }
 
 void Recorder::links(const std::vector<cluster::DirectedLink>& links,
                      const std::function<bool(NodeId, NodeId)>& is_cut, Time at) {
   if (links.empty()) return;
-  for (const auto& [from, to] : links) presence_.set_cut({from, to}, is_cut(from, to));
+  for (const auto& [from, to] : links) {
+    const bool cut = is_cut(from, to);
+    presence_.set_cut({from, to}, cut);
+    causes_.link_changed({from, to}, cut, at);
+  }
   look_at_everybody(at);
 }
 
 void Recorder::look_at_everybody(Time at) {
-  command_.look(presence_, at);
-  blame_faults(at);
+  look_at_command(at);
   for (const NodeId broker : brokers_) look_at_broker(broker, at);
 }
 
-void Recorder::blame_faults(Time at) {
+void Recorder::look_at_command(Time at) {
+  command_.look(presence_, at);
+  causes_.command_changed(command_, at);
   if (command_.lost_since() != at) return;
   for (auto fault = chronicle_.faults.rbegin(); fault != chronicle_.faults.rend() && fault->at == at; ++fault) {
     fault->struck_leader = true;
@@ -282,7 +298,9 @@ bool Recorder::serves(NodeId broker) const {
 
 void Recorder::look_at_broker(NodeId broker, Time at) {
   if (!cluster::is_broker(broker)) return;
-  unserved_.serves(broker, serves(broker), at);
+  const bool is_serving = serves(broker);
+  unserved_.serves(broker, is_serving, at);
+  causes_.serves(broker, is_serving, at);
   if (!availability_) return;
   const bool ready = presence_.runs(broker) && !not_ready_.contains(broker);
   AvailabilityTracker::BrokerHealth health{.can_lead = ready && presence_.linked(broker, cluster::kClientNode),
@@ -323,6 +341,7 @@ void Recorder::voters_change_asked(std::uint64_t operation, const cluster::Quoru
       what = "unregistered";
       break;
   }
+  if (change.kind == Change::kRemoveVoter) causes_.voter_removed(change.controller, at);
   chronicle_.changes.push_back({.operation = operation,
                                 .who = std::move(who),
                                 .what = std::move(what),
@@ -337,42 +356,39 @@ void Recorder::on(const Observation& observation, const cluster::UpgradeObserved
   chronicle_.upgrades.push_back({.node = observation.node, .at = observation.at, .event = upgrade.event});
   if (const auto* rewritten = get_if<cluster::VotersRewritten>(&upgrade.event->what)) {
     command_.set_files(*rewritten->spec, presence_, observation.at);
+    causes_.command_changed(command_, observation.at);
   }
 }
 
 // ---- facts ----
 
 void Recorder::observe(const Observation& observation) {
-  visit([&](const auto& fact) { on(observation, fact); }, observation.fact);
-}
-
-/// Faults, and what an operator did who moves the cluster.
-const FaultsSeen& Recorder::causes() {
-  if (chronicle_.acts.empty()) return chronicle_.faults;
-  causes_ = chronicle_.faults;
-  for (const OperatorAct& act : chronicle_.acts) {
-    FaultSeen& cause = causes_.emplace_back();
-    cause.text = "the operator: " + act.what;
-    cause.at = act.at;
-  }
-  std::ranges::stable_sort(causes_, {}, &FaultSeen::at);
-  return causes_;
+  const auto record = [&](const auto& fact) {
+    if constexpr (requires { causes_.on(observation.node, observation.at, fact); }) {
+      causes_.on(observation.node, observation.at, fact);
+    }
+    on(observation, fact);
+  };
+  visit(record, observation.fact);
 }
 
 void Recorder::on(const Observation& observation, const cluster::PhaseReached& reached) {
   if (reached.phase == Phase::kPreVote) command_.stands();
-  failovers_.reached(observation, reached, causes(), command_.lost_since());
+  if (reached.phase == Phase::kElected) rounds_.elected(observation.node);
+  failovers_.reached(observation, reached, context());
 }
 
 void Recorder::on(const Observation& observation, const cluster::RoleChanged& changed) {
+  if (presence_.state(observation.node) == ProcessState::kDown) return;  // in the step with which it exited
   roles_.enter(observation.node, changed.role, changed.epoch, observation.at);
 }
 
 void Recorder::on(const Observation& observation, const cluster::ActiveControllerChanged& changed) {
   if (changed.controller) {
-    failovers_.controller_is_active(*changed.controller, observation.at, causes(), command_.lost_since());
+    failovers_.controller_is_active(*changed.controller, observation.at, context());
   }
   command_.set_active(changed.controller, presence_, observation.at);
+  causes_.command_changed(command_, observation.at);
 }
 
 void Recorder::on(const Observation& observation, const cluster::BrokerServed& served) {
@@ -463,6 +479,7 @@ void Recorder::on(const Observation& observation, const cluster::LeadersMoved& m
 
 void Recorder::on(const Observation& observation, const cluster::VotersChanged& changed) {
   command_.set_voters(changed.voters, presence_, observation.at);
+  causes_.command_changed(command_, observation.at);
 }
 
 void Recorder::on(const Observation& observation, const cluster::DamageRead& damage) {
@@ -474,12 +491,15 @@ void Recorder::on(const Observation& observation, const cluster::GaveUp& gave_up
 }
 
 void Recorder::on(const Observation& observation, const cluster::EnsemblePhase& reached) {
-  ensemble_.reached(observation.node, reached.phase, observation.at, chronicle_.faults);
+  ensemble_.reached(observation.node, reached.phase, observation.at, context());
+  if (reached.phase == Phase::kElected) rounds_.elected(observation.node);
   if (observation.node != ensemble_.leader()) return;
   if (reached.phase == Phase::kEstablished) {
     command_.set_ensemble_leader(observation.node, presence_, observation.at);
+    causes_.command_changed(command_, observation.at);
   } else if (reached.phase == Phase::kDetected) {  // it has given itself up
     command_.set_ensemble_leader(std::nullopt, presence_, observation.at);
+    causes_.command_changed(command_, observation.at);
   }
 }
 
@@ -490,13 +510,15 @@ void Recorder::on(const Observation& observation, const cluster::SessionsExpired
   constexpr Duration kTogether = std::chrono::seconds(5);
   if (!chronicle_.expiries.empty() && observation.at - chronicle_.expiries.back().at < kTogether) {
     cluster::SessionsExpired& all = chronicle_.expiries.back().what;
+    chronicle_.expiries.back().last = observation.at;
     all.expired += expired.expired;
     all.open = std::max(all.open, all.expired);  // some of them are newer
     all.timeout = std::max(all.timeout, expired.timeout);
     all.brokers.insert(all.brokers.end(), expired.brokers.begin(), expired.brokers.end());
     return;
   }
-  chronicle_.expiries.push_back({.server = observation.node, .at = observation.at, .what = expired, .back = {}});
+  chronicle_.expiries.push_back(
+      {.server = observation.node, .at = observation.at, .last = observation.at, .what = expired, .back = {}});
   new_sessions_ = 0;
 }
 
@@ -551,8 +573,9 @@ void Recorder::on(const Observation& observation, const cluster::RecordsLost& lo
            observation.at - each.at <= kLossEpisode;
   });
   if (same == gone.end()) {
-    gone.push_back({observation.at, *lost.acks, lost.records, lost.returned_leader});
+    gone.push_back({observation.at, observation.at, *lost.acks, lost.records, lost.returned_leader});
   } else {
+    same->last = observation.at;
     same->records += lost.records;
   }
 }
@@ -768,8 +791,12 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measures.coordination = chronicle_.coordination;
   measures.end = end - began_.time_since_epoch();
   measures.cut_short = cut_short;
-  measures.failovers = failovers_.finish(end, chronicle_.faults, command_.lost_since());
+  measures.failovers = failovers_.finish(end, context());
   measures.ensemble = ensemble_.decided();
+  rounds_.assign(measures.failovers, /*of_ensemble=*/false);
+  rounds_.assign(measures.ensemble, /*of_ensemble=*/true);
+  measures.admin_changes_failed = std::ranges::count_if(
+      chronicle_.changes, [](const VotersChange& change) { return !change.ended || !change.error.empty(); });
   const std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
 
   Unserved unserved = unserved_;
@@ -827,6 +854,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
         .hangs = changes.hangs(),
         .data = data_standstills,
         .reasons = reasons_,
+        .causes = causes_,
         .end = end},
        began_, measures);
 
@@ -897,7 +925,7 @@ bool Recorder::are_records_at_risk(Time end) const {
   return std::ranges::any_of(brokers_, is_stale) || std::ranges::any_of(chronicle_.gone, is_recent);
 }
 
-/// Whoever was fenced, with the fault that had struck it before that.
+/// Whoever was fenced, with the time since the initiating fault.
 std::vector<Fenced> Recorder::fencings() const {
   std::vector<Fenced> result;
   for (const Fencing& fencing : chronicle_.fencings) {
@@ -907,14 +935,9 @@ std::vector<Fenced> Recorder::fencings() const {
                       .asked = fencing.asked,
                       .after = {},
                       .back = {}});
-    const auto last_until = [&](Time until) {
-      return std::find_if(chronicle_.faults.rbegin(), chronicle_.faults.rend(), [&](const FaultSeen& fault) {
-        return fault.at <= until && std::ranges::count(fault.nodes, fencing.broker) > 0;
-      });
-    };
-    auto struck = last_until(silent_by(reasons_, fencing.broker, fencing.at));
-    if (struck == chronicle_.faults.rend()) struck = last_until(fencing.at);
-    if (struck == chronicle_.faults.rend()) continue;
+    const Episodes& episodes = causes_.episodes();
+    const Episode* const struck = episodes.initiator(episodes.latest(Kind::kBrokersFenced, fencing.broker, fencing.at));
+    if (struck == nullptr || struck->kind != Kind::kFault || struck->at > fencing.at) continue;
     result.back().after = fencing.at - struck->at;
     if (fencing.back) result.back().back = *fencing.back - struck->at;
   }

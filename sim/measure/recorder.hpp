@@ -18,8 +18,10 @@
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability_tracker.hpp"
+#include "sim/measure/causes/cause_tracker.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
+#include "sim/measure/election_rounds.hpp"
 #include "sim/measure/failovers.hpp"
 #include "sim/measure/lanes.hpp"
 #include "sim/measure/measures.hpp"
@@ -41,6 +43,10 @@ class Recorder {
   /// A fault strikes, and has not yet had any effect. Returns a number for `fault_ended`.
   std::size_t fault_started(const cluster::Injected& fault, Time at, std::optional<std::size_t> planned = {});
   void fault_ended(std::size_t fault, Time at);
+  void fault_toggled(std::size_t fault, bool is_cut) { causes_.fault_toggled(fault, is_cut); }
+  /// An election from a cold start has no fault to count from: the start is what it counts from.
+  void cold_start(Time at);
+  void obstructed(const world::Obstruction& obstruction) { causes_.obstructed(obstruction); }
   /// Those of these nodes that are still shutting down are killed.
   void killed_while_stopping(const std::vector<NodeId>& nodes, Time at);
   /// Those of a scenario that wait for a state of the migration driver: it is told which of them never strike. To be
@@ -86,7 +92,13 @@ class Recorder {
                                 WatchedFaults watched = {}) const;
 
  private:
-  [[nodiscard]] const FaultsSeen& causes();
+  [[nodiscard]] FailoverContext context() const { return {chronicle_, causes_, command_.lost_since()}; }
+  void on(const cluster::Observation& observation, const cluster::RoundStarted& started) {
+    rounds_.started(observation.node, observation.at, started);
+  }
+  void on(const cluster::Observation& observation, const cluster::VoteDecided& decided) {
+    rounds_.decided(observation.node, observation.at, decided);
+  }
   void on(const cluster::Observation& observation, const cluster::PhaseReached& reached);
   void on(const cluster::Observation& observation, const cluster::RoleChanged& changed);
   void on(const cluster::Observation& observation, const cluster::ActiveControllerChanged& changed);
@@ -146,7 +158,7 @@ class Recorder {
   [[nodiscard]] bool are_records_at_risk(Time end) const;
   [[nodiscard]] Duration floor_of(const Operations& operations) const;
   /// A fault that takes away who commands, or the majority, strikes the leader, whomever it hits.
-  void blame_faults(Time at);
+  void look_at_command(Time at);
   void stall(const std::vector<NodeId>& nodes, bool stalled, Time at);
   /// Attributes a start to the faults that end at this moment.
   void note_restart(NodeId node, Time at);
@@ -170,7 +182,8 @@ class Recorder {
   Chronicle chronicle_;
   ReasonLog reasons_;
   cluster::TopicsCounted topics_;
-  FaultsSeen causes_;  // as causes() last gave them
+  CauseTracker causes_;
+  ElectionRounds rounds_;
   Measures measures_;
   Time began_{};
   bool knows_disks_ = false;          // each voter is one with its disk

@@ -28,6 +28,7 @@ void Recorder::note_process_run(NodeId node, bool began, Time at) {
 }
 
 void Recorder::supervised(SupervisorEvent event) {
+  causes_.supervised(event);
   if (event.type == SupervisorEvent::Type::kProbeFailed) {
     for (const NodeId node : event.nodes) {
       if (presence_.state(node) == ProcessState::kDown) continue;
@@ -35,12 +36,7 @@ void Recorder::supervised(SupervisorEvent event) {
       chronicle_.stops.push_back({.node = node, .asked = event.at, .ended = {}});
     }
   } else if (event.type == SupervisorEvent::Type::kKill) {
-    for (CleanStop& stop : chronicle_.stops) {
-      if (stop.ended || std::ranges::count(event.nodes, stop.node) == 0) continue;
-      stop.ended = event.at;
-      stop.killed = true;
-      stop.back = true;
-    }
+    killed_while_stopping(event.nodes, event.at);
   }
   chronicle_.supervisor_events.push_back(std::move(event));
 }

@@ -69,7 +69,7 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) { return who(m, m.story[i].nodes); }},
                    {"text", Unit::kNone, "description of the event",
                     +[](const Measures& m, std::size_t i) { return m.story[i].text; }},
-                   {"cause", Unit::kNone, "zero-based row of its inferred cause within the run; missing if unknown",
+                   {"cause", Unit::kNone, "zero-based row of its recorded cause within the run; missing if unknown",
                     +[](const Measures& m, std::size_t i) {
                       const auto& cause = m.story[i].cause;
                       return cause ? Number(static_cast<std::int64_t>(*cause)) : Number();
@@ -135,7 +135,14 @@ std::vector<TableCard> make_tables() {
                     +[](const Measures& m, std::size_t i) {
                       const auto& leader = m.failovers[i].leader;
                       return leader ? who(m, *leader) : std::string();
-                    }}}},
+                    }},
+                   {"previous_leader", Unit::kNone, "the previous controller",
+                    +[](const Measures& m, std::size_t i) {
+                      const auto& leader = m.failovers[i].previous_leader;
+                      return leader ? who(m, *leader) : std::string();
+                    }},
+                   {"epoch", Unit::kNone, "the epoch of the new controller",
+                    +[](const Measures& m, std::size_t i) { return m.failovers[i].epoch; }}}},
       {.name = "brokers",
        .per = "broker",
        .what = "time from the fault until each broker discovers the new controller, per failover (KRaft)",

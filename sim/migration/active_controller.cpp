@@ -107,6 +107,7 @@ void MigrationCluster::sort_observations() {
         reached->epoch += epochs_before_;
         if (elected) told_epoch_ = reached->epoch;
       }
+      if (&part == &kraft_ && !commands && holds_alternative<cluster::RoundStarted>(observation.fact)) continue;
       if (holds_alternative<cluster::VotersChanged>(observation.fact)) continue;
       const bool of_command = visit(
           []<class What>(const What&) {

@@ -100,6 +100,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
       if (node.new_address) plane_->world().use_new_addresses(node.id);
     }
   }
+  if (!verdict_only_ || !scenario.expect.empty()) plane_->world().note_obstructions();
   plane_->boot();
   if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
   if (spec_->raft_paper) begin();
@@ -123,6 +124,7 @@ bool Run::can_continue_as(const Scenario& variant) const {
 
 void Run::continue_as(const Scenario& variant) {
   scenario_ = &variant;
+  if (!variant.expect.empty()) plane_->world().note_obstructions();
   ends_at_ = *began_ + variant.duration;
   Strokes strokes(variant.faults, *spec_, seed_);
   strokes.begin_in_place_of(strokes_, plane_->world());
@@ -140,12 +142,7 @@ void Run::begin() {
   // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
   recorder_.planned(scenario_->faults);
-  // An election from a cold start has no fault to count from: the start is what it counts from.
-  if (spec_->raft_paper && start == world.now()) {
-    cluster::Injected cold;
-    cold.text = "cold start";
-    recorder_.fault_started(cold, start);
-  }
+  if (spec_->raft_paper && start == world.now()) recorder_.cold_start(start);
   strokes_.begin(world, start);
   pauses_.begin(world);
   page_caches_.begin(*spec_, *plane_);
@@ -191,6 +188,7 @@ bool Run::go_on(Time until) {
   const world::Happening* happening = world.advance(std::min(until, ends_at_));
   at_once_ = world.now() == before ? at_once_ + 1 : 0;
   ENSURE_LE(at_once_, kAtOnce, "simulated time is not advancing: each event schedules another at the same instant");
+  if (!world.obstructions().empty()) note_obstructions();
   if (world.has_name_failures()) note_name_failures();
   if (world.has_process_changes()) note_processes();  // a pause may have ended, of which nobody is told
   if (happening == nullptr) return ran_out_of_events(until);
@@ -279,7 +277,7 @@ void Run::due(Due what, std::size_t value) {
       break;
     case Due::kWatch: watch(); break;
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
-    case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_).cuts); return;
+    case Due::kFaultToggle: note_links(strokes_.toggle(value, *plane_, recorder_).cuts); return;
     case Due::kSupervisor: supervisor_.timer_fired(value, *plane_, recorder_); return;
     case Due::kPageCache: return;  // page caches are updated after every Due
     case Due::kPause: pauses_.strike(value, plane_->world()); return;
@@ -321,7 +319,13 @@ void Run::note_name_failures() {
   for (const world::NameFailure& failure : plane_->world().take_name_failures()) recorder_.name_failure(failure);
 }
 
+void Run::note_obstructions() {
+  for (const world::Obstruction& obstruction : plane_->world().obstructions()) recorder_.obstructed(obstruction);
+  plane_->world().obstructions().clear();
+}
+
 void Run::note_processes() {
+  note_obstructions();
   ++process_changes_;
   if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(plane_->world());
   for (const world::ProcessChange& change : plane_->world().take_process_changes()) {

@@ -124,6 +124,7 @@ class Run {
   /// No event comes by `until` or by the end of the run. Returns as `go_on` does.
   [[gnu::noinline]] bool ran_out_of_events(Time until);
   [[gnu::noinline]] void note_name_failures();
+  [[gnu::noinline]] void note_obstructions();
   [[nodiscard]] Time next_sample() const;
   void due(Due what, std::size_t value);
   void submit(const cluster::Operation& operation);

@@ -153,10 +153,11 @@ const cluster::Injected& Strokes::end(std::size_t index, cluster::ControlPlane& 
   return stroke.injected;
 }
 
-const cluster::Injected& Strokes::toggle(std::size_t index, cluster::ControlPlane& plane) {
+const cluster::Injected& Strokes::toggle(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder) {
   Stroke& stroke = strokes_[index];
   if (stroke.over) return stroke.injected;
   cluster::toggle(plane, stroke.injected);
+  recorder.fault_toggled(stroke.fault, !stroke.injected.whole);
   schedule_toggle(plane.world(), index);
   return stroke.injected;
 }

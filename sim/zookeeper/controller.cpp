@@ -245,11 +245,16 @@ Controller::Wait Controller::work(Claim& job, Step& step) {
     job.version = result.version;
     if (!job.own) {
       job.stage = Stage::kWritten;
+      step.out.facts.emplace_back(
+          self_, cluster::RoundStarted{cluster::RoundType::kZnode, job.epoch + 1, "/controller deleted"});
       const auto next = kraft::share<Data>(ControllerEpochData{job.epoch + 1});
       return ask(step, {Write{{Create{path(Path::Kind::kController), kraft::share<Data>(ControllerData{self_}), true},
                                SetData{epoch_path, next, job.version}}}});
     }
   } else if (result.error != Error::kNone) {
+    const auto why =
+        result.error == Error::kNodeExists ? cluster::VoteResult::kNodeExists : cluster::VoteResult::kError;
+    step.out.facts.emplace_back(self_, cluster::VoteDecided{cluster::RoundType::kZnode, job.epoch + 1, self_, why});
     plan_.push_front(FindController{});  // somebody was faster
     return Wait::kNothing;
   } else {

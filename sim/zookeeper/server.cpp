@@ -77,6 +77,7 @@ void Server::look(Time now, Effects& fx) {
   after_next_write_.clear();
   role_ = Looking{};
   fx.observe(self_, cluster::RoleChanged{"looking", epoch()});
+  fx.observe(self_, cluster::RoundStarted{cluster::RoundType::kEnsemble, epoch(), "no leader"});
   Election::Out out;
   election_.start(now, {.peer_epoch = disk_.current_epoch, .zxid = last_logged(), .leader = self_}, out);
   send_votes(out, fx);
@@ -107,6 +108,8 @@ void Server::after_election(Time now, Effects& fx) {
   if (leader == self_) {
     lead(now, fx);
   } else {
+    fx.observe(self_,
+               cluster::VoteDecided{cluster::RoundType::kEnsemble, epoch(), leader, cluster::VoteResult::kGranted});
     follow(now, leader, fx);
   }
 }

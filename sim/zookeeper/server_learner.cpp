@@ -13,7 +13,7 @@ using kraft::kNever;
 
 void Server::follow(Time now, NodeId leader, Effects& fx) {
   Following& following = role_.emplace<Following>(Following{.leader = leader});
-  fx.observe(self_, cluster::RoleChanged{"following", epoch()});
+  fx.observe(self_, cluster::RoleChanged{"following", epoch(), /*follows=*/true});
   dial(now, following, fx);
 }
 
@@ -68,7 +68,7 @@ void Server::receive_following(Time now, const Packet& packet, Effects& fx) {
     if (writing_) writing_ = std::min(*writing_, kept);
     for (const TxnRef& txn : sync->txns) append(txn);
     enter_epoch(disk_.accepted_epoch);
-    fx.observe(self_, cluster::RoleChanged{"following", epoch()});
+    fx.observe(self_, cluster::RoleChanged{"following", epoch(), /*follows=*/true});
     following.acked = last_logged();
     if (sync->snapshot > 0) {  // it reads the tree and writes it to its own disk before it answers
       const Duration load = costs_.take(Service::kSnapshotRead, sync->snapshot) +

@@ -23,34 +23,30 @@ std::string_view NarrativeBuilder::again(bool one) const {
 void NarrativeBuilder::tell_thrown_out(const std::vector<NodeId>& brokers, Time at, bool lost) {
   const bool one = brokers.size() == 1;
   const std::vector<Reason> reasons = expired_sessions(brokers, at);
-  Cause why = lost ? cause(at, {}, {Kind::kController, Kind::kControllerLost})
-                   : cause(at, with_controller(brokers, at), {Kind::kFault, Kind::kSessionsExpired});
-  if (!lost && why && entries_[*why].kind == Kind::kFault) {
-    const Cause earlier = cause(silent_by(facts_.reasons, brokers.front(), at), {.nodes = brokers}, {Kind::kFault});
-    if (earlier && share_a_node(entries_[*earlier].nodes, brokers)) why = earlier;
-  }
+  const Causes fencings = episodes().between(Kind::kBrokersFenced, brokers, at, at + kTogether);
+  const Episode* const initiator = episodes().initiator(fencings);
   std::string text = names(brokers) + (one ? " is " : " are ") + std::string(out());
   if (lost) {
     text += one ? " although it is running: it has not yet discovered the new controller"
                 : " although they are running: they have not yet discovered the new controller";
-  } else if (why && entries_[*why].kind == Kind::kFault && share_a_node(entries_[*why].nodes, brokers)) {
-    text += fmt::format(", {} after the fault", about(at - entries_[*why].at));
+  } else if (initiator != nullptr && initiator->kind == Kind::kFault && initiator->at <= at) {
+    text += fmt::format(", {} after the fault", about(at - initiator->at));
   }
   add({.at = at,
        .kind = Kind::kBrokersFenced,
        .nodes = brokers,
        .text = text + setting_of(reasons),
-       .cause = why,
-       .duration = {},
-       .reasons = reasons});
+       .reasons = reasons},
+      fencings);
 }
 
 void NarrativeBuilder::tell_brokers() {
   std::vector<Fencing> fencings = seen_.fencings;
   std::erase_if(fencings, [](const Fencing& fencing) { return fencing.asked; });
   const auto is_lost = [&](const Fencing& fencing) {
+    const auto is_new = [&](const Term& term) { return term.from > began_ && term.from <= fencing.at; };
     return seen_.coordination == Coordination::kKraft && fencing.could && !fencing.found &&
-           cause(fencing.at, {}, {Kind::kController});
+           std::ranges::any_of(measures_.terms, is_new);
   };
   for (const bool lost : {false, true}) {
     std::vector<Fencing> alike;
@@ -81,8 +77,8 @@ void NarrativeBuilder::tell_brokers() {
          .text = fmt::format("{} {}, {}{} after {} {}", names(brokers), again(brokers.size() == 1),
                              brokers.size() == 1 ? "" : "up to ", about(longest),
                              brokers.size() == 1 ? "it was" : "they were", out()),
-         .cause = cause(last, {.nodes = brokers}, {Kind::kBrokersFenced}),
-         .duration = longest});
+         .duration = longest},
+        episodes().between(Kind::kBrokersBack, brokers, first, last));
   }
 }
 
@@ -95,20 +91,18 @@ void NarrativeBuilder::tell_lost_records() {
                                 : "";
     add({.at = gone.at,
          .kind = Kind::kRecordsLost,
-         .nodes = {},
          .text = fmt::format("{} {} lost (acks={}){}",
                              plural(gone.records, "acknowledged record", "acknowledged records"),
                              gone.records == 1 ? "is" : "are", line(gone.acks), why),
-         .cause = cause(gone.at, partitions_at(gone.at),
-                        {Kind::kFault, Kind::kBrokersFenced, Kind::kUncleanElection}),
-         .duration = {},
-         .count = gone.records});
+         .count = gone.records},
+        gone.last);
   }
 }
 
 void NarrativeBuilder::tell_standstills() {
   for (const Standstill& standstill : facts_.standstills) {
-    const Time at = after_its_cause(standstill.from);
+    const Causes behind = causes().behind_metadata_operations(standstill.from, standstill.to);
+    const Time at = not_before(behind, standstill.from);
     std::string text = standstill.over
                            ? "no metadata operation succeeds for " + about(standstill.length())
                            : "no metadata operation succeeds " + until_the_end(seen_, standstill.length());
@@ -118,26 +112,24 @@ void NarrativeBuilder::tell_standstills() {
     const std::vector<Reason> reasons = request_reasons(standstill.from, standstill.to);
     add({.at = at,
          .kind = Kind::kChangesStood,
-         .nodes = {},
          .text = text + because(reasons, seen_.coordination),
-         .cause = cause(at, {}, {Kind::kControllerLost, Kind::kFault}),
          .duration = standstill.length(),
          .reasons = reasons,
-         .open = !standstill.over || standstill.provisional});
+         .open = !standstill.over || standstill.provisional},
+        behind);
   }
   for (const Hang& hang : facts_.hangs) {
     const std::vector<Reason> reasons = request_reasons(hang.from, hang.to);
     add({.at = hang.from,
          .kind = Kind::kChangesHung,
-         .nodes = {},
          .text = fmt::format("{} {} for {}{} while others succeed{}",
                              plural(hang.changes, "metadata operation", "metadata operations"),
                              hang.changes == 1 ? "stalls" : "stall", hang.changes == 1 ? "" : "up to ",
                              about(hang.longest), because(reasons, seen_.coordination)),
-         .cause = cause(hang.from, {}, {Kind::kControllerLost, Kind::kFault}),
          .duration = hang.longest,
          .reasons = reasons,
-         .count = hang.changes});
+         .count = hang.changes},
+        causes().behind_metadata_operations(hang.from, hang.to));
   }
 }
 

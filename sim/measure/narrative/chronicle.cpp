@@ -70,31 +70,28 @@ std::vector<Entry> NarrativeBuilder::story() {
 
 void NarrativeBuilder::tell_faults() {
   const auto describe_fault = seen_.is_supervised ? words_under_supervision : words;
-  for (const FaultSeen& fault : seen_.faults) {
+  for (std::size_t i = 0; i < seen_.faults.size(); ++i) {
+    const FaultSeen& fault = seen_.faults[i];
+    const Causes itself{causes().of_fault(i)};
     std::optional<Duration> lasted;
     if (fault.ended) lasted = *fault.ended - fault.at;
-    Cause& told = faults_told_.emplace_back();
     if (seen_.faults.size() > kManyFaults && lasted && *lasted < kNoticed && !fault.is_of_roll()) continue;
-    told = add({.at = fault.at,
-                .kind = Kind::kFault,
-                .nodes = fault.nodes,
-                .text = (fault.nodes.empty() ? "" : "fault: ") + describe_fault(fault, seen_.coordination),
-                .cause = {},
-                .duration = lasted});
+    const std::string prefix = fault.nodes.empty() ? "" : "fault: ";
+    add({.at = fault.at,
+         .kind = Kind::kFault,
+         .nodes = fault.nodes,
+         .text = prefix + describe_fault(fault, seen_.coordination),
+         .duration = lasted},
+        itself);
     if (fault.is_of_roll()) {
       const auto& roll = get<cluster::RollingRestartFault>(*fault.action);
-      entries_[*told].count = roll.step;
-      entries_[*told].total = roll.steps;
+      entries_.back().count = roll.step;
+      entries_.back().total = roll.steps;
     }
     if (!fault.ended || *lasted < std::chrono::seconds(1) || is_ended_by_supervisor(seen_, fault)) continue;
     if (std::string text = words_of_end(fault, seen_.coordination); !text.empty()) {
       if (!fault.started.empty()) text += start_delay_text(seen_);
-      add({.at = *fault.ended,
-           .kind = Kind::kFaultOver,
-           .nodes = fault.nodes,
-           .text = std::move(text),
-           .cause = told,
-           .duration = {}});
+      add({.at = *fault.ended, .kind = Kind::kFaultOver, .nodes = fault.nodes, .text = std::move(text)}, itself);
     }
   }
 }
@@ -106,9 +103,7 @@ void NarrativeBuilder::tell_healing() {
        .kind = Kind::kFaultOver,
        .nodes = nodes,
        .text = fmt::format("fault injection ends: {} {} healed; any other failed or isolated node stays so",
-                           cluster::names(nodes, seen_.coordination), nodes.size() == 1 ? "is" : "are"),
-       .cause = {},
-       .duration = {}});
+                           cluster::names(nodes, seen_.coordination), nodes.size() == 1 ? "is" : "are")});
 }
 
 void NarrativeBuilder::tell_never_struck() {
@@ -116,12 +111,9 @@ void NarrativeBuilder::tell_never_struck() {
     if (!fault.is_pending(facts_.end)) continue;
     add({.at = facts_.end,
          .kind = Kind::kNeverStruck,
-         .nodes = {},
-         .text =
-             fmt::format("'{}' is never injected: {}", fault.fault,
-                         fault.since ? "the run ends before it is due" : "the migration does not reach " + fault.state),
-         .cause = {},
-         .duration = {}});
+         .text = fmt::format(
+             "'{}' is never injected: {}", fault.fault,
+             fault.since ? "the run ends before it is due" : "the migration does not reach " + fault.state)});
   }
 }
 

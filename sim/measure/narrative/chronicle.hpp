@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/causes/cause_tracker.hpp"
 #include "sim/measure/changes.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
@@ -56,6 +57,7 @@ struct Resignation {
 struct Expiry {
   NodeId server;
   Time at{};
+  Time last{};
   cluster::SessionsExpired what;
   std::optional<Time> back;  // as many new sessions were there
   std::int64_t connects_most = 0;  // until then, in any one second
@@ -78,6 +80,7 @@ struct UpgradeSeen {
 /// Acknowledged records that are lost.
 struct RecordsGone {
   Time at{};
+  Time last{};
   cluster::Acks acks{};
   std::int64_t records = 0;
   std::optional<NodeId> returned_leader{};  // see cluster::RecordsLost
@@ -229,6 +232,7 @@ struct Facts {
   const std::vector<Hang>& hangs;
   const std::vector<DataStandstill>& data;
   const ReasonLog& reasons;
+  const CauseTracker& causes;
   Time end{};
 };
 

@@ -44,13 +44,6 @@ Duration NarrativeBuilder::named_in_vain(const Outage& outage) const {
   return deleted - std::max(outage.from, last->at);
 }
 
-/// From ZooKeeper's controller to KRaft's: the last thing that was done has led to it, to whichever broker.
-bool NarrativeBuilder::is_takeover(const Outage& outage) const {
-  const auto next = std::ranges::find_if(measures_.terms, [&](const Term& term) { return term.from >= outage.from; });
-  return outage.before && cluster::is_broker(*outage.before) && next != measures_.terms.end() &&
-         !cluster::is_broker(next->controller);
-}
-
 void NarrativeBuilder::tell_outages() {
   for (const Outage& outage : facts_.outages) {
     const Duration length = outage.to.value_or(facts_.end) - outage.from;
@@ -88,12 +81,10 @@ void NarrativeBuilder::tell_outages() {
          .kind = Kind::kControllerLost,
          .nodes = nodes,
          .text = std::move(text),
-         .cause = is_takeover(outage) ? cause(outage.from, {}, {Kind::kMove})
-                                      : cause(outage.from, with_quorum(outage.before),
-                                              {Kind::kFault, Kind::kSessionsExpired, Kind::kGaveUp}),
          .duration = length,
          .reasons = reasons,
-         .open = !outage.to || outage.provisional});
+         .open = !outage.to || outage.provisional},
+        episodes().latest(Kind::kControllerLost, kWholeCluster, outage.from));
   }
 }
 
@@ -137,9 +128,7 @@ std::string NarrativeBuilder::found_late(const Term& term, const Failover& failo
 }
 
 void NarrativeBuilder::tell_controllers() {
-  std::optional<NodeId> last;
   for (const Term& term : measures_.terms) {
-    const std::optional<NodeId> before = std::exchange(last, term.controller);
     if (term.from <= began_) continue;
     std::string text = name(term.controller) + " becomes the active controller";
     if (const Failover* failover = failover_to(term)) {
@@ -149,9 +138,7 @@ void NarrativeBuilder::tell_controllers() {
     add({.at = term.from,
          .kind = Kind::kController,
          .nodes = {term.controller},
-         .text = std::move(text),
-         .cause = cause(term.from, with_quorum(before), {Kind::kControllerLost, Kind::kFault}),
-         .duration = {}});
+         .text = std::move(text)});
   }
 }
 
@@ -176,7 +163,6 @@ void NarrativeBuilder::tell_voters() {
          .kind = change.change.is_for_raft() ? Kind::kVotersChange : Kind::kAdminChange,
          .nodes = std::move(nodes),
          .text = std::move(text),
-         .cause = {},
          .duration = took,
          .reasons =
              succeeded ? std::vector<Reason>{} : request_reasons(change.at, change.ended.value_or(facts_.end)),
@@ -186,9 +172,8 @@ void NarrativeBuilder::tell_voters() {
     add({.at = facts_.end,
          .kind = Kind::kVoterBehind,
          .nodes = {voter},
-         .text = name(voter) + " is running but has not caught up by the end of the run",
-         .cause = cause(facts_.end, {.nodes = {voter}}, {Kind::kFault}),
-         .duration = {}});
+         .text = name(voter) + " is running but has not caught up by the end of the run"},
+        causes().behind_nodes({voter}, began_, facts_.end));
   }
 }
 

@@ -80,6 +80,7 @@ void note_name_failure(Chronicle& chronicle, const world::NameFailure& failure) 
 void add_name_failures(Narrative& narrative) {
   const Time end = narrative.facts().end;
   for (NameEpisode& episode : name_episodes(narrative.seen(), end)) {
+    const Causes origin = narrative.episodes().latest(Kind::kNameFailure, episode.servers.front(), episode.from);
     episode.clients = ascending(std::move(episode.clients));
     episode.servers = ascending(std::move(episode.servers));
     const bool open = episode.until > end;
@@ -88,10 +89,10 @@ void add_name_failures(Narrative& narrative) {
                    .kind = Kind::kNameFailure,
                    .nodes = episode.servers,
                    .text = episode_text(narrative, episode, open) + setting_of(reasons),
-                   .cause = narrative.cause(episode.from, {.nodes = episode.servers}, {Kind::kFault}),
                    .duration = std::min(episode.until, end) - episode.from,
                    .reasons = reasons,
-                   .open = open});
+                   .open = open},
+                  origin);
   }
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/cluster/channels.hpp"
 #include "sim/cluster/remedy.hpp"
 #include "sim/measure/narrative/reason_text.hpp"
 #include "sim/measure/narrative/replica_entries.hpp"
@@ -73,8 +74,9 @@ std::string NarrativeBuilder::progress() const {
 }
 
 void NarrativeBuilder::tell_acts() {
-  for (const OperatorAct& act : seen_.acts) {
-    add({.at = act.at, .kind = Kind::kMove, .nodes = act.nodes, .text = act.what, .cause = {}, .duration = {}});
+  for (std::size_t i = 0; i < seen_.acts.size(); ++i) {
+    const OperatorAct& act = seen_.acts[i];
+    add({.at = act.at, .kind = Kind::kMove, .nodes = act.nodes, .text = act.what}, Causes{causes().of_action(i)});
   }
   if (!seen_.acts.empty() && !seen_.moved) entries_.back().open = true;  // further steps were still to come
 }
@@ -92,7 +94,6 @@ void NarrativeBuilder::tell_drivers() {
          .kind = Kind::kMoveState,
          .nodes = {moving.controller},
          .text = std::move(text),
-         .cause = {},
          .duration = moving.to ? std::optional(*moving.to - moving.from) : std::nullopt});
   }
   for (const DriverStuck& stuck : seen_.stuck) {
@@ -114,30 +115,35 @@ void NarrativeBuilder::tell_drivers() {
       const cluster::Advice rewrite(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
       text += fmt::format("; incomplete in ZooKeeper: {}; {}", fmt::join(topics, ", "), line(rewrite));
     }
+    const auto is_write_to_zookeeper = [&](const Track& track) {
+      return track.touches(stuck.controller) && track.channel == cluster::channel::kSession;
+    };
     add({.at = stuck.from,
          .kind = Kind::kMoveStuck,
          .nodes = {stuck.controller},
          .text = std::move(text),
-         .cause = cause(stuck.from, {.nodes = {stuck.controller}, .others = seen_.servers}, {Kind::kFault}),
          .duration = length,
-         .open = !stuck.to});
+         .open = !stuck.to},
+        causes().obstructions().at(stuck.from - Duration(1), is_write_to_zookeeper));
   }
 }
 
 /// The fault that restarted the node without the setting that lets it take part in the move, unless somebody has
 /// restarted it since.
-NarrativeBuilder::Cause NarrativeBuilder::without_flag(NodeId node, Time at) const {
-  Cause found;
+Causes NarrativeBuilder::without_flag(NodeId node, Time at) const {
+  Causes found;
   const auto is_about = [&](const auto& what) { return what.at <= at && std::ranges::count(what.nodes, node) > 0; };
   for (std::size_t i = 0; i < seen_.faults.size(); ++i) {
     const FaultSeen& fault = seen_.faults[i];
     const auto* const restart = fault.action ? get_if<cluster::RestartFault>(&*fault.action) : nullptr;
     if (restart == nullptr || !is_about(fault)) continue;
     const auto flag = restart->change.config.find(cluster::kMigrationEnable);
-    if (flag != restart->change.config.end()) found = flag->second == 0 ? faults_told_[i] : Cause();
+    if (flag != restart->change.config.end()) found = flag->second == 0 ? Causes{causes().of_fault(i)} : Causes{};
   }
-  const auto has_restarted_it = [&](const OperatorAct& act) { return is_about(act) && act.at > entries_[*found].at; };
-  if (found && std::ranges::any_of(seen_.acts, has_restarted_it)) found.reset();
+  const auto has_restarted_it = [&](const OperatorAct& act) {
+    return is_about(act) && act.at > episodes()[found.front()].at;
+  };
+  if (!found.empty() && std::ranges::any_of(seen_.acts, has_restarted_it)) found.clear();
   return found;
 }
 
@@ -154,15 +160,13 @@ void NarrativeBuilder::tell_early_end() {
   for (const EndedEarly& ended : seen_.ended_early) {
     std::vector<NodeId> nodes = ended.left;
     nodes.push_back(ended.controller);
-    Cause why = without_flag(ended.controller, ended.at);
-    if (!why) why = cause(ended.at, {.nodes = {ended.controller}}, {Kind::kFault});
     add({.at = ended.at,
          .kind = Kind::kMoveEnded,
          .nodes = std::move(nodes),
          .text = ended_early(ended),
-         .cause = why,
          .duration = ended.over.value_or(facts_.end) - ended.at,
-         .open = !ended.over});
+         .open = !ended.over},
+        without_flag(ended.controller, ended.at));
   }
 }
 
@@ -195,7 +199,7 @@ std::string NarrativeBuilder::with_flag(const std::vector<NodeId>& nodes) {
 
 /// `help`: what to do about it, if it was not over when the run was.
 void NarrativeBuilder::add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why,
-                                 Cause caused_by, const std::string& help, std::vector<Reason> reasons) {
+                                 Causes caused_by, const std::string& help, std::vector<Reason> reasons) {
   const Duration length = to.value_or(facts_.end) - from;
   if (!to) stands_ = why;
   add({.at = from,
@@ -203,23 +207,17 @@ void NarrativeBuilder::add_stand(Time from, std::optional<Time> to, std::vector<
        .nodes = std::move(nodes),
        .text = fmt::format("migration stalls {}: {}{}",
                            to ? "for " + about(length) : until_the_end(seen_, length), why, to ? "" : help),
-       .cause = caused_by,
        .duration = length,
        .reasons = std::move(reasons),
-       .open = !to});
+       .open = !to},
+      std::move(caused_by));
 }
 
-/// Of whoever had to wait for these: what struck them before, or else meanwhile.
-NarrativeBuilder::Cause NarrativeBuilder::cause_of_wait(Time from, Time to, const std::vector<NodeId>& nodes) const {
+Causes NarrativeBuilder::cause_of_wait(Time from, Time to, const std::vector<NodeId>& nodes) const {
   for (const NodeId node : nodes) {
-    if (const Cause why = without_flag(node, from)) return why;
+    if (Causes why = without_flag(node, from); !why.empty()) return why;
   }
-  const Cause before = cause(from, {.nodes = nodes}, {Kind::kFault});
-  if (before && share_a_node(entries_[*before].nodes, nodes)) return before;
-  for (const std::size_t i : made_[static_cast<std::size_t>(Kind::kFault)]) {
-    if (entries_[i].at >= from && entries_[i].at < to && share_a_node(entries_[i].nodes, nodes)) return i;
-  }
-  return before;
+  return causes().behind_nodes(nodes, from, to);
 }
 
 /// No migration driver has come to anything: there was no leader that has one.
@@ -282,7 +280,7 @@ void NarrativeBuilder::tell_operators_wait() {
   if (nodes.empty() || facts_.end - from < kStands) return;
   const bool down = down_at(facts_.end, nodes).size() == nodes.size();
   const bool forgotten =
-      std::ranges::any_of(nodes, [&](NodeId node) { return without_flag(node, facts_.end).has_value(); });
+      std::ranges::any_of(nodes, [&](NodeId node) { return !without_flag(node, facts_.end).empty(); });
   add_stand(from, {}, nodes,
             fmt::format("{} {} {}, and the rolling restart waits until all replicas are in sync", names(nodes),
                         nodes.size() == 1 ? "is" : "are", down ? "down" : "out of service"),
@@ -296,8 +294,9 @@ void NarrativeBuilder::tell_blocked_registration() {
     const Entry failed = entries_[index];
     if (!failed.open || facts_.end - failed.at < kStands) continue;
     const std::string why = names(failed.nodes) + " cannot register with the KRaft controllers";
-    add_stand(failed.at, {}, failed.nodes, why + because(failed.reasons, seen_.coordination), index, "",
-              failed.reasons);
+    add_stand(failed.at, {}, failed.nodes, why + because(failed.reasons, seen_.coordination),
+              cause_of_wait(failed.at, facts_.end, failed.nodes), "", failed.reasons);
+    entries_.back().cause = index;
     return;
   }
 }
@@ -310,7 +309,6 @@ void NarrativeBuilder::tell_vanished_topics() {
          .text = fmt::format("{} deletes {} from ZooKeeper without a request, because its own metadata lack {}",
                              name(gone.controller), topics_text(gone.topics, gone.partitions),
                              gone.topics == 1 ? "it" : "them"),
-         .cause = {},
          .duration = gone.last - gone.at});
   }
 }

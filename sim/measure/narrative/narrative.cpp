@@ -9,19 +9,6 @@
 #include <utility>
 
 namespace kraftsim::measure {
-namespace {
-
-constexpr Duration kEffect = std::chrono::seconds(60);  // what comes later than that has another cause
-
-/// How likely such an entry is the cause, by whom it is about; 0: it is none.
-int nearness(const Entry& entry, const Narrative::Victims& victims) {
-  if (entry.kind == Kind::kMove && entry.nodes.empty()) return 0;  // he has restarted nobody
-  if (share_a_node(entry.nodes, victims.nodes)) return 3;
-  if (share_a_node(entry.nodes, victims.others)) return 2;
-  return entry.nodes.empty() || victims.nodes.empty() ? 1 : 0;
-}
-
-}  // namespace
 
 std::string topics_text(std::int64_t topics, std::int64_t partitions) {
   return plural(topics, "topic", "topics") + " with " + plural(partitions, "partition", "partitions");
@@ -47,7 +34,14 @@ std::string until_the_end(bool cut_short, Duration so_far) {
   return fmt::format("until {} (at least {})", cut_short ? "the early end of the run" : "the end", about(so_far));
 }
 
-std::size_t Narrative::add(Entry entry) {
+std::size_t Narrative::add(Entry entry, Time until) {
+  Causes shown = episodes().between(entry.kind, entry.nodes, entry.at, std::max(entry.at, until));
+  return add(std::move(entry), std::move(shown));
+}
+
+std::size_t Narrative::add(Entry entry, Causes origin) {
+  entry.faults = episodes().faults(origin);
+  origins_.push_back(std::move(origin));
   entry.nodes = ascending(std::move(entry.nodes));
   made_[static_cast<std::size_t>(entry.kind)].push_back(entries_.size());
   entries_.push_back(std::move(entry));
@@ -60,70 +54,33 @@ std::string Narrative::names(const std::vector<NodeId>& nodes) const {
 
 std::string Narrative::name(NodeId node) const { return cluster::name(node, seen_.coordination); }
 
-Narrative::Cause Narrative::cause(Time at, const Victims& victims, std::initializer_list<Kind> kinds) const {
-  constexpr int kFarEnough = 100;  // entries back
-  Cause best;
-  int best_near = 0;
-  const auto look = [&](Kind kind) {
-    const std::vector<std::size_t>& made = made_[static_cast<std::size_t>(kind)];  // ascending in time
-    const auto time = [&](std::size_t i) { return entries_[i].at; };
-    auto next = std::make_reverse_iterator(std::ranges::upper_bound(made, at, {}, time));
-    for (int i = 0; i < kFarEnough && next != made.rend(); ++i, ++next) {
-      const Entry& entry = entries_[*next];
-      const int near = nearness(entry, victims);
-      if (near == 0) continue;
-      const bool stands = near == 3 && !entry.duration && (kind == Kind::kFault || kind == Kind::kBrokersFenced);
-      if (!stands && entry.at + entry.duration.value_or(Duration{}) + kEffect < at) continue;
-      if (best && (best_near > near || (best_near == near && entries_[*best].at >= entry.at))) continue;
-      best = *next;
-      best_near = near;
+Time Narrative::not_before(const Causes& causes, Time at) const {
+  const Time began = causes.empty() ? at : episodes()[causes.front()].at;
+  return began > at && began <= at + 2 * kNoticed ? began : at;
+}
+
+/// An entry's cause is the nearest episode in its chain of initiating causes that an entry of another kind shows.
+void Narrative::link_causes() {
+  std::map<EpisodeId, std::size_t> shown;
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    // Clients sample the partitions, so their stalls are not effects of a partition outage but of its cause.
+    if (entries_[i].kind == Kind::kPartitionsUnserved) continue;
+    for (const EpisodeId id : origins_[i]) {
+      if (episodes()[id].kind == entries_[i].kind) shown.try_emplace(id, i);
     }
-  };
-  for (const Kind kind : kinds) {
-    look(kind);
-    if (kind == Kind::kFault) look(Kind::kAppendsBlocked);
-    if (kind == Kind::kFault) look(Kind::kDiskFull);
-    if (kind == Kind::kFault) look(Kind::kMove);
   }
-  return best;
-}
-
-Narrative::Victims Narrative::with_quorum(const std::optional<NodeId>& controller) const {
-  if (!controller) return {};
-  return {.nodes = {*controller}, .others = cluster::is_broker(*controller) ? seen_.servers : seen_.controllers};
-}
-
-std::optional<NodeId> Narrative::active_at(Time at) const {
-  for (const Term& term : measures_.terms) {
-    if (term.from <= at && at <= term.to.value_or(facts_.end)) return term.controller;
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    Entry& entry = entries_[i];
+    for (const Causes* next = &origins_[i]; !next->empty() && !entry.cause; next = &episodes()[next->front()].causes) {
+      const auto cause = shown.find(next->front());
+      if (cause == shown.end() || entries_[cause->second].kind == entry.kind) continue;
+      if (entries_[cause->second].at <= entry.at || episodes()[cause->first].index) entry.cause = cause->second;
+    }
   }
-  return {};
-}
-
-Narrative::Victims Narrative::with_controller(const std::vector<NodeId>& brokers, Time at) const {
-  Victims victims = with_quorum(active_at(at));
-  victims.others.insert(victims.others.end(), victims.nodes.begin(), victims.nodes.end());
-  victims.nodes = brokers;
-  return victims;
-}
-
-Narrative::Victims Narrative::partitions_at(Time at) const {
-  Victims victims{.nodes = {}, .others = seen_.brokers};
-  if (const auto active = active_at(at)) victims.others.push_back(*active);
-  return victims;
-}
-
-Time Narrative::after_its_cause(Time at) const {
-  const auto is_soon = [&](const auto& what) {
-    return !what.nodes.empty() && what.at > at && what.at <= at + 2 * kNoticed;
-  };
-  const auto fault = std::ranges::find_if(seen_.faults, is_soon);
-  if (fault != seen_.faults.end()) return fault->at;
-  const auto act = std::ranges::find_if(seen_.acts, is_soon);
-  return act == seen_.acts.end() ? at : act->at;
 }
 
 std::vector<Entry> Narrative::in_order() {
+  link_causes();
   std::vector<std::size_t> order(entries_.size());
   std::iota(order.begin(), order.end(), 0U);
   // Who is killed and started again in the same moment was killed first.
@@ -139,7 +96,7 @@ std::vector<Entry> Narrative::in_order() {
   return sorted;
 }
 
-Narrative::Cause Narrative::last_of(Kind kind, Time from, Time to) const {
+std::optional<std::size_t> Narrative::last_of(Kind kind, Time from, Time to) const {
   const std::vector<std::size_t>& made = made_[static_cast<std::size_t>(kind)];
   const auto later = std::ranges::upper_bound(made, to, {}, [&](std::size_t i) { return entries_[i].at; });
   if (later == made.begin() || entries_[*std::prev(later)].at < from) return std::nullopt;

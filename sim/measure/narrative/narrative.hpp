@@ -1,5 +1,5 @@
-// Narrative: the entries of the event narrative while they are being written, and the search for an entry's cause.
-// Entries of one kind must be added in order of time, and causes before their effects.
+// Narrative: the entries of the event narrative while they are being written.
+// Each takes its causes from the recorded episodes. Entries of one kind must be added in order of time.
 #pragma once
 
 #include <array>
@@ -29,13 +29,6 @@ using support::plural;
 
 class Narrative {
  public:
-  using Cause = std::optional<std::size_t>;
-  /// Whom an effect befell, and those on whom they depend. Neither: it may come from anybody.
-  struct Victims {
-    std::vector<NodeId> nodes{};
-    std::vector<NodeId> others{};
-  };
-
   Narrative(const Chronicle& chronicle, const Facts& facts, Time began, const Measures& measures)
       : seen_(chronicle), facts_(facts), began_(began), measures_(measures) {}
 
@@ -46,24 +39,18 @@ class Narrative {
   [[nodiscard]] std::string names(const std::vector<NodeId>& nodes) const;
   [[nodiscard]] std::string name(NodeId node) const;
 
-  std::size_t add(Entry entry);
+  [[nodiscard]] const CauseTracker& causes() const { return facts_.causes; }
+  [[nodiscard]] const Episodes& episodes() const { return facts_.causes.episodes(); }
+
+  /// The entry shows the episodes of its kind and nodes from its time to `until`.
+  std::size_t add(Entry entry, Time until = {});
+  /// `origin` holds episodes of the entry's kind, which it shows, or else its causes.
+  std::size_t add(Entry entry, Causes origin);
   [[nodiscard]] const Entry& entry(std::size_t index) const { return entries_[index]; }
   /// The last entry of a kind within an interval, both ends inclusive.
-  [[nodiscard]] Cause last_of(Kind kind, Time from, Time to) const;
-
-  /// Of the entries of these kinds that can have led to something at `at` the nearest, and of these the latest. To look
-  /// for faults is to look for an operator's acts, too. What was over long before is no cause, but a fault without an
-  /// end still strikes its nodes.
-  [[nodiscard]] Cause cause(Time at, const Victims& victims, std::initializer_list<Kind> kinds) const;
-  /// A controller depends on the others that vote, or on ZooKeeper's servers.
-  [[nodiscard]] Victims with_quorum(const std::optional<NodeId>& controller) const;
-  /// Brokers depend on the controller, and on whom that does.
-  [[nodiscard]] Victims with_controller(const std::vector<NodeId>& brokers, Time at) const;
-  /// Partitions depend on the brokers, and on who says which of them leads.
-  [[nodiscard]] Victims partitions_at(Time at) const;
-  /// When a record or an answer would have come, is known only as exactly as they come. No effect is told before its
-  /// cause.
-  [[nodiscard]] Time after_its_cause(Time at) const;
+  [[nodiscard]] std::optional<std::size_t> last_of(Kind kind, Time from, Time to) const;
+  /// A request that is sent just before a fault waits because of it. Such a wait is listed after the fault.
+  [[nodiscard]] Time not_before(const Causes& causes, Time at) const;
 
  protected:
   std::vector<Entry> in_order();
@@ -76,7 +63,9 @@ class Narrative {
   std::array<std::vector<std::size_t>, kKinds> made_;  // places in entries_
 
  private:
-  [[nodiscard]] std::optional<NodeId> active_at(Time at) const;
+  void link_causes();
+
+  std::vector<Causes> origins_;  // by entry
 };
 
 }  // namespace kraftsim::measure

@@ -34,16 +34,16 @@ class NarrativeBuilder : Narrative {
   [[nodiscard]] std::string progress() const;
   void tell_acts();
   void tell_drivers();
-  [[nodiscard]] Cause without_flag(NodeId node, Time at) const;
+  [[nodiscard]] Causes without_flag(NodeId node, Time at) const;
   [[nodiscard]] std::string ended_early(const EndedEarly& ended) const;
   void tell_early_end();
   [[nodiscard]] std::vector<NodeId> down_at(Time at, std::vector<NodeId> nodes) const;
   [[nodiscard]] std::string waits(const DriverWait& wait) const;
   [[nodiscard]] std::vector<Reason> wait_reasons(const DriverWait& wait) const;
   static std::string with_flag(const std::vector<NodeId>& nodes);
-  void add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why, Cause caused_by,
+  void add_stand(Time from, std::optional<Time> to, std::vector<NodeId> nodes, const std::string& why, Causes caused_by,
                  const std::string& help, std::vector<Reason> reasons = {});
-  [[nodiscard]] Cause cause_of_wait(Time from, Time to, const std::vector<NodeId>& nodes) const;
+  [[nodiscard]] Causes cause_of_wait(Time from, Time to, const std::vector<NodeId>& nodes) const;
   void tell_never_begun();
   void tell_waits();
   void tell_operators_wait();
@@ -60,7 +60,6 @@ class NarrativeBuilder : Narrative {
   // controller_entries.cpp
   [[nodiscard]] const Failover* failover_to(const Term& term) const;
   [[nodiscard]] Duration named_in_vain(const Outage& outage) const;
-  [[nodiscard]] bool is_takeover(const Outage& outage) const;
   void tell_outages();
   static std::string steps_before(const Failover& failover);
   [[nodiscard]] std::string found_late(const Term& term, const Failover& failover) const;
@@ -75,8 +74,7 @@ class NarrativeBuilder : Narrative {
   void tell_lost_records();
   void tell_standstills();
 
-  std::vector<Cause> faults_told_;  // the entry of each fault, if it has one
-  std::string stands_;              // why the move stood still when the run ended
+  std::string stands_;  // why the move stood still when the run ended
 };
 
 }  // namespace kraftsim::measure

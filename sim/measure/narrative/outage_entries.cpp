@@ -22,21 +22,10 @@ std::string onset_text(const Wave& wave) {
   return wave.is_trickle() ? fmt::format("over the next {}, ", about(wave.last_start() - wave.from())) : "";
 }
 
-/// A leader election that coincides with the start of an outage is a closer cause than an earlier fault.
-Narrative::Cause outage_cause(const Narrative& narrative, Time at) {
-  const Narrative::Cause fault = narrative.cause(at, narrative.partitions_at(at), {Kind::kFault});
-  if (fault && at - narrative.entry(*fault).at <= kClientDelay) return fault;
-  const Narrative::Cause election =
-      narrative.last_of(Kind::kPreferredElection, at - 4 * kClientDelay, at + 2 * kNoticed);
-  if (!election) return fault;
-  const Entry& entry = narrative.entry(*election);
-  return at - entry.at - entry.duration.value_or(Duration{}) <= kClientDelay ? election : fault;
-}
-
 /// The ISR change that a wait ended with.
 const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& wait) {
   if (!wait.over || wait.length() <= kClientDelay) return nullptr;
-  const Narrative::Cause shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
+  const auto shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
   return shrink ? &narrative.entry(*shrink) : nullptr;
 }
 
@@ -89,22 +78,23 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   } else if (partitions.size() > 1 && is_uneven(wave, longest.length())) {
     length = ", " + durations_text(seen, wave);
   }
-  Time at = narrative.after_its_cause(wave.from());
-  const Narrative::Cause cause = outage_cause(narrative, at);
-  if (cause) at = std::max(at, narrative.entry(*cause).at);
+  Causes causes;
+  for (const PartitionWait& wait : wave.waits) {
+    merge(causes, narrative.causes().behind_client_stall(wait, clients.reads || clients.acks == cluster::Acks::kAll));
+  }
+  const Time at = narrative.not_before(causes, wave.from());
   narrative.add({.at = at,
                  .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
-                 .nodes = {},
                  .text = fmt::format("{}{} cannot {} {} of {}{}{}", onset_text(wave), who(seen.clients, client),
                                      clients.reads ? "read" : "write to", grouped(std::ssize(partitions)),
                                      plural(clients.partitions, "partition", "partitions"), length, why),
-                 .cause = cause,
                  .duration = longest.length(),
                  .reasons = std::move(reasons),
                  .open = !longest.over,
                  .client = client,
                  .count = std::ssize(partitions),
-                 .total = clients.partitions});
+                 .total = clients.partitions},
+                causes);
 }
 
 }  // namespace
@@ -145,18 +135,16 @@ void add_partition_outages(Narrative& narrative) {
       narrative.add(
           {.at = wave.from(),
            .kind = Kind::kPartitionsUnserved,
-           .nodes = {},
            .text =
                fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions, count == 1 ? "has" : "have",
                            count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
-           .cause = narrative.cause(wave.from(), narrative.partitions_at(wave.from()),
-                                    {Kind::kFault, Kind::kSessionsExpired, Kind::kBrokersFenced}),
            .duration = longest.length(),
            .reasons = narrative.facts().reasons.behind(
                longest.from, longest.to, [](NodeId, const Reason& reason) { return is_session_expiry(reason); }),
            .open = !wave.is_over(),
            .count = count,
-           .total = total});
+           .total = total},
+          narrative.causes().behind_partition_outage(wave));
       recovered = longest.to;
       earlier = count;
     }

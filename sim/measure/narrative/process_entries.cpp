@@ -58,10 +58,10 @@ void NarrativeBuilder::tell_clean_stop(const CleanStop& stop) {
        .kind = Kind::kStopped,
        .nodes = {stop.node},
        .text = text + because(reasons, seen_.coordination),
-       .cause = cause(stop.asked, {.nodes = {stop.node}}, {Kind::kFault}),
        .duration = took,
        .reasons = reasons,
-       .open = !stop.ended});
+       .open = !stop.ended},
+      episodes().between(Kind::kStopped, {stop.node}, stop.asked, stop.asked));
 }
 
 void NarrativeBuilder::tell_ended_processes() {
@@ -69,17 +69,13 @@ void NarrativeBuilder::tell_ended_processes() {
     add({.at = damage.at,
          .kind = Kind::kDamageFound,
          .nodes = {damage.node},
-         .text = name(damage.node) + " " + damage.found,
-         .cause = cause(damage.at, {.nodes = {damage.node}}, {Kind::kFault}),
-         .duration = {}});
+         .text = name(damage.node) + " " + damage.found});
   }
   for (const Resignation& resigned : seen_.gave_up) {
     add({.at = resigned.at,
          .kind = Kind::kGaveUp,
          .nodes = {resigned.node},
-         .text = name(resigned.node) + " resigns as leader: " + resigned.why,
-         .cause = {},
-         .duration = {}});
+         .text = name(resigned.node) + " resigns as leader: " + resigned.why});
   }
   for (const auto& [node, at] : seen_.ended) {
     const std::vector<Reason> reasons = exit_reasons(node, at);
@@ -87,8 +83,6 @@ void NarrativeBuilder::tell_ended_processes() {
          .kind = Kind::kProcessEnded,
          .nodes = {node},
          .text = name(node) + " exits" + because(reasons, seen_.coordination),
-         .cause = cause(at, {.nodes = {node}}, {Kind::kFault, Kind::kDamageFound, Kind::kIncompatibleNode}),
-         .duration = {},
          .reasons = reasons});
   }
   for (const CleanStop& stop : seen_.stops) tell_clean_stop(stop);
@@ -112,24 +106,21 @@ void NarrativeBuilder::tell_sessions() {
     if (!reasons.empty()) text += " (" + reasons.front().key + ")";
     std::vector<NodeId> nodes = brokers;
     nodes.push_back(expiry.server);
-    const Cause why = cause(expiry.at, {.nodes = nodes, .others = seen_.servers}, {Kind::kFault});
-    const std::size_t told = add({.at = expiry.at,
-                                  .kind = Kind::kSessionsExpired,
-                                  .nodes = nodes,
-                                  .text = std::move(text),
-                                  .cause = why,
-                                  .duration = {},
-                                  .reasons = reasons,
-                                  .count = what.expired,
-                                  .total = what.open});
+    const Causes expired = episodes().between(Kind::kSessionsExpired, nodes, expiry.at, expiry.last);
+    add({.at = expiry.at,
+         .kind = Kind::kSessionsExpired,
+         .nodes = nodes,
+         .text = std::move(text),
+         .reasons = reasons,
+         .count = what.expired,
+         .total = what.open},
+        expired);
     if (!expiry.back || what.expired < kManySessions) continue;
     add({.at = *expiry.back,
          .kind = Kind::kSessionsBack,
-         .nodes = {},
          .text = fmt::format("the ZooKeeper session count recovers, at up to {} per second",
-                             plural(expiry.connects_most, "connection", "connections")),
-         .cause = told,
-         .duration = {}});
+                             plural(expiry.connects_most, "connection", "connections"))},
+        expired);
   }
 }
 
@@ -144,7 +135,6 @@ void NarrativeBuilder::tell_ensemble() {
          .nodes = {*failover.leader},
          .text = fmt::format("{} becomes the ensemble leader after {} without a leader{}",
                              name(*failover.leader), about(*established), setting_of(reasons)),
-         .cause = cause(failover.fault_at, {.nodes = {}, .others = seen_.servers}, {Kind::kFault}),
          .duration = *established,
          .reasons = reasons});
   }

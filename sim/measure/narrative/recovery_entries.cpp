@@ -21,21 +21,6 @@ constexpr Duration kOneDeparture = std::chrono::seconds(2);
 
 std::string rate_text(std::int64_t bytes_per_second) { return about_bytes(bytes_per_second) + "/s"; }
 
-/// The fault that made the broker recover can be long over, so this is the last one that concerned the broker.
-Narrative::Cause recovery_cause(const Narrative& narrative, NodeId broker, Time at) {
-  std::vector<NodeId> nodes{broker};
-  if (const auto partner = narrative.seen().partners.find(broker); partner != narrative.seen().partners.end()) {
-    nodes.push_back(partner->second);
-  }
-  Time began = at;
-  for (const FaultSeen& fault : narrative.seen().faults) {
-    if (fault.at <= at && share_a_node(fault.nodes, nodes)) began = fault.at;
-  }
-  const Narrative::Victims victims{.nodes = nodes};
-  const Narrative::Cause recent = narrative.cause(at, victims, {Kind::kFault});
-  return recent ? recent : narrative.cause(began, victims, {Kind::kFault});
-}
-
 std::string loading_limit_text(const cluster::LogLoading& loading) {
   std::string threads = fmt::format("{}: {}", cluster::kRecoveryThreadsKey, loading.threads);
   switch (loading.limit) {
@@ -66,7 +51,6 @@ void add_loading(Narrative& narrative, const RecoveryLog::Loading& episode) {
                  .kind = Kind::kLogLoading,
                  .nodes = {episode.broker},
                  .text = narrative.name(episode.broker) + " " + text,
-                 .cause = recovery_cause(narrative, episode.broker, episode.from),
                  .duration = length,
                  .open = episode.is_open(),
                  .count = loading.logs});
@@ -120,7 +104,6 @@ void add_catch_up(Narrative& narrative, const RecoveryLog::CatchUp& episode) {
                  .kind = Kind::kCatchUp,
                  .nodes = {episode.broker},
                  .text = narrative.name(episode.broker) + " " + text,
-                 .cause = recovery_cause(narrative, episode.broker, episode.from),
                  .duration = length,
                  .open = episode.is_open(),
                  .count = std::max(episode.first.partitions, last.partitions)});
@@ -177,14 +160,15 @@ void add_departure(Narrative& narrative, const Departure& departure) {
   }
   std::vector<NodeId> nodes = what.catching_up;
   nodes.insert(nodes.end(), what.starting.begin(), what.starting.end());
+  Causes causes = narrative.causes().behind_nodes({departure.broker}, departure.at, departure.at);
+  merge(causes, narrative.causes().behind_nodes(nodes, departure.at, departure.at));
   nodes.push_back(departure.broker);
   narrative.add({.at = departure.at,
                  .kind = Kind::kLeftDuringRecovery,
                  .nodes = std::move(nodes),
                  .text = fmt::format("{}, while {}", fmt::join(effects, ", and "), fmt::join(others, " and ")),
-                 .cause = recovery_cause(narrative, departure.broker, departure.at),
-                 .duration = {},
-                 .count = what.offline + what.under_min_isr});
+                 .count = what.offline + what.under_min_isr},
+                causes);
 }
 
 }  // namespace

@@ -173,8 +173,6 @@ void add_metadata_losses(Narrative& narrative) {
                    .nodes = {loss.node},
                    .text = fmt::format("metadata loss: {} continues without {}", narrative.name(loss.node),
                                        lost_metadata_text(loss)),
-                   .cause = narrative.cause(loss.at, narrative.with_quorum(loss.node), {Kind::kFault}),
-                   .duration = {},
                    .count = loss.what.topics,
                    .total = std::max(loss.topics, loss.what.topics)});
   }
@@ -199,11 +197,10 @@ void add_failed_registrations(Narrative& narrative) {
                    .text = fmt::format("{} cannot register {}{}", narrative.name(failure.broker),
                                        failure.open ? until_the_end(narrative.seen(), length) : closed,
                                        because(reasons, narrative.seen().coordination)),
-                   .cause = narrative.cause(failure.from, narrative.with_controller({failure.broker}, failure.from),
-                                            {Kind::kFault, Kind::kControllerLost}),
                    .duration = length,
                    .reasons = std::move(reasons),
-                   .open = failure.open});
+                   .open = failure.open},
+                  narrative.causes().behind_session(failure.broker, failure.from, failure.to));
   }
 }
 
@@ -215,20 +212,22 @@ void add_isr_changes(Narrative& narrative) {
       brokers.push_back(broker);
       most = std::max(most, std::min(change.partitions, episode.total));  // a replica can leave twice
     }
+    const Kind kind = episode.joined ? Kind::kIsrExpanded : Kind::kIsrShrunk;
+    Causes changes = narrative.episodes().between(kind, brokers, episode.from, episode.to);
+    for (const NodeId broker : brokers) merge(changes, narrative.episodes().latest(kind, broker, episode.to));
     const bool one = brokers.size() == 1;
     std::vector<Reason> reasons = episode.joined ? std::vector<Reason>{} : shrink_reasons(narrative.facts(), episode);
     narrative.add({.at = episode.from,
-                   .kind = episode.joined ? Kind::kIsrExpanded : Kind::kIsrShrunk,
+                   .kind = kind,
                    .nodes = brokers,
                    .text = fmt::format("{} {}{} the ISR of {}{}{}{}{}", narrative.names(brokers),
                                        episode.joined ? "rejoin" : "leave", one ? "s" : "", one ? "" : "up to ",
                                        plural(most, "partition", "partitions"), one ? "" : " each", setting_of(reasons),
                                        offline_text(narrative, episode)),
-                   .cause = narrative.cause(episode.from, {.nodes = brokers}, {Kind::kFault, Kind::kBrokersFenced}),
-                   .duration = {},
                    .reasons = std::move(reasons),
                    .count = most,
-                   .total = episode.total});
+                   .total = episode.total},
+                  changes);
   }
 }
 
@@ -259,11 +258,10 @@ void add_leader_elections(Narrative& narrative) {
                      .nodes = round.what.leaders,
                      .text = unclean ? fmt::format("unclean leader election: {} to {}, outside the ISR", moved, leaders)
                                      : fmt::format("preferred leader election: {} back to {}", moved, leaders),
-                     .cause = narrative.cause(round.at, {.nodes = round.what.leaders},
-                                              {Kind::kFault, Kind::kBrokersFenced, Kind::kIsrShrunk}),
                      .duration = round.last - round.at,
                      .count = count,
-                     .total = round.total});
+                     .total = round.total},
+                    round.last);
     }
   }
 }

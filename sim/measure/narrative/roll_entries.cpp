@@ -12,7 +12,7 @@ namespace {
 constexpr Duration kNotableGateWait = std::chrono::seconds(1);
 
 Entry plain_entry(Time at, Kind kind, std::vector<NodeId> nodes, std::string text) {
-  return {.at = at, .kind = kind, .nodes = std::move(nodes), .text = std::move(text), .cause = {}, .duration = {}};
+  return {.at = at, .kind = kind, .nodes = std::move(nodes), .text = std::move(text)};
 }
 
 void add_sorted_by_time(Narrative& narrative, std::vector<Entry> entries) {
@@ -79,7 +79,6 @@ void add_roll_progress(Narrative& narrative) {
 }
 
 void add_roll_outcomes(Narrative& narrative) {
-  std::vector<Entry> entries;
   for (const RollResult& roll : narrative.seen().watched.rolls) {
     const bool completed = roll.outcome == RollResult::Outcome::kCompleted;
     Entry entry = plain_entry(roll.to.value_or(end_of_fault_injection(narrative)),
@@ -89,16 +88,10 @@ void add_roll_outcomes(Narrative& narrative) {
     entry.total = roll.processes;
     entry.open = !roll.to;
     if (roll.node) entry.nodes = {*roll.node};
-    if (!completed) {
-      // The obstacle arose when the wait began or later, which can be long before the roll gives up.
-      for (const Time at : {entry.at, entry.at - roll.waited}) {
-        if (entry.cause) break;
-        entry.cause = narrative.cause(at, {.nodes = roll.obstacle.nodes}, {Kind::kFault, Kind::kProcessEnded});
-      }
-    }
-    entries.push_back(std::move(entry));
+    Causes causes;
+    if (!completed) causes = narrative.causes().behind_nodes(roll.obstacle.nodes, entry.at - roll.waited, entry.at);
+    narrative.add(std::move(entry), std::move(causes));
   }
-  add_sorted_by_time(narrative, std::move(entries));
 }
 
 }  // namespace kraftsim::measure

@@ -38,7 +38,6 @@ void add_absorbed_overload(Narrative& narrative, const DiskOverload& overload) {
                                      narrative.name(overload.broker),
                                      overload.to ? "for " + about(length) : until_the_end(narrative.seen(), length),
                                      about(overload.what.full_after), overload_rates_text(overload.what)),
-                 .cause = narrative.cause(overload.from, {.nodes = {overload.broker}}, {Kind::kFault}),
                  .duration = length,
                  .open = !overload.to});
 }
@@ -59,7 +58,6 @@ void add_blocked_appends(Narrative& narrative, const BlockedAppends& blocked) {
                  .kind = Kind::kAppendsBlocked,
                  .nodes = {overload.broker},
                  .text = std::move(text),
-                 .cause = narrative.cause(overload.from, {.nodes = {overload.broker}}, {Kind::kFault}),
                  .duration = length,
                  .open = !blocked.to});
 }
@@ -100,15 +98,14 @@ void add_full_disks(Narrative& narrative) {
     const std::string snapshots = what.snapshots == 0 ? ""
                                                       : fmt::format(" and {} in {}", about_bytes(what.snapshot_bytes),
                                                                     plural(what.snapshots, "snapshot", "snapshots"));
-    narrative.add(
-        {.at = first.at,
-         .kind = Kind::kDiskFull,
-         .nodes = nodes,
-         .text = fmt::format("the metadata {} of {} {} full (disk.size: {}) with {} of log{}; {}",
-                             one ? "disk" : "disks", narrative.names(nodes), one ? "is" : "are",
-                             about_bytes(what.capacity), about_bytes(what.log_bytes), snapshots, why_not_cleaned(what)),
-         .cause = {},
-         .duration = {}});
+    narrative.add({.at = first.at,
+                   .kind = Kind::kDiskFull,
+                   .nodes = nodes,
+                   .text = fmt::format("the metadata {} of {} {} full (disk.size: {}) with {} of log{}; {}",
+                                       one ? "disk" : "disks", narrative.names(nodes), one ? "is" : "are",
+                                       about_bytes(what.capacity), about_bytes(what.log_bytes), snapshots,
+                                       why_not_cleaned(what))},
+                  first.at + kFillTogether);
   }
 }
 

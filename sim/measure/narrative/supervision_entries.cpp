@@ -156,20 +156,24 @@ void add_loop(Narrative& narrative, const CrashLoop& loop, const std::vector<Nod
     if (run->probe != nullptr) reasons.push_back(probe_reason(*run->probe));
   }
   if (loop.given_up != nullptr) reasons.push_back(start_limit_reason(*loop.given_up));
-  const Narrative::Victims victims = narrative.with_controller(nodes, at);
-  Narrative::Cause cause = narrative.cause(at, victims, {Kind::kFault});
-  if (!cause) cause = narrative.cause(loop.runs.front().exit->launched, victims, {Kind::kFault});  // a slow failure
+  const FailedRun& first = loop.runs.front();
+  Causes failures;
+  for (const EpisodeId id :
+       narrative.episodes().between(first.probe != nullptr ? Kind::kProbeFailed : Kind::kProcessEnded, loop.nodes(),
+                                    first.exit->launched, first.exit->at)) {
+    merge(failures, narrative.episodes()[id].causes);
+  }
   narrative.add({.at = at,
                  .kind = Kind::kCrashLoop,
                  .nodes = nodes,
                  .text = fmt::format("crash loop of {} under {} ({} exits, {} apart): {}. {}", narrative.names(nodes),
                                      manager(*loop.runs.front().exit), grouped(std::ssize(loop.runs)),
                                      period_text(loop), causes, ending_text(narrative, loop, length)),
-                 .cause = cause,
                  .duration = length,
                  .reasons = std::move(reasons),
                  .open = !loop.recovered,
-                 .count = std::ssize(loop.runs)});
+                 .count = std::ssize(loop.runs)},
+                failures);
 }
 
 bool are_alike(const CrashLoop& a, const CrashLoop& b) {
@@ -202,8 +206,7 @@ bool is_in_loop(const std::vector<CrashLoop>& loops, NodeId node, Time at) {
 /// The event's entry, without its cause; none if it needs none.
 std::optional<Entry> entry_of(const Narrative& narrative, const SupervisorEvent& event) {
   const std::string names = narrative.names(event.nodes);
-  Entry entry{
-      .at = event.at, .kind = Kind::kSupervisorRestart, .nodes = event.nodes, .text = {}, .cause = {}, .duration = {}};
+  Entry entry{.at = event.at, .kind = Kind::kSupervisorRestart, .nodes = event.nodes};
   switch (event.type) {
     case Type::kExit:
       if (event.at + event.delay <= narrative.facts().end) return std::nullopt;
@@ -228,24 +231,6 @@ std::optional<Entry> entry_of(const Narrative& narrative, const SupervisorEvent&
     case Type::kKill: break;  // the shutdown's entry reports it
   }
   return std::nullopt;
-}
-
-/// Which entries of a kind a crash loop replaces.
-enum class Folding : std::uint8_t {
-  kNever,
-  kLaterStarts,  // all but the first of the loop, which includes the start before its first exit
-  kRepeats,      // all but the first from its first exit on
-  kAlways,
-};
-
-Folding folding(Kind kind) {
-  constexpr std::array kOfStarts{Kind::kDamageFound, Kind::kRegistrationFailed, Kind::kIncompatibleNode,
-                                 Kind::kLogLoading};
-  constexpr std::array kOfRuns{Kind::kGaveUp,      Kind::kBrokersFenced, Kind::kBrokersBack, Kind::kIsrShrunk,
-                               Kind::kIsrExpanded, Kind::kDiskFull,      Kind::kCatchUp};
-  if (kind == Kind::kProcessEnded || kind == Kind::kStopped) return Folding::kAlways;
-  if (std::ranges::count(kOfStarts, kind) > 0) return Folding::kLaterStarts;
-  return std::ranges::count(kOfRuns, kind) > 0 ? Folding::kRepeats : Folding::kNever;
 }
 
 bool is_in_first_run(const std::vector<CrashLoop>& loops, const Entry& entry) {
@@ -280,15 +265,11 @@ void add_supervision_entries(Narrative& narrative, const std::vector<CrashLoop>&
     if (std::ranges::count(loops, &event, &CrashLoop::given_up) > 0) continue;
     std::optional<Entry> entry = supervision::entry_of(narrative, event);
     if (!entry) continue;
-    entry->cause = narrative.cause(
-        event.at - (event.type == SupervisorEvent::Type::kRestart ? event.delay : Duration{}), {.nodes = event.nodes},
-        {Kind::kFault, Kind::kProcessEnded, Kind::kProbeFailed, Kind::kCrashLoop});
     narrative.add(*std::move(entry));
   }
 }
 
 std::vector<Entry> fold_crash_loops(std::vector<Entry> story, const std::vector<CrashLoop>& loops) {
-  using supervision::Folding;
   if (loops.empty()) return story;
   std::vector<Entry> kept;
   std::vector<std::optional<std::size_t>> place(story.size());  // in `kept`, of each entry or of its loop
@@ -297,8 +278,8 @@ std::vector<Entry> fold_crash_loops(std::vector<Entry> story, const std::vector<
   for (std::size_t i = 0; i < story.size(); ++i) {
     const Entry& entry = story[i];
     const auto is_looping = [&](NodeId node) { return supervision::is_in_loop(loops, node, entry.at); };
-    const Folding folding = supervision::folding(entry.kind);
-    if (folding != Folding::kNever && !entry.nodes.empty() && std::ranges::all_of(entry.nodes, is_looping) &&
+    const Folding folding = descriptor(entry.kind).folding;
+    if (folding != Folding::kUnfolded && !entry.nodes.empty() && std::ranges::all_of(entry.nodes, is_looping) &&
         (folding == Folding::kAlways || !shown.emplace(entry.kind, entry.nodes).second)) {
       folded.push_back(i);
       continue;

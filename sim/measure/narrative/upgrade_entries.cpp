@@ -154,8 +154,6 @@ void add_incompatible_nodes(Narrative& narrative) {
                    .kind = Kind::kIncompatibleNode,
                    .nodes = {seen.node},
                    .text = narrative.name(seen.node) + " " + found->text,
-                   .cause = narrative.cause(at, {.nodes = {seen.node}}, {Kind::kFault}),
-                   .duration = {},
                    .reasons = {{.kind = cluster::Reason::Kind::kRejection, .key = found->key}}});
   }
 }

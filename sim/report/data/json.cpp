@@ -8,6 +8,7 @@
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/measure/narrative/round_text.hpp"
 #include "sim/measure/impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/assumptions.hpp"
@@ -57,6 +58,27 @@ Json name_json(const std::optional<cluster::NodeId>& node, cluster::Coordination
   return node ? Json(cluster::name(*node, coordination)) : Json();
 }
 
+Json rounds_json(const measure::Failover& failover, cluster::Coordination coordination) {
+  Json rounds = Json::array();
+  for (const measure::ElectionRound& round : failover.rounds) {
+    Json votes = Json::array();
+    for (const measure::RoundVote& vote : round.votes) {
+      votes.push_back(Json{{"voter", name_json(vote.voter, coordination)},
+                           {"result", line(vote.result)},
+                           {"after_ns", vote.after ? Json(vote.after->count()) : Json()}});
+    }
+    rounds.push_back(Json{{"at_ns", kraft::nanos(round.at)},
+                          {"type", line(round.type)},
+                          {"candidate", name_json(round.candidate, coordination)},
+                          {"epoch", round.epoch},
+                          {"trigger", round.trigger},
+                          {"won", round.won},
+                          {"votes", std::move(votes)},
+                          {"text", round_text(round, coordination)}});
+  }
+  return rounds;
+}
+
 Json failover_json(const measure::Failover& failover, cluster::Coordination coordination,
                    std::span<const cluster::Phase> phases_told) {
   Json phases = Json::object();
@@ -70,7 +92,11 @@ Json failover_json(const measure::Failover& failover, cluster::Coordination coor
           {"epochs", failover.epochs},
           {"elections", failover.elections},
           {"leader", name_json(failover.leader, coordination)},
-          {"phases", std::move(phases)}};
+          {"phases", std::move(phases)},
+          {"previous_leader", name_json(failover.previous_leader, coordination)},
+          {"epoch", or_null(failover.epoch)},
+          {"faults", failover.faults},
+          {"rounds", rounds_json(failover, coordination)}};
 }
 
 Json markers_json(const check::MarkerCounts& counts) {
@@ -89,6 +115,7 @@ Json story_json(const RunResult& run) {
                          {"nodes", std::move(nodes)},
                          {"text", entry.text},
                          {"cause", entry.cause ? Json(*entry.cause) : Json()},
+                         {"faults", entry.faults},
                          {"duration_ns", entry.duration ? Json(entry.duration->count()) : Json()},
                          {"open", entry.open},
                          {"count", or_null(entry.count)},

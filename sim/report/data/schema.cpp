@@ -214,6 +214,17 @@ Json run() {
   }, {"data_loss", "impact"});
 }
 
+Json election_round() {
+  return object({{"at_ns", integer()},
+                 {"type", text()},
+                 {"candidate", text()},
+                 {"epoch", integer()},
+                 {"trigger", text()},
+                 {"won", flag()},
+                 {"votes", list_of(object({{"voter", maybe(text())}, {"result", text()}, {"after_ns", value()}}))},
+                 {"text", text()}});
+}
+
 Json failover() {
   return object({{"fault", maybe(text())},
                  {"fault_at_ns", integer()},
@@ -224,7 +235,12 @@ Json failover() {
                  {"phases",
                   {{"oneOf", Json::array({phases(phases_of(cluster::Coordination::kKraft)),
                                           phases(phases_of(cluster::Coordination::kZookeeper)),
-                                          phases(ensemble_phases())})}}}});
+                                          phases(ensemble_phases())})}}},
+                 {"previous_leader", maybe(text())},
+                 {"epoch", value()},
+                 {"faults", list_of(count())},
+                 {"rounds", list_of(election_round())}},
+                {"previous_leader", "epoch", "faults", "rounds"});
 }
 
 Json kinds() {
@@ -259,7 +275,9 @@ Json entry() {
                  {"open", flag()},
                  {"count", maybe(count())},
                  {"total", maybe(count())},
-                 {"reasons", list_of(reason())}});
+                 {"reasons", list_of(reason())},
+                 {"faults", list_of(count())}},
+                {"faults"});
 }
 
 Json metric() {

@@ -1,5 +1,5 @@
 "use strict";
-// The tables at the end of a run's report: outages, latencies and the phases of each failover.
+// The tables at the end of a run's report: the election timeline, outages and latencies.
 
 function numbersOf(runs) {
   const time = (pick) => (run) => (pick(run) ?? null) === null ? "no samples" : amount(pick(run));
@@ -24,15 +24,25 @@ function numbersOf(runs) {
     ["Simulated events", (run) => count(run.events)],
     ["Digest", (run) => element("code", {}, run.digest)],
   ];
-  const table = (title, note, ...content) => element("div", {}, element("h3", {}, title),
-      note ? element("p", {className: "faint"}, note) : null, tableOf(...content));
-  const failovers = runs.flatMap((run) => run.failovers.map(({leader, fault, fault_at_ns, phases}) => table(
-      `${SPELLED[run.coordination]} failover at ${clock(fault_at_ns)}`,
-      `${fault ? `Fault: ${fault}` : "No preceding fault"}. New controller: ${leader ?? "none"}.`,
-      [fault ? "Time since the fault" : "Time since detection"],
-      Object.entries(phases).filter(([, ns]) => ns !== null).map(([name, ns]) => [labelOf({name}), amount(ns)]))));
-  return element("details", {className: "numbers card"}, element("summary", {}, "Metrics and failover phases"),
-      element("div", {className: "columns"},
-          table("Metrics", "", runs.map(titleOf), rows.map(([name, cell]) => [name, ...runs.map(cell)])),
-          ...failovers));
+  return element("details", {className: "numbers card"}, element("summary", {}, "Metrics"),
+      tableOf(runs.map(titleOf), rows.map(([name, cell]) => [name, ...runs.map(cell)])));
+}
+
+// A list with the run's section, which is empty if it had no failover.
+function electionsOf(run) {
+  const failovers = [...run.ensemble_failovers ?? [], ...run.failovers].sort((a, b) => a.fault_at_ns - b.fault_at_ns);
+  const rowOf = ({previous_leader, leader, epoch, fault, fault_at_ns, phases, rounds = []}) => {
+    const reached = Object.entries(phases).filter(([, ns]) => ns !== null).sort((a, b) => a[1] - b[1]);
+    const offset = (ns) => (ns < 0 ? "−" : "+") + amount(Math.abs(ns));
+    return element("details", {open: failovers.length <= 3 && rounds.length <= 12},
+        element("summary", {},
+            element("b", {}, `${clock(fault_at_ns)}: ${previous_leader ?? "none"} → ${leader ?? "none"}`),
+            `${epoch ? `, epoch ${epoch}` : ""}; ${fault ?? "no recorded fault"}`,
+            element("div", {className: "faint"},
+                reached.map(([name, ns]) => `${labelOf({name})} ${amount(ns)}`).join(" · "))),
+        element("dl", {}, ...rounds.flatMap(({at_ns, text}) =>
+            [element("dt", {className: "faint"}, offset(at_ns - fault_at_ns)), element("dd", {}, text)])));
+  };
+  return failovers.length === 0 ? [] : [element("div", {className: "elections card"},
+      element("h2", {}, `Elections (${SPELLED[run.coordination]})`), ...failovers.map(rowOf))];
 }

@@ -122,9 +122,10 @@ function tell(next, stay = false) {
   document.getElementById("overview")?.replaceChildren(...(about.details ?? []).map((details, i) =>
       overviewOf(result.runs[i], result.runs[0], details.cluster, result.seed, about.metrics,
           result.scenario?.assumptions)));
-  const main = document.getElementById("runs"), wasOpen = main.querySelector("details")?.open ?? false;
+  const main = document.getElementById("runs"), wasOpen = main.querySelector(".numbers")?.open ?? false;
   main.replaceChildren(...result.runs.map((run, i) => sectionOf(run, about.details?.[i])),
-      ...about.details ? [] : [keyOf()], Object.assign(numbersOf(result.runs), {open: wasOpen}));
+      ...about.details ? [] : [keyOf()], ...result.runs.flatMap(electionsOf),
+      Object.assign(numbersOf(result.runs), {open: wasOpen}));
   show(stay && view ? view : trouble ?? whole);
 }
 

@@ -35,63 +35,11 @@ bool is_routine_in_a_roll(const std::vector<Entry>& story, const Entry& entry) {
 int importance(const std::vector<Entry>& story, std::size_t index) {
   using measure::Kind;
   if (is_routine_in_a_roll(story, story[index])) return 0;
-  switch (story[index].kind) {
-    case Kind::kFault: {
-      const auto is_effect = [&](const Entry& entry) { return entry.cause == index && entry.kind != Kind::kFaultOver; };
-      return std::ranges::any_of(story, is_effect) ? 1 : 0;
-    }
-    case Kind::kControllerLost:
-    case Kind::kSessionsExpired:
-    case Kind::kBrokersFenced:
-    case Kind::kPartitionsUnserved:
-    case Kind::kWritingStood:
-    case Kind::kReadingStood:
-    case Kind::kChangesStood:
-    case Kind::kChangesHung:
-    case Kind::kVotersChange:
-    case Kind::kAdminChange:
-    case Kind::kIncompatibleNode:
-    case Kind::kVoterBehind:
-    case Kind::kGaveUp:
-    case Kind::kMove:
-    case Kind::kMoveState:
-    case Kind::kMoveStood:
-    case Kind::kMoveStuck:
-    case Kind::kMoveEnded:
-    case Kind::kTopicsDeleted:
-    case Kind::kCondition:
-    case Kind::kRollCompleted:
-    case Kind::kRegistrationFailed:
-    case Kind::kWritesCached:
-    case Kind::kLogLoading:
-    case Kind::kCatchUp:
-    case Kind::kNameFailure:
-    case Kind::kProbeFailed:
-    case Kind::kStartLimitReached:
-    case Kind::kUncleanElection:
-    case Kind::kDamageFound: return 2;
-    case Kind::kCrashLoop:
-    case Kind::kAppendsBlocked:
-    case Kind::kLeftDuringRecovery:
-    case Kind::kDiskFull:
-    case Kind::kNeverStruck:
-    case Kind::kRollIncomplete:
-    case Kind::kRecordsLost:
-    case Kind::kMetadataLost: return 4;
-    case Kind::kStopped: return story[index].reasons.empty() ? 0 : 2;
-    case Kind::kIsrShrunk:
-    case Kind::kPreferredElection:
-    case Kind::kController:
-    case Kind::kEnsembleLeader:
-    case Kind::kSupervisorRestart:
-    case Kind::kProcessEnded: return 1;
-    case Kind::kFaultOver:
-    case Kind::kRoll:
-    case Kind::kIsrExpanded:
-    case Kind::kSessionsBack:
-    case Kind::kBrokersBack: return 0;
-  }
-  return 0;
+  const Entry& entry = story[index];
+  const auto is_effect = [&](const Entry& other) { return other.cause == index && other.kind != Kind::kFaultOver; };
+  if (entry.kind == Kind::kFault && std::ranges::none_of(story, is_effect)) return 0;
+  if (entry.kind == Kind::kStopped && entry.reasons.empty()) return 0;
+  return descriptor(entry.kind).importance;
 }
 
 /// Which entries to show: of each kind the one that lasted longest, then the others, and with each what set it off.

@@ -1,5 +1,5 @@
-// The report of one run (verdict, impact, timeline, details), and of a failure. Reports of many runs are in
-// text_sweep.cpp. All phases of a metadata mode are listed in order, so that a phase that was not reached is visible.
+// The report of one run (verdict, impact, timeline, elections, details), and of a failure. Reports of many runs are in
+// text_sweep.cpp.
 #include "sim/report/text/text.hpp"
 
 #include <fmt/format.h>
@@ -11,13 +11,13 @@
 #include "sim/measure/impact.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/text/elections_text.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {
 
-using measure::Failover;
 using scenario::RunResult;
 using scenario::Verdict;
 using enum Table::Align;
@@ -31,38 +31,6 @@ std::string verdict_text(const RunResult& run, const Paint& paint) {
     case Verdict::kInconclusive: return paint.doubtful(line(verdict));
   }
   return {};
-}
-
-/// Phases in time, each with the step from the one before it in the table.
-std::string phase_table(const measure::Measures& measures, std::size_t index) {
-  const Failover& failover = measures.failovers[index];
-  Table table({kLeft, kRight, kRight, kLeft});
-  table.row({"phase", "since fault", "step", "reached when"});
-  std::optional<std::int64_t> before = 0;
-  for (const cluster::Phase phase : phases_of(measures.coordination)) {
-    const measure::Metric& metric = measure::phase_metric(phase);
-    const auto& reached = failover.at(phase);
-    if (!reached) {
-      const auto so_far = metric.sample(measures, index);
-      table.row({line(phase), so_far ? "> " + duration_text(so_far->value) : "-", "", std::string(metric.what)});
-      continue;
-    }
-    const std::int64_t at = reached->count();
-    const std::int64_t step = at - before.value_or(at);
-    table.row({line(phase), duration_text(at), (step < 0 ? "" : "+") + duration_text(step), std::string(metric.what)});
-    before = at;
-  }
-  return table.text(4);
-}
-
-std::string failover_text(const measure::Measures& measures, std::size_t index) {
-  const Failover& failover = measures.failovers[index];
-  std::string head = fmt::format("failover {}: {} at {}", index + 1,
-                                 failover.fault.empty() ? "no injected fault; detected" : failover.fault,
-                                 duration_text(kraft::nanos(failover.fault_at)));
-  if (!failover.cause.empty()) head += "; cause: " + failover.cause;
-  if (failover.elections > 1) head += fmt::format("; {} elections", failover.elections);
-  return paragraph(head, 2) + phase_table(measures, index);
 }
 
 std::string latencies_text(const measure::Measures& measures) {
@@ -161,18 +129,6 @@ std::string terms_text(const RunResult& run) {
   return text.empty() ? text : paragraph(text, 2);
 }
 
-std::string ensemble_text(const Failover& failover, std::size_t number) {
-  std::string text = fmt::format("ZooKeeper leader failover {}: {} at {}", number,
-                                 failover.fault.empty() ? "no injected fault; detected" : failover.fault,
-                                 duration_text(kraft::nanos(failover.fault_at)));
-  for (const cluster::Phase phase : ensemble_phases()) {
-    const auto& reached = failover.at(phase);
-    text += fmt::format("{} {} after {}", phase == ensemble_phases().front() ? ";" : ",", line(phase),
-                        duration_text(reached ? std::optional(reached->count()) : std::nullopt));
-  }
-  return paragraph(text, 2);
-}
-
 std::string observed_text(const scenario::ExpectationResult& expectation) {
   return expectation.observed.empty() ? duration_text(expectation.observed_ns) : expectation.observed;
 }
@@ -247,10 +203,11 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
   if (!measures.story.empty()) {
     text += '\n' + paint.bold("Timeline") + '\n' + story_text(measures.story, options.verbose);
   }
+  if (const std::string elections = elections_text(measures, options.verbose); !elections.empty()) {
+    text += '\n' + paint.bold("Elections") + '\n' + elections;
+  }
   text += '\n' + paint.bold("Details") + '\n';
   if (measures.failovers.empty()) text += "  no failover\n";
-  for (std::size_t i = 0; i < measures.failovers.size(); ++i) text += failover_text(measures, i);
-  for (std::size_t i = 0; i < measures.ensemble.size(); ++i) text += ensemble_text(measures.ensemble[i], i + 1);
   text += terms_text(run);
   text += unavailable_text(measures);
   text += latencies_text(measures);

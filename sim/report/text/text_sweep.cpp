@@ -37,10 +37,20 @@ std::array<std::string, 2> column_names(const Summary& a, const Summary& b) {
 
 // ---- head and foot ----
 
+/// "pause active_controller for 5s at 10s, every 30s, 3 times"
+std::string scheduled_text(const cluster::Fault& fault) {
+  std::string text = line(fault.action);
+  text += fault.latest > fault.at ? fmt::format(" between {} and {}", line(fault.at), line(fault.latest))
+                                  : " at " + line(fault.at);
+  if (fault.every == decltype(fault.every)()) return text;
+  text += ", every " + (fault.every.is_constant() ? kraft::line(fault.every.quantile(0)) : line(fault.every));
+  return fault.times > 0 ? fmt::format("{}, {} times", text, fault.times) : text;
+}
+
 std::string faults_text(const scenario::Scenario& scenario) {
   std::string text;
   for (const cluster::Fault& fault : scenario.faults) {
-    text += fmt::format("{}{} at {}", text.empty() ? "Faults: " : "; ", line(fault.action), line(fault.at));
+    text += (text.empty() ? "Faults: " : "; ") + scheduled_text(fault);
     if (fault.condition) text += " or later, when " + line(*fault.condition);
   }
   if (text.empty()) return text;
@@ -174,17 +184,25 @@ struct Group {
 /// By fault, in the scenario's order; last, those that no fault began. Groups without a failover are left out.
 std::vector<Group> groups_of(const Side& side) {
   const auto& faults = side.scenario->faults;
-  std::vector<Group> groups(faults.size() + 1);
+  std::vector<Group> groups(2 * faults.size() + 1);
   for (std::size_t i = 0; i < faults.size(); ++i) {
-    groups[i].fault = fmt::format("{} at {}", line(faults[i].action), line(faults[i].at));
+    groups[i].fault = scheduled_text(faults[i]);
+    groups[faults.size() + i].fault = std::string(measure::kEndOf) + groups[i].fault;
   }
-  groups.back().fault = "not caused by a fault";
+  groups.back().fault = "no recorded fault";
   for (const RunResult* run : side.runs) {
     for (std::size_t row = 0; row < run->measures.failovers.size(); ++row) {
       const measure::Failover& failover = run->measures.failovers[row];
-      // A failover knows its fault with roles resolved; the moment is the same in every run.
-      const auto fault = std::ranges::find(faults, failover.fault_at, &cluster::Fault::at);
-      Group& group = groups[static_cast<std::size_t>(fault - faults.begin())];
+      std::optional<std::size_t> planned;
+      if (!failover.fault.empty() && !failover.faults.empty()) {
+        planned = run->measures.faults[failover.faults.front()].planned;
+      }
+      // Results of release 0.2.0 do not record the scenario's fault, but its time is the same in every run.
+      if (const auto same = std::ranges::find(faults, failover.fault_at, &cluster::Fault::at);
+          !planned && same != faults.end()) {
+        planned = static_cast<std::size_t>(same - faults.begin());
+      }
+      Group& group = planned ? groups[*planned + (failover.is_of_a_fault ? 0 : faults.size())] : groups.back();
       group.failovers.push_back(&failover);
       group.rows.emplace_back(&run->measures, row);
     }

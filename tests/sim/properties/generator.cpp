@@ -43,6 +43,11 @@ std::uint64_t seeds(std::uint64_t by_default) {
   return stated == nullptr ? by_default : std::stoull(stated);
 }
 
+std::uint64_t first_seed() {
+  const char* const stated = std::getenv("KRAFTSIM_PROPERTY_FIRST_SEED");
+  return stated == nullptr ? 1 : std::stoull(stated);
+}
+
 Document healthy_scenario(std::uint64_t seed, Coordination mode) {
   kraft::Rng rng = kraft::Rng::stream(seed, 0, "cluster");
   const std::int64_t brokers = from_to(rng, 3, 5);

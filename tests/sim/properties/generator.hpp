@@ -15,6 +15,8 @@ using scenario::Document;
 
 /// KRAFTSIM_PROPERTY_SEEDS overrides the number of scenarios in each mode.
 std::uint64_t seeds(std::uint64_t by_default);
+/// 1, or KRAFTSIM_PROPERTY_FIRST_SEED.
+[[nodiscard]] std::uint64_t first_seed();
 
 /// Default settings and profile, and no fault.
 Document healthy_scenario(std::uint64_t seed, Coordination mode);

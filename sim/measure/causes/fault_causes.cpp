@@ -1,0 +1,288 @@
+// The part of CauseTracker that knows which fault set which state, and why each process ended.
+#include <cstdlib>
+
+#include "sim/data/config.hpp"
+#include "sim/measure/causes/cause_tracker.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+using world::Mechanism;
+
+/// A clock that drifts by less does not change a timeout by a tenth.
+constexpr std::int32_t kSignificantDriftPpm = 100'000;
+
+EpisodeId oldest(const Causes& faults) { return faults.empty() ? Episodes::kBackground : faults.front(); }
+EpisodeId newest(const Causes& faults) { return faults.empty() ? Episodes::kBackground : faults.back(); }
+
+bool reconfigures(const cluster::FaultAction& action) {
+  const auto has_change = [](const auto& fault) {
+    if constexpr (requires { fault.change.empty(); }) return !fault.change.empty();
+    return false;
+  };
+  return visit(has_change, action);
+}
+
+}  // namespace
+
+CauseTracker::CauseTracker(const cluster::ClusterSpec& spec) {
+  for (const cluster::NodeSpec& broker : spec.brokers) {
+    const std::optional<NodeId> partner = cluster::partner_of(spec, broker.id);
+    nodes_[broker.id].partner = partner;
+    if (partner) nodes_[*partner].partner = broker.id;
+  }
+  no_controller_ = record(Kind::kControllerLost, kWholeCluster, Time{}, {});
+  log_.add({Blocked::kNoController}, *no_controller_, Time{});
+}
+
+EpisodeId CauseTracker::record(Kind kind, NodeId node, Time at, Causes causes) {
+  return episodes_.add({.kind = kind, .node = node, .at = at, .causes = std::move(causes)});
+}
+
+// ---- faults ----
+
+void CauseTracker::fault_started(const cluster::Injected& fault, Time at) {
+  const cluster::FaultEffects effects = cluster::effects(fault.action);
+  const EpisodeId id = episodes_.add({.kind = Kind::kFault, .at = at, .index = faults_.size()});
+  faults_.push_back({.id = id, .sets = effects.sets, .nodes = fault.nodes, .cuts = fault.cuts});
+  FaultState& state = faults_.back();
+  if (const auto* clock = get_if<cluster::ClockFault>(&fault.action)) state.clock_step = clock->forward - clock->back;
+  fault_toggled(faults_.size() - 1, !fault.whole);
+  for (const auto& [link, damage] : fault.damages) {
+    damages_[damage] = id;
+    damaged_links_[link].push_back(id);
+    state.damaged.push_back(link);
+  }
+  const auto* const crash = get_if<cluster::CrashFault>(&fault.action);
+  const bool loses_power = crash != nullptr && crash->machine;
+  for (const NodeId node : fault.nodes) {
+    NodeState& target = nodes_[node];
+    set_state(state, fault.action, node, at);
+    if (loses_power) target.power_loss = id;
+    if (loses_power || cluster::needs_disk_contents(fault.action) || effects.sets == Mechanism::kLogDirFailure) {
+      target.lost_writes.insert(target.lost_writes.begin(), id);
+    }
+    if (reconfigures(fault.action)) target.reconfigured = {id};
+    if (!effects.ends_processes) continue;
+    if (!effects.asks_first) target.ending.reset();
+    target.new_address = id;
+    signal(node, id, at);
+  }
+}
+
+void CauseTracker::set_state(const FaultState& fault, const cluster::FaultAction& action, NodeId node, Time at) {
+  if (fault.sets == Mechanism::kNone) return;
+  nodes_[node].faults[fault.sets].push_back(fault.id);
+  const auto block = [&](Blocked what) {
+    const Duration length = cluster::length(action);
+    if (log_.at(at, Track{what, node}) == Causes{Episodes::kBackground}) log_.end({what, node}, at);
+    log_.add({what, node}, fault.id, at, length > Duration{} ? at + length : kraft::kNever);
+  };
+  if (fault.sets == Mechanism::kPause) block(Blocked::kPaused);
+  if (fault.sets == Mechanism::kDiskStall) block(Blocked::kDiskStalled);
+  if (const auto* clock = get_if<cluster::ClockFault>(&action)) {
+    if (std::abs(clock->drift_ppm) >= kSignificantDriftPpm) block(Blocked::kClockWrong);
+    step_clock(node, fault.id, fault.clock_step, at);
+  }
+  if (fault.sets == Mechanism::kLogDirFailure) log_.add({Blocked::kLogDirOffline, node}, fault.id, at);
+}
+
+/// A step forward takes time from the running timeouts. A step back suspends them.
+void CauseTracker::step_clock(NodeId node, EpisodeId fault, Duration step, Time at) {
+  if (step == Duration{}) return;
+  log_.add({Blocked::kClockWrong, node}, fault, std::min(at, at - step), std::max(at, at - step));
+}
+
+void CauseTracker::fault_toggled(std::size_t fault, bool is_cut) {
+  for (const cluster::DirectedLink& link : faults_[fault].cuts) {
+    Causes& cuts = cuts_[link];
+    std::erase(cuts, faults_[fault].id);
+    if (is_cut) cuts.push_back(faults_[fault].id);
+  }
+}
+
+void CauseTracker::fault_ended(std::size_t fault, Time at) {
+  fault_toggled(fault, /*is_cut=*/false);
+  const FaultState& over = faults_[fault];
+  for (const cluster::DirectedLink& link : over.damaged) std::erase(damaged_links_[link], over.id);
+  for (const NodeId node : over.nodes) {
+    std::erase(nodes_[node].faults[over.sets], over.id);
+    step_clock(node, over.id, -over.clock_step, at);
+  }
+  faults_[fault] = {.id = over.id};
+}
+
+void CauseTracker::link_changed(cluster::DirectedLink link, bool is_cut, Time at) {
+  const Track track{Blocked::kLinkCut, link.first, link.second};
+  log_.end(track, at);
+  if (is_cut) log_.add(track, oldest(cuts_[link]), at);
+}
+
+/// Where faults overlap, a blockage is due to the first, and a setting to the last.
+EpisodeId CauseTracker::resolve(const world::Obstruction& obstruction) {
+  NodeState& node = nodes_[obstruction.node];
+  switch (obstruction.mechanism) {
+    case Mechanism::kDown: return node.power_loss;
+    case Mechanism::kOldAddress: return node.new_address;
+    case Mechanism::kCut: return oldest(cuts_[{obstruction.node, obstruction.peer}]);
+    case Mechanism::kLinkDamage: return damages_[obstruction.damage];
+    case Mechanism::kPause:
+    case Mechanism::kDiskStall: return oldest(node.faults[obstruction.mechanism]);
+    case Mechanism::kDnsFailure: {
+      // A failed lookup stays in the cache after the fault.
+      const Causes& failing = node.faults[Mechanism::kDnsFailure];
+      if (!failing.empty()) node.dns_failure = failing.front();
+      return node.dns_failure;
+    }
+    default: return newest(node.faults[obstruction.mechanism]);
+  }
+}
+
+void CauseTracker::obstructed(const world::Obstruction& obstruction) {
+  const auto& [mechanism, node, peer, channel, from, to, is_delay, damage] = obstruction;
+  if (mechanism == Mechanism::kDiskError) {
+    Causes causes = nodes_[node].faults[mechanism];
+    merge(causes, nodes_[node].faults[Mechanism::kLogDirFailure]);
+    return note_fatal(node, causes, from);
+  }
+  const EpisodeId cause = resolve(obstruction);
+  if (mechanism == Mechanism::kOldAddress || mechanism == Mechanism::kDnsFailure) {
+    const Causes known = episodes_.latest(Kind::kNameFailure, node);
+    if (known.empty() || episodes_[known.front()].causes.front() != cause)
+      record(Kind::kNameFailure, node, from, {cause});
+  }
+  Track track{is_delay ? Blocked::kWriteDelayed : Blocked::kWriteHeld, node, peer, channel};
+  if (mechanism == Mechanism::kSlowCpu) track.what = Blocked::kThreadDelayed;
+  if (peer != kWholeCluster) track.what = is_delay ? Blocked::kMessageDelayed : Blocked::kMessageHeld;
+  is_delay ? log_.add_delay(track, cause, from, to) : log_.add(track, cause, from, to);
+}
+
+Causes CauseTracker::disk_faults(NodeId node) {
+  Causes causes = nodes_[node].faults[Mechanism::kDiskStall];
+  const Causes& slow = nodes_[node].faults[Mechanism::kSlowDisk];
+  if (!slow.empty()) causes.push_back(slow.back());
+  return causes;
+}
+
+// ---- processes ----
+
+/// If the process is down already, this is what keeps it down from now on.
+void CauseTracker::signal(NodeId node, EpisodeId cause, Time at) {
+  NodeState& state = nodes_[node];
+  record(Kind::kStopped, node, at, {cause});
+  if (log_.at(at, Track{Blocked::kDown, node}).empty()) {
+    state.ending = state.ending.value_or(cause);
+    return log_.add({Blocked::kStopping, node}, cause, at);
+  }
+  // An operator's action is reported after a process that had nothing to close has ended.
+  for (const EpisodeId exit : episodes_.between(Kind::kProcessEnded, {node}, at, at))
+    episodes_.attribute(exit, {cause});
+  state.last_exit = cause;
+  log_.end({Blocked::kDown, node}, at);
+  log_.add({Blocked::kDown, node}, cause, at);
+}
+
+void CauseTracker::process(NodeId node, ProcessState before, ProcessState state, Time at) {
+  if (before == ProcessState::kPaused) log_.end({Blocked::kPaused, node}, at);
+  if (state == ProcessState::kDown) return exited(node, at);
+  NodeState& process = nodes_[node];
+  if (state == ProcessState::kPaused && log_.at(at, Track{Blocked::kPaused, node}).empty()) {
+    log_.add({Blocked::kPaused, node}, Episodes::kBackground, at);
+  }
+  if (before != ProcessState::kDown) return;
+  log_.end({Blocked::kDown, node}, at);
+  if (cluster::is_broker(node)) {
+    log_.add({Blocked::kStarting, node}, process.last_exit, at);
+  } else {
+    process.leaderless = {process.last_exit};
+  }
+}
+
+void CauseTracker::exited(NodeId node, Time at) {
+  NodeState& process = nodes_[node];
+  Causes causes = std::exchange(process.fatal, {});
+  process.last_exit = process.ending ? *process.ending : record(Kind::kProcessEnded, node, at, std::move(causes));
+  process.ending.reset();
+  process.leaderless.clear();
+  process.faults.erase(Mechanism::kPause);
+  for (const Blocked what : {Blocked::kStarting, Blocked::kStopping, Blocked::kWriteHeld, Blocked::kWriteDelayed}) {
+    log_.end({what, node}, at);
+  }
+  log_.add({Blocked::kDown, node}, process.last_exit, at);
+}
+
+/// The world reports an exit before the host reports its reason.
+void CauseTracker::note_fatal(NodeId node, const Causes& causes, Time at) {
+  for (const NodeId each : {node, nodes_[node].partner.value_or(node)}) {
+    const Causes exits = episodes_.between(Kind::kProcessEnded, {each}, at, at);
+    exits.empty() ? merge(nodes_[each].fatal, causes) : episodes_.attribute(exits.back(), causes);
+  }
+}
+
+void CauseTracker::supervised(const SupervisorEvent& event) {
+  const NodeId node = event.nodes.back();
+  if (event.type == SupervisorEvent::Type::kProbeFailed) {
+    const EpisodeId probe =
+        record(Kind::kProbeFailed, node, event.at,
+               log_.at(event.at, [node](const Track& track) { return track.node == node && track.is_replica(); }));
+    if (event.obstacle == ProbeObstacle::kRegistration) {
+      episodes_.attribute(probe, behind_session(node, event.launched, event.at));
+    }
+    for (const NodeId each : event.nodes) signal(each, probe, event.at);
+  } else if (event.unreadable_disk) {
+    record(Kind::kProcessEnded, node, event.at, std::exchange(nodes_[node].fatal, {}));
+  } else if (event.type != SupervisorEvent::Type::kKill) {
+    // The supervisor hears of an exit before this tracker does.
+    const NodeState& process = nodes_[node];
+    const bool is_down = !log_.at(event.at, Track{Blocked::kDown, node}).empty();
+    record(event.type == SupervisorEvent::Type::kGiveUp ? Kind::kStartLimitReached : Kind::kSupervisorRestart, node,
+           event.at, is_down || process.ending ? Causes{process.ending.value_or(process.last_exit)} : process.fatal);
+  }
+}
+
+void CauseTracker::on(NodeId /*node*/, Time at, const cluster::OperatorActed& acted) {
+  const EpisodeId action = episodes_.add({.kind = Kind::kMove, .at = at, .index = actions_.size()});
+  actions_.push_back(action);
+  for (const NodeId node : acted.nodes) {
+    nodes_[node].new_address = action;
+    signal(node, action, at);
+  }
+}
+
+void CauseTracker::on(NodeId node, Time at, const cluster::DamageRead& /*damage*/) {
+  const EpisodeId found = record(Kind::kDamageFound, node, at, nodes_[node].lost_writes);
+  if (!log_.at(at, Track{Blocked::kDown, node}).empty()) note_fatal(node, {found}, at);
+}
+
+void CauseTracker::on(NodeId node, Time at, const cluster::DiskFilled& /*filled*/) {
+  const EpisodeId full = record(Kind::kDiskFull, node, at, {});
+  nodes_[node].faults[Mechanism::kDiskError].push_back(full);
+  note_fatal(node, {full}, at);
+}
+
+void CauseTracker::on(NodeId node, Time at, const cluster::UpgradeObserved& /*upgrade*/) {
+  record(Kind::kIncompatibleNode, node, at, nodes_[node].reconfigured);
+}
+
+void CauseTracker::on(NodeId node, Time at, const cluster::Reason& reason) {
+  const Time from = at - reason.timeout.value_or(Duration{});
+  if (reason.kind == cluster::Reason::Kind::kExit) {
+    Causes causes = episodes_.between(Kind::kIncompatibleNode, {node}, from, at);
+    if (cluster::is_broker(node) && reason.timeout) merge(causes, behind_session(node, from, at));
+    merge(causes, log_.at(at - Duration(1), Track{Blocked::kStarting, node}));
+    return note_fatal(node, causes, at);
+  }
+  if (reason.partition && reason.key == cluster::kMinInsync && !leaderships_[*reason.partition].empty()) {
+    leaderships_[*reason.partition].back().under_min_isr.push_back(at);
+  }
+  if (reason.kind != cluster::Reason::Kind::kTimeout) return;
+  if (cluster::is_coordinator(node)) {
+    nodes_[node].timeout = {.at = at, .length = at - from, .peer = reason.peer};
+  } else if (is_session_expiry(reason)) {
+    nodes_[node].session_expiry = behind_session(node, from, at);
+  } else if (reason.key == data::kReplicaLagKey && reason.peer) {
+    nodes_[*reason.peer].lag = behind_replication(node, *reason.peer, from, at);
+  }
+}
+
+}  // namespace kraftsim::measure

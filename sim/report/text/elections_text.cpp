@@ -1,0 +1,92 @@
+// Failovers of the controller and of the ZooKeeper leader are listed together, in order of time.
+#include "sim/report/text/elections_text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "sim/measure/narrative/round_text.hpp"
+#include "sim/report/text/story_text.hpp"
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+constexpr std::size_t kMostFailovers = 12;
+constexpr std::size_t kMostRounds = 6;
+
+struct ElectionRow {
+  const measure::Failover* failover = nullptr;
+  bool of_ensemble = false;
+};
+
+/// Joins the text of the items, with one line in place of the middle ones if there are more than `most`.
+template <class Items, class Text>
+std::string abridged(const Items& items, std::size_t most, const char* noun, std::size_t indent, Text text_of) {
+  std::string text;
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    if (items.size() - 1 <= most || i < most / 2 || i >= items.size() - most / 2) {
+      text += text_of(items[i]);
+    } else if (i == most / 2) {
+      text +=
+          paragraph(fmt::format("({} more {}; --verbose lists them)", count_text(items.size() - most), noun), indent);
+    }
+  }
+  return text;
+}
+
+std::string labelled_paragraph(const std::string& label, const std::string& text, std::size_t indent) {
+  return paragraph(text, indent).replace(0, indent - 2, fmt::format("{:>{}}", label, indent - 2));
+}
+
+std::string election_heading(const measure::Failover& failover, cluster::Coordination mode) {
+  const auto name = [mode](std::optional<cluster::NodeId> node) { return node ? cluster::name(*node, mode) : "none"; };
+  std::string text = name(failover.previous_leader) + " -> " + name(failover.leader);
+  if (failover.epoch) text += fmt::format(", epoch {}", *failover.epoch);
+  return text + ": " + (failover.fault.empty() ? "no recorded fault" : failover.fault);
+}
+
+std::string election_phases(const ElectionRow& row, const measure::Measures& measures) {
+  std::vector<std::pair<kraft::Duration, cluster::Phase>> reached;
+  for (int i = 0; i < cluster::kPhases; ++i) {
+    const auto phase = static_cast<cluster::Phase>(i);
+    if (const auto& after = row.failover->at(phase)) reached.emplace_back(*after, phase);
+  }
+  std::ranges::sort(reached);
+  std::vector<std::string> parts;
+  parts.reserve(reached.size());
+  for (const auto& [after, phase] : reached) parts.push_back(line(phase) + " " + duration_text(after.count()));
+  if (!row.of_ensemble && !row.failover->at(cluster::Phase::kActive)) {
+    parts.push_back("active > " + duration_text((measures.end - row.failover->fault_at).count()));
+  }
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+}  // namespace
+
+std::string elections_text(const measure::Measures& measures, bool complete) {
+  std::vector<ElectionRow> rows;
+  rows.reserve(measures.ensemble.size() + measures.failovers.size());
+  for (const measure::Failover& failover : measures.ensemble) rows.push_back({&failover, true});
+  for (const measure::Failover& failover : measures.failovers) rows.push_back({&failover, false});
+  if (rows.empty()) return {};
+  std::ranges::stable_sort(rows, {}, [](const ElectionRow& row) { return row.failover->fault_at; });
+  const std::size_t indent = moment(rows.back().failover->fault_at).size() + 4;
+  return abridged(rows, complete ? SIZE_MAX : kMostFailovers, "failovers", indent, [&](const ElectionRow& row) {
+    const measure::Failover& failover = *row.failover;
+    const auto offset = [&](const measure::ElectionRound& round) {
+      return (round.at < failover.fault_at ? "" : "+") + duration_text((round.at - failover.fault_at).count());
+    };
+    std::size_t width = 0;
+    for (const measure::ElectionRound& round : failover.rounds) width = std::max(width, offset(round).size());
+    const auto round_line = [&](const measure::ElectionRound& round) {
+      return labelled_paragraph(offset(round), round_text(round, measures.coordination), indent + width + 2);
+    };
+    return labelled_paragraph(moment(failover.fault_at), election_heading(failover, measures.coordination), indent) +
+           paragraph(election_phases(row, measures), indent) +
+           abridged(failover.rounds, complete ? SIZE_MAX : kMostRounds, "rounds", indent, round_line);
+  });
+}
+
+}  // namespace kraftsim::report

@@ -1,0 +1,175 @@
+// Recorded causes, checked against reruns of generated scenarios in all three modes.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "sim/measure/metrics.hpp"
+#include "sim/measure/narrative/waves.hpp"
+#include "sim/run/run.hpp"
+#include "tests/sim/properties/generator.hpp"
+
+namespace kraftsim::properties::causes {
+namespace {
+
+using namespace std::chrono_literals;
+using kraft::Duration;
+using measure::Entry;
+using measure::Kind;
+using measure::Measures;
+
+constexpr std::array kAllModes{Coordination::kKraft, Coordination::kZookeeper, Coordination::kMigration};
+
+/// The scenario with the nodes that its faults hit in place of their roles, so that no fault depends on another.
+scenario::Scenario with_fixed_targets(const Document& document, Coordination mode, std::uint64_t seed) {
+  scenario::Scenario scenario = read(document);
+  scenario.faults = scenario::run(scenario, mode, seed, {}).faults;
+  return scenario;
+}
+
+/// Everything that a run concludes, except about the faults themselves and the periods that they delimit.
+std::string conclusions(const scenario::RunResult& run) {
+  const Measures& measures = run.measures;
+  std::string text = line(run.verdict);
+  for (const Entry& entry : measures.story) {
+    if (entry.kind == Kind::kFault || entry.kind == Kind::kFaultOver) continue;
+    text += fmt::format("\n{} {} <- {}", kraft::nanos(entry.at), entry.text,
+                        entry.cause ? measures.story[*entry.cause].text : "");
+    for (const std::size_t fault : entry.faults) text += "; " + measures.faults[fault].fault;
+  }
+  for (const measure::Failover& failover : measures.failovers) text += "\n" + failover.fault;
+  for (const measure::Metric& metric : measure::metrics()) {
+    if (metric.name.starts_with("commit_latency_")) continue;
+    std::int64_t sum = 0;
+    for (const std::int64_t value : metric.samples(measures)) sum += value;
+    text += fmt::format("\n{} {}", metric.name, sum);
+  }
+  return text;
+}
+
+/// Begins shortly after a real fault and changes no event: a CPU at its own speed, or a repetition within the original.
+cluster::Fault harmless_fault(const cluster::Fault& real, kraft::Rng& rng) {
+  const Duration length = cluster::length(real.action);
+  const Duration within = length > Duration{} ? std::min<Duration>(length, 9s) / 2 : 4s;
+  cluster::Fault fault{.at = real.at + rng.between(1ms, within), .action = real.action};
+  if (auto* pause = get_if<cluster::PauseFault>(&fault.action)) {
+    pause->length = within / 2;
+  } else if (auto* cut = get_if<cluster::CutFault>(&fault.action)) {
+    cut->length = within / 2;
+  } else {
+    cluster::SlowCpuFault slow;
+    visit(
+        [&](const auto& hit) {
+          if constexpr (requires { slow.node = hit.node; }) slow.node = hit.node;
+        },
+        real.action);
+    slow.percent = 100;
+    slow.length = within;
+    fault.action = slow;
+  }
+  return fault;
+}
+
+bool is_outage(const Entry& entry) {
+  constexpr std::array kOutages{Kind::kControllerLost, Kind::kPartitionsUnserved, Kind::kWritingStood,
+                                Kind::kReadingStood, Kind::kChangesStood};
+  return entry.kind == Kind::kBrokersFenced || (std::ranges::count(kOutages, entry.kind) > 0 && entry.duration >= 1s);
+}
+
+/// The rerun has an entry of this kind that overlaps the outage, give or take a heartbeat interval.
+bool recurs(const Entry& outage, const Measures& rerun) {
+  const auto end = [](const Entry& entry) { return entry.at + entry.duration.value_or(Duration{}) + 2s; };
+  return std::ranges::any_of(rerun.story, [&](const Entry& entry) {
+    return entry.kind == outage.kind && entry.at <= end(outage) && outage.at <= end(entry);
+  });
+}
+
+void check_rounds(const measure::Failover& failover) {
+  const auto& rounds = failover.rounds;
+  CHECK(std::ranges::is_sorted(rounds, {}, &measure::ElectionRound::at));
+  for (const measure::ElectionRound& round : rounds) {
+    if (!round.won || round.type == cluster::RoundType::kZnode) continue;
+    const auto granted = std::ranges::count(round.votes, cluster::VoteResult::kGranted, &measure::RoundVote::result);
+    CHECK(2 * (granted + 1) > std::ssize(round.votes) + 1);
+  }
+  if (!failover.leader) return;
+  CHECK(
+      std::ranges::any_of(rounds, [&](const auto& round) { return round.won && round.candidate == failover.leader; }));
+}
+
+}  // namespace
+
+TEST_CASE("a fault that changes no event changes no cause, start time, metric or verdict") {
+  for (const Coordination mode : kAllModes) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(10); ++seed) {
+      const Document document = faulty_scenario(seed, mode);
+      scenario::Scenario scenario = with_fixed_targets(document, mode, seed);
+      if (scenario.faults.empty()) continue;
+      const scenario::RunResult before = scenario::run(scenario, mode, seed, {});
+      kraft::Rng rng = kraft::Rng::stream(seed, 0, "harmless");
+      const std::size_t real = rng.below(scenario.faults.size());
+      const cluster::Fault harmless = harmless_fault(scenario.faults[real], rng);
+      scenario.faults.insert(std::ranges::upper_bound(scenario.faults, harmless.at, {}, &cluster::Fault::at), harmless);
+      const scenario::RunResult after = scenario::run(scenario, mode, seed, {});
+      if (after.measures.processes.size() != before.measures.processes.size()) continue;  // it paused a new process
+      INFO("seed ", seed, " of ", document.dump(), " with ", line(harmless.action), " at ", kraft::line(harmless.at));
+      CHECK(conclusions(after) == conclusions(before));
+    }
+  }
+}
+
+TEST_CASE("the only fault that is necessary for an outage is among its recorded causes") {
+  for (const Coordination mode : kAllModes) {
+    std::int64_t outages = 0;
+    std::int64_t attributed = 0;
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(10); ++seed) {
+      const Document document = faulty_scenario(seed, mode);
+      const scenario::Scenario scenario = with_fixed_targets(document, mode, seed);
+      const Measures measures = scenario::run(scenario, mode, seed, {}).measures;
+      std::vector<Measures> without;
+      for (std::ptrdiff_t i = 0; i < std::ssize(scenario.faults); ++i) {
+        scenario::Scenario fewer = scenario;
+        fewer.faults.erase(fewer.faults.begin() + i);
+        without.push_back(scenario::run(fewer, mode, seed, {}).measures);
+      }
+      for (const Entry& entry : measures.story) {
+        const auto lacks_it = [&](const Measures& rerun) { return !recurs(entry, rerun); };
+        if (!is_outage(entry) || std::ranges::count_if(without, lacks_it) != 1) continue;
+        const auto necessary = static_cast<std::size_t>(std::ranges::find_if(without, lacks_it) - without.begin());
+        ++outages;
+        if (std::ranges::count(entry.faults, necessary) > 0) {
+          ++attributed;
+          continue;
+        }
+        MESSAGE(line(mode), " seed ", seed, ": ", kraft::line(entry.at), " ", entry.text, " | needs ",
+                measures.faults[necessary].fault, " | has ", (entry.cause ? measures.story[*entry.cause].text : "none"),
+                " | ", document.dump());
+      }
+    }
+    MESSAGE(line(mode), ": ", attributed, " of ", outages, " outages");
+    CHECK(outages > 0);
+    CHECK(100 * attributed >= 99 * outages);
+  }
+}
+
+TEST_CASE("every new leader won a round with a majority, and no role outlasts its process") {
+  for (const Coordination mode : kAllModes) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(20); ++seed) {
+      const Document document = faulty_scenario(seed, mode);
+      INFO("seed ", seed, " of ", document.dump());
+      const Measures measures = scenario::run(read(document), mode, seed, {}).measures;
+      std::ranges::for_each(measures.failovers, check_rounds);
+      std::ranges::for_each(measures.ensemble, check_rounds);
+      for (const measure::Stretch& process : measures.processes) {
+        CHECK(std::ranges::none_of(measures.roles, [&](const measure::Stretch& role) {
+          return process.what == "down" && role.node == process.node && role.from < process.to.value_or(measures.end) &&
+                 role.to.value_or(measures.end) > process.from;
+        }));
+      }
+    }
+  }
+}
+
+}  // namespace kraftsim::properties::causes
