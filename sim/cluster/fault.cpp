@@ -66,7 +66,10 @@ std::string line(const FaultAction& action) {
   if (length.value == Span()) return text;
   std::ranges::replace(length.name, '_', ' ');  // "for", "restart after"
   const engine::Quantiles& drawn = length.value.length;
-  return text + " " + length.name + " " + (drawn.is_constant() ? kraft::line(length.value.fixed()) : line(drawn));
+  if (!drawn.is_constant()) return text + " " + length.name + " " + line(drawn);
+  Duration shown = length.value.fixed();  // a sampled duration has nine decimals
+  if (shown >= std::chrono::milliseconds(100)) shown = std::chrono::round<std::chrono::milliseconds>(shown);
+  return text + " " + length.name + " " + kraft::line(shown);
 }
 
 std::string tell(const FaultAction& action, const Telling& of) {

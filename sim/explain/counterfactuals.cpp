@@ -1,6 +1,7 @@
 // Counterfactual runs: the scenario with other seeds, without each fault and with each setting changed.
 // One job covers one seed and one set of settings; the runs without each fault are forked from it.
 #include "sim/explain/explainer.hpp"
+#include "sim/explain/fault_options.hpp"
 
 #include <algorithm>
 #include <mutex>
@@ -48,7 +49,8 @@ void Explainer::try_all() {
     AgainOptions options = again();
     options.keep_going = [&] { return workers.keep_going(); };
     static_cast<void>(run_again(
-        scenarios[which], result_.coordination, result_.seeds[luck], result_.faults,
+        scenarios[which], result_.coordination, result_.seeds[luck],
+        which == 0 ? result_.faults : with_option(result_.faults, result_.tried[faults_tried_ + which - 1]),
         which == 0 ? left_out : std::vector<std::set<std::size_t>>(), options,
         [&](std::size_t lacks, const RunResult& run, const Parts& parts) {
           const auto size_of = which > 0 ? size_with_setting : size_in;

@@ -13,6 +13,7 @@
 #include "sim/explain/explain_candidates.hpp"
 #include "sim/explain/explain_effect.hpp"
 #include "sim/explain/explainer.hpp"
+#include "sim/explain/fault_options.hpp"
 #include "sim/explain/supervision_candidates.hpp"
 #include "sim/support/suggest.hpp"
 
@@ -56,6 +57,7 @@ Explanation Explainer::explain(const Question& question) {
     result_.tried.push_back(std::move(setting));
   }
   for (Tried& setting : supervision_to_try(document_, result_.run)) result_.tried.push_back(std::move(setting));
+  for (Tried& option : fault_options_to_try(result_)) result_.tried.push_back(std::move(option));
   try_all();
   judge_luck();
   for (std::size_t i = 0; i < result_.tried.size(); ++i) judge(result_.tried[i], outcome_.changed[i]);

@@ -64,6 +64,8 @@ struct Tried {
   std::vector<std::size_t> faults{};    // places in Explanation::faults
   std::vector<std::string> pointers{};  // of a setting, where the scenario states it
   Document value{};                     // that is put there instead; null: the default
+  /// Of a fault's option: places in Explanation::faults, and what is injected there instead.
+  std::vector<std::pair<std::size_t, cluster::FaultAction>> actions{};
   std::uint64_t runs = 0;
   std::uint64_t still = 0;              // of them, had the effect
   std::int64_t usual = 0;               // the median of what was left of it

@@ -161,8 +161,8 @@ void Failovers::controller_is_active(NodeId node, Time at, const FailoverContext
   settle_brokers();
 }
 
-/// A failover with its causes and start. It starts with the initiating fault, unless the previous leader was elected
-/// under that fault, or lost only after it had ended.
+/// A failover with its causes and start. It starts with the initiating fault if that hit the previous leader or its
+/// majority. Otherwise it starts with the end of that fault, or with the loss of the leader.
 Failover Failovers::origin_of(Time until, const FailoverContext& run) const {
   const Episodes& episodes = run.causes.episodes();
   const FaultsSeen& faults = run.seen.faults;
@@ -191,7 +191,7 @@ Failover Failovers::origin_of(Time until, const FailoverContext& run) const {
     return failover;
   }
   failover.is_of_a_fault = true;
-  failover.fault_at = fault.at >= won_at_ && fault.at <= until ? fault.at : lost;
+  failover.fault_at = hit_leader(failover.faults.front()) && fault.at <= until ? fault.at : lost;
   failover.fault = fault.text;
   std::set<std::string> named{fault.text};
   for (const std::size_t other : failover.faults) {
@@ -295,8 +295,9 @@ void EnsembleFailovers::reached(NodeId server, Phase phase, Time at, const Failo
     const Episode* const initiator = episodes.initiator(causes);
     const FaultSeen* const cause =
         initiator != nullptr && initiator->kind == Kind::kFault ? &run.seen.faults[*initiator->index] : nullptr;
-    const FaultSeen* const struck =
-        cause != nullptr && cause->at >= led_since_ && cause->at <= elected ? cause : nullptr;
+    // It counts from a fault on the leader. After any other, the leader goes on for a while.
+    const bool hit_leader = cause != nullptr && leader_ && std::ranges::count(cause->nodes, *leader_) > 0;
+    const FaultSeen* const struck = hit_leader && cause->at >= led_since_ && cause->at <= elected ? cause : nullptr;
     const auto detected = std::ranges::find_if(detected_, [&](Time t) { return struck == nullptr || t >= struck->at; });
     const bool known = detected != detected_.end() && *detected <= elected;
     Failover failover{.fault = cause != nullptr ? cause->text : "",

@@ -45,6 +45,7 @@ class CauseTracker {
   /// The first election is attributed to the latest fault.
   void cold_start();
   void voter_removed(NodeId voter, Time at);
+  void on(NodeId node, Time at, const cluster::PhaseReached& reached);
   void on(NodeId node, Time at, const cluster::RoleChanged& changed);
   void on(NodeId node, Time at, const cluster::ActiveControllerChanged& changed);
   void on(NodeId node, Time at, const cluster::EnsemblePhase& reached);
@@ -156,6 +157,7 @@ class CauseTracker {
   std::map<std::int32_t, std::vector<Leadership>> leaderships_;  // of the partitions that clients use
   NodeId controller_ = kWholeCluster;                            // the latest active one
   NodeId ensemble_leader_ = kWholeCluster;                       // likewise
+  std::optional<NodeId> elected_;                                // and not active yet
   std::optional<EpisodeId> no_controller_;
 };
 

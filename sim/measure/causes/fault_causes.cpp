@@ -166,7 +166,7 @@ Causes CauseTracker::disk_faults(NodeId node) {
 
 // ---- processes ----
 
-/// If the process is down already, this is what keeps it down from now on.
+/// If the process is down already, this prolongs its absence.
 void CauseTracker::signal(NodeId node, EpisodeId cause, Time at) {
   NodeState& state = nodes_[node];
   record(Kind::kStopped, node, at, {cause});
@@ -175,11 +175,12 @@ void CauseTracker::signal(NodeId node, EpisodeId cause, Time at) {
     return log_.add({Blocked::kStopping, node}, cause, at);
   }
   // An operator's action is reported after a process that had nothing to close has ended.
-  for (const EpisodeId exit : episodes_.between(Kind::kProcessEnded, {node}, at, at))
-    episodes_.attribute(exit, {cause});
-  state.last_exit = cause;
+  if (const Causes exit = episodes_.between(Kind::kProcessEnded, {node}, at, at); !exit.empty()) {
+    return episodes_.attribute(exit.back(), {cause});
+  }
+  state.last_exit = record(Kind::kProcessEnded, node, at, {state.last_exit, cause});
   log_.end({Blocked::kDown, node}, at);
-  log_.add({Blocked::kDown, node}, cause, at);
+  log_.add({Blocked::kDown, node}, state.last_exit, at);
 }
 
 void CauseTracker::process(NodeId node, ProcessState before, ProcessState state, Time at) {

@@ -28,11 +28,9 @@ void CauseTracker::command_changed(const Command& command, Time at) {
   Causes causes;
   if (begins) causes = log_.at(at, of_quorum, /*since=*/at);
   if (begins && causes.empty()) causes = behind_resignation(at);
-  Causes own;
-  if (command.active() || cluster::is_broker(controller_)) {
-    own = log_.at(at, [&](const Track& track) { return track.node == controller_ && is_unable(track); });
-    merge(causes, own);
-  }
+  const std::optional<NodeId> awaited = command.active() ? command.active() : elected_;
+  const Causes own = log_.at(at, [&](const Track& track) { return track.node == awaited && is_unable(track); });
+  merge(causes, own);
   if (!command.could_elect() || (command.active() && own.empty())) {
     merge(causes, log_.at(at, of_quorum));
     for (const NodeId voter : command.replaced_disks()) merge(causes, nodes_[voter].lost_writes);
@@ -64,6 +62,10 @@ void CauseTracker::voter_removed(NodeId voter, Time at) {
   if (voter == controller_) nodes_[voter].leaderless = {record(Kind::kVotersChange, voter, at, {})};
 }
 
+void CauseTracker::on(NodeId node, Time /*at*/, const cluster::PhaseReached& reached) {
+  if (reached.phase == cluster::Phase::kElected) elected_ = node;
+}
+
 void CauseTracker::on(NodeId node, Time at, const cluster::RoleChanged& changed) {
   NodeState& voter = nodes_[node];
   if (const Timeout timeout = std::exchange(voter.timeout, {}); timeout.at == at) {
@@ -84,6 +86,7 @@ void CauseTracker::on(NodeId /*node*/, Time at, const cluster::ActiveControllerC
     no_controller_ ? episodes_.attribute(*no_controller_, step) : merge(causes, step);
   }
   nodes_[controller_].leaderless.clear();
+  elected_.reset();
   controller_ = *changed.controller;
   nodes_[controller_].leaderless.clear();
   record(Kind::kController, controller_, at, std::move(causes));
@@ -112,7 +115,8 @@ void CauseTracker::on(NodeId node, Time at, const cluster::EnsemblePhase& reache
 void CauseTracker::on(NodeId node, Time at, const cluster::SessionsExpired& expired) {
   const Time from = at - expired.timeout;
   for (const NodeId broker : expired.brokers) {
-    record(Kind::kSessionsExpired, broker, at, behind_session(broker, from, at));
+    const EpisodeId expiry = record(Kind::kSessionsExpired, broker, at, behind_session(broker, from, at));
+    if (no_controller_ && broker == elected_.value_or(controller_)) episodes_.attribute(*no_controller_, {expiry});
   }
   if (expired.expired == std::ssize(expired.brokers)) return;
   record(Kind::kSessionsExpired, node, at, log_.behind(from, at, [node](const Track& track) {

@@ -115,6 +115,10 @@ void NarrativeBuilder::tell_drivers() {
       const cluster::Advice rewrite(cluster::Remedy::kRewriteIncompleteTopic, {"zookeeper-shell.sh SERVER", "TOPIC"});
       text += fmt::format("; incomplete in ZooKeeper: {}; {}", fmt::join(topics, ", "), line(rewrite));
     }
+    Time entered = began_;  // the state in which it failed
+    for (const Moving& state : measures_.migration) {
+      if (state.controller == stuck.controller && state.from < stuck.from) entered = state.from;
+    }
     const auto is_write_to_zookeeper = [&](const Track& track) {
       return track.touches(stuck.controller) && track.channel == cluster::channel::kSession;
     };
@@ -124,7 +128,7 @@ void NarrativeBuilder::tell_drivers() {
          .text = std::move(text),
          .duration = length,
          .open = !stuck.to},
-        causes().obstructions().at(stuck.from - Duration(1), is_write_to_zookeeper));
+        causes().obstructions().behind(entered, stuck.from, is_write_to_zookeeper));
   }
 }
 

@@ -47,7 +47,7 @@ std::string election_heading(const measure::Failover& failover, cluster::Coordin
   return text + ": " + (failover.fault.empty() ? "no recorded fault" : failover.fault);
 }
 
-std::string election_phases(const ElectionRow& row, const measure::Measures& measures) {
+std::string election_phases(const ElectionRow& row, const measure::Measures& measures, std::size_t indent) {
   std::vector<std::pair<kraft::Duration, cluster::Phase>> reached;
   for (int i = 0; i < cluster::kPhases; ++i) {
     const auto phase = static_cast<cluster::Phase>(i);
@@ -60,7 +60,10 @@ std::string election_phases(const ElectionRow& row, const measure::Measures& mea
   if (!row.of_ensemble && !row.failover->at(cluster::Phase::kActive)) {
     parts.push_back("active > " + duration_text((measures.end - row.failover->fault_at).count()));
   }
-  return fmt::format("{}", fmt::join(parts, ", "));
+  // Two lines, so that no phase is separated from its time.
+  const std::ptrdiff_t first = parts.size() > 3 ? std::ssize(parts) / 2 : std::ssize(parts);
+  return paragraph(fmt::format("{}", fmt::join(parts.begin(), parts.begin() + first, ", ")), indent) +
+         paragraph(fmt::format("{}", fmt::join(parts.begin() + first, parts.end(), ", ")), indent);
 }
 
 }  // namespace
@@ -84,7 +87,7 @@ std::string elections_text(const measure::Measures& measures, bool complete) {
       return labelled_paragraph(offset(round), round_text(round, measures.coordination), indent + width + 2);
     };
     return labelled_paragraph(moment(failover.fault_at), election_heading(failover, measures.coordination), indent) +
-           paragraph(election_phases(row, measures), indent) +
+           election_phases(row, measures, indent) +
            abridged(failover.rounds, complete ? SIZE_MAX : kMostRounds, "rounds", indent, round_line);
   });
 }

@@ -53,6 +53,17 @@ struct Story {
     injected.action = std::move(action);
     return recorder.fault_started(injected, now);
   }
+  /// Cuts the links from a voter to the other two.
+  std::size_t isolate(std::string text, int node) {
+    cluster::Injected injected;
+    injected.text = std::move(text);
+    injected.nodes = {NodeId(node)};
+    injected.action = cluster::CutFault{};
+    injected.cuts = {{NodeId(node), NodeId(node % 3 + 1)}, {NodeId(node), NodeId((node + 1) % 3 + 1)}};
+    const std::size_t number = recorder.fault_started(injected, now);
+    recorder.links(injected.cuts, [](NodeId, NodeId) { return true; }, now);
+    return number;
+  }
   /// A ZooKeeper ensemble is there, and broker 1 is the controller.
   Story& start_zookeeper() {
     at(500ms).tell(1, cluster::EnsemblePhase{Phase::kElected}).tell(1, cluster::EnsemblePhase{Phase::kEstablished});
@@ -344,7 +355,7 @@ TEST_CASE("a new leader that dies before it acts: one outage, one failover, and 
 TEST_CASE("leader cut off, two leaders at once: the newer one is the controller, the old one's commits clear nothing") {
   Story story(kKraft);
   story.start().at(40s);
-  story.fault("partition controller:1 | *", {NodeId(1)});
+  story.isolate("partition controller:1 | *", 1);
   story.at(41s).phase(Phase::kDetected, 2, 1, "fetch timeout").phase(Phase::kPreVote, 2, 1);
   story.at(41020ms).phase(Phase::kElected, 2, 2);
   story.at(41030ms).commit(1);  // it does not know yet
@@ -431,10 +442,11 @@ TEST_CASE("ZooKeeper: the same folding over its own phases; the controller, a br
   CHECK(story.recorder.settled());
 }
 
-TEST_CASE("ZooKeeper: a fault of the ensemble's leader, which leads nothing here, is the latest before the expiry") {
+TEST_CASE("ZooKeeper: a fault of the ensemble's leader, which leads nothing here, is the cause of the failover") {
   Story story(kZookeeper);
   story.start_zookeeper();
   const std::size_t pause = story.at(40s).fault("pause zookeeper:1 for 8s", {NodeId(1)});
+  story.recorder.process(NodeId(1), ProcessState::kPaused, story.now);
   story.at(46s).phase(Phase::kSessionExpired, 101, 1, "session timeout").nobody_active();
   story.at(47s).phase(Phase::kElected, 102, 2);
   story.at(48s).recorder.fault_ended(pause, story.now);
@@ -460,7 +472,10 @@ TEST_CASE("a fault reaches as far as the time-outs that the scenario sets") {
 TEST_CASE("an election that the end of a fault brings on counts from that end") {
   Story story(kKraft);
   story.start().at(20s);
-  const std::size_t cut = story.fault("cut follower", {NodeId(3)});
+  const std::size_t cut = story.isolate("cut follower", 3);
+  story.recorder.obstructed(
+      {.mechanism = world::Mechanism::kCut, .node = NodeId(3), .peer = NodeId(1), .from = Time(20s), .to = Time(30s)});
+  story.at(22s).tell(3, cluster::Reason{.timeout = 2s, .peer = NodeId(1)}).tell(3, cluster::RoleChanged{"candidate"});
   story.at(30s).recorder.fault_ended(cut, story.now);
   story.elect(3, 5, 30100ms);
   const Measures measures = story.recorder.finish(Time(70s));

@@ -317,7 +317,7 @@ TEST_CASE("of those that were to start again only who does is said to") {
   CHECK(find(measures, Kind::kFaultOver)->text == "controller 3 restarts");
 }
 
-TEST_CASE("what was over long ago is no cause, even on the same node") {
+TEST_CASE("a fault that obstructed nothing is not a cause, whether it is old or recent") {
   Telling run(cluster::Coordination::kKraft);
   const std::size_t old = run.at(15s).strike(cluster::PauseFault{.length = 5s}, {NodeId(101)});
   run.at(20s).recorder.fault_ended(old, run.now);
@@ -325,8 +325,8 @@ TEST_CASE("what was over long ago is no cause, even on the same node") {
   run.at(310s).tell(101, cluster::BrokerFenceChanged{true});
   const Measures measures = run.recorder.finish(Time(320s));
   REQUIRE(find(measures, Kind::kBrokersFenced) != nullptr);
-  REQUIRE(find(measures, Kind::kBrokersFenced)->cause);
-  CHECK(measures.story[*find(measures, Kind::kBrokersFenced)->cause].at == Time(290s));
+  CHECK_FALSE(find(measures, Kind::kBrokersFenced)->cause);
+  CHECK_FALSE(measures.fencings.at(0).after);
 }
 
 // ---- a move from ZooKeeper to KRaft ----

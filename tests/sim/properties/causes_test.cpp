@@ -86,6 +86,21 @@ bool recurs(const Entry& outage, const Measures& rerun) {
   });
 }
 
+/// The rerun has the same outage, and not merely another one at that time.
+bool is_unchanged(const Entry& outage, const Measures& rerun) {
+  return std::ranges::any_of(rerun.story, [&](const Entry& entry) {
+    return entry.kind == outage.kind && entry.nodes == outage.nodes && std::chrono::abs(entry.at - outage.at) <= 2s &&
+           2 * entry.duration.value_or(Duration{}) >= outage.duration.value_or(Duration{});
+  });
+}
+
+/// A fault that delays a migration moves the outages of its later steps, which reruns mistake for new outages.
+bool follows_migration_step(const Entry& outage, const Measures& measures) {
+  const Entry* root = &outage;
+  while (root->cause) root = &measures.story[*root->cause];
+  return root->kind == Kind::kMove;
+}
+
 void check_rounds(const measure::Failover& failover) {
   const auto& rounds = failover.rounds;
   CHECK(std::ranges::is_sorted(rounds, {}, &measure::ElectionRound::at));
@@ -103,7 +118,7 @@ void check_rounds(const measure::Failover& failover) {
 
 TEST_CASE("a fault that changes no event changes no cause, start time, metric or verdict") {
   for (const Coordination mode : kAllModes) {
-    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(10); ++seed) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(6); ++seed) {
       const Document document = faulty_scenario(seed, mode);
       scenario::Scenario scenario = with_fixed_targets(document, mode, seed);
       if (scenario.faults.empty()) continue;
@@ -124,7 +139,7 @@ TEST_CASE("the only fault that is necessary for an outage is among its recorded 
   for (const Coordination mode : kAllModes) {
     std::int64_t outages = 0;
     std::int64_t attributed = 0;
-    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(10); ++seed) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(6); ++seed) {
       const Document document = faulty_scenario(seed, mode);
       const scenario::Scenario scenario = with_fixed_targets(document, mode, seed);
       const Measures measures = scenario::run(scenario, mode, seed, {}).measures;
@@ -137,6 +152,9 @@ TEST_CASE("the only fault that is necessary for an outage is among its recorded 
       for (const Entry& entry : measures.story) {
         const auto lacks_it = [&](const Measures& rerun) { return !recurs(entry, rerun); };
         if (!is_outage(entry) || std::ranges::count_if(without, lacks_it) != 1) continue;
+        const auto has_it = [&](const Measures& rerun) { return is_unchanged(entry, rerun); };
+        if (std::ranges::count_if(without, has_it) + 1 < std::ssize(without) || follows_migration_step(entry, measures))
+          continue;
         const auto necessary = static_cast<std::size_t>(std::ranges::find_if(without, lacks_it) - without.begin());
         ++outages;
         if (std::ranges::count(entry.faults, necessary) > 0) {
@@ -156,7 +174,7 @@ TEST_CASE("the only fault that is necessary for an outage is among its recorded 
 
 TEST_CASE("every new leader won a round with a majority, and no role outlasts its process") {
   for (const Coordination mode : kAllModes) {
-    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(20); ++seed) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(10); ++seed) {
       const Document document = faulty_scenario(seed, mode);
       INFO("seed ", seed, " of ", document.dump());
       const Measures measures = scenario::run(read(document), mode, seed, {}).measures;

@@ -1,0 +1,90 @@
+"""Causes and election rounds as `run`, `sweep` and `explain` report them."""
+
+import json
+import os
+import subprocess
+
+import pytest
+
+PAUSE = {"at": "10s", "pause": {"node": "broker:1", "for": "12s"}}
+CUT = {"at": "10s", "cut": {"from": "broker:1", "to": "coordinators", "for": "20s"}}
+CRASH = {"at": "10s", "crash": {"node": "broker:1"}}
+
+
+def slowdown(at, node="broker:1"):
+    return {"at": at, "slow_cpu": {"node": node, "percent": 101, "for": "1s"}}
+
+
+@pytest.fixture
+def command(tmp_path):
+    def output(verb, faults, *options, **keys):
+        scenario = {
+            "version": 1,
+            "description": "test",
+            "duration": "40s",
+            "cluster": {"brokers": {"count": 3}, "topics": [{"partitions": 12, "replication": 3}]},
+            "workload": [{"clients": {"producers": 4, "consumers": 4, "acks": "all"}}],
+            "faults": faults,
+        }
+        path = tmp_path / "scenario.json"
+        path.write_text(json.dumps(scenario | keys))
+        arguments = [os.environ["KRAFTSIM_BIN"], verb, path, *options]
+        done = subprocess.run(arguments, capture_output=True, text=True, cwd=tmp_path, check=False)
+        assert done.returncode in (0, 1, 4), done.stderr
+        return json.loads(done.stdout) if "json" in options else done.stdout
+
+    return output
+
+
+@pytest.mark.parametrize(
+    "faults", [[PAUSE, slowdown("13s")], [CUT, slowdown("12s")], [CRASH, slowdown("10.3s", "broker:3")]]
+)
+def test_a_harmless_slowdown_is_not_a_cause(command, faults):
+    expect = [{"metric": "fenced_after", "max": {"below": "7s"}}]
+    (run,) = command("run", faults, "--format", "json", expect=expect)["runs"]
+    (fencing,) = run["timeline"]["fencings"]
+    assert fencing["fenced_after"] == fencing["from_ns"] - 10**10
+    assert run["verdict"] == "violated"
+    effects = [entry for entry in run["story"] if entry["kind"] not in ("fault", "fault_over")]
+    assert all(entry["faults"] == [0] and entry["at_ns"] != 10.3e9 for entry in effects)
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        {"slow_cpu": {"node": "broker:1", "percent": 101, "for": "60s"}},
+        {"slow_disk": {"node": "broker:1", "fsync": "5ms", "for": "60s"}},
+    ],
+)
+def test_a_fencing_without_a_recorded_fault_has_no_time_since_one(command, fault):
+    pauses = {"after": ["25s"], "for": ["12s"]}
+    (run,) = command("run", [{"at": "0s"} | fault], "--format", "json", pauses=pauses, duration="200s")["runs"]
+    assert {each["fenced_after"] for each in run["timeline"]["fencings"] if each["broker"] == "broker 1"} == {None}
+
+
+def test_explain_names_the_cut_that_dropped_the_heartbeats(command):
+    found = command("explain", [CUT, slowdown("12s")], "--event", "brokers_fenced", "--reruns", "4", "--format", "json")
+    (silence,) = [step["text"] for step in found["steps"] if step["text"].startswith("no heartbeat")]
+    assert "dropped" in silence
+    assert "slowed" not in silence
+
+
+def test_explain_tests_the_options_of_a_fault(command):
+    power_loss = {"at": "5s", "crash": {"node": "broker:1", "machine": True}}
+    found = command("explain", [power_loss], "--event", "writing_stood", "--reruns", "4", "--format", "json")
+    assert "crash.machine = true" in found["answer"]
+
+
+def test_every_repeat_of_a_fault_has_its_failover(command):
+    faults = [{"at": "10s", "every": "10s", "times": 3, "pause": {"node": "active_controller", "for": "5s"}}]
+    (run,) = command("run", faults, "--format", "json", workload=[])["runs"]
+    failovers = run["failovers"]
+    assert [each["faults"] for each in failovers] == [[0], [1], [2]]
+    assert [each["previous_leader"] for each in failovers[1:]] == [each["leader"] for each in failovers[:-1]]
+    for failover in failovers:
+        (won,) = [each for each in failover["rounds"] if each["won"] and each["type"] == "vote"]
+        assert (won["candidate"], won["epoch"]) == (failover["leader"], failover["epoch"])
+        assert {"voter": failover["previous_leader"], "result": "no_response", "after_ns": None} in won["votes"]
+    report = command("sweep", faults, "--seeds", "1-4", workload=[])
+    assert "every 10s, 3 times" in report
+    assert "no recorded fault" not in report
