@@ -2,6 +2,7 @@
 #include "sim/check/card.hpp"
 
 #include <array>
+#include <utility>
 
 #include "sim/check/checker.hpp"
 #include "sim/check/data/data_promises.hpp"
@@ -12,9 +13,12 @@
 
 namespace kraftsim::check {
 
+Violation violation_of(const Card& card, std::string detail) {
+  return {.invariant = card.name, .detail = std::move(detail), .kind = card.kind, .assumptions = card.assumptions};
+}
+
 std::vector<Card> promises() {
-  std::vector<Card> cards{{"Assertion", "No assertion (ENSURE) in the code fails.", "core/base/check.hpp",
-                           PromiseKind::kDelta}};
+  std::vector<Card> cards{kAssertion};
   const auto add = [&cards](const auto& more) { cards.insert(cards.end(), more.begin(), more.end()); };
   add(invariants());
   add(ensemble_invariants());

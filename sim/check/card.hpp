@@ -7,15 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/assumption.hpp"
+
 namespace kraftsim::check {
 
 /// What an invariant says when it is broken; none while it holds.
 using Broken = std::optional<std::string>;
-
-struct Violation {
-  std::string invariant;  // its name
-  std::string detail;
-};
 
 /// What a promise can be judged on.
 enum class PromiseKind : std::uint8_t {
@@ -31,11 +28,24 @@ struct Card {
   const char* promise;  // one sentence
   const char* source;
   PromiseKind kind;
-  bool of_one_process = false;  // what a process does within its life: no disk that lost something excuses it
+  Assumptions assumptions;  // a violation is exempt only if one of these is broken
 };
 inline constexpr PromiseKind kBasic = PromiseKind::kBasic;
 inline constexpr PromiseKind kDelta = PromiseKind::kDelta;
-inline constexpr bool kOfOneProcess = true;
+
+inline constexpr Card kAssertion{"Assertion", "No assertion (ENSURE) in the code fails.", "core/base/check.hpp", kDelta,
+                                 assumes::kIntactControllers.with({Assumption::kCurrentLeaderEpochs})};
+
+struct Violation {
+  std::string invariant;  // its name
+  std::string detail;
+  PromiseKind kind = kBasic;
+  Assumptions assumptions = assumes::kNothing;
+  /// Assumptions that are broken for the partition or the nodes concerned, though not for the whole cluster.
+  std::vector<BrokenAssumption> broken_locally{};
+};
+
+[[nodiscard]] Violation violation_of(const Card& card, std::string detail);
 
 /// The cards of everything that is promised, in the order in which `list invariants` has them.
 [[nodiscard]] std::vector<Card> promises();

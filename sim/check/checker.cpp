@@ -169,7 +169,7 @@ void Checker::Held::update(const NodeState& node) {
 }
 
 [[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Card& card, const std::string& detail, const Step& step) {
-  violation_ = {card.name, detail};
+  violation_ = violation_of(card, detail);
   return !known_bugs_.tolerates(violation_, step, committed());
 }
 

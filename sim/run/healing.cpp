@@ -78,7 +78,7 @@ std::optional<Time> Healing::begin(const Scenario& scenario, std::uint64_t seed,
   auto candidates = check::candidates(kraft(plane), committed);
   check::Core core = check::choose_core(scenario.liveness->core, candidates, brokers, rng);
   if (!core.unrecoverable.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
+    judge.end_inconclusive("unrecoverable: " + incompatible_controllers(kraft(plane)) + core.unrecoverable);
     return std::nullopt;
   }
   // A broker in a controller's process is healed, or stays away, with it.
@@ -114,8 +114,8 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
     return;
   }
   if (const std::vector<cluster::NodeId> full = filled_disks(kraft(plane), liveness_->core()); !full.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: after the faults ended, the metadata disk filled up on " +
-                                          cluster::names(full, Coordination::kKraft));
+    judge.end_inconclusive("unrecoverable: after the faults ended, the metadata disk filled up on " +
+                           cluster::names(full, Coordination::kKraft));
     return;
   }
   if (world.now() + kLookEvery <= result_.began + result_.bound) {
@@ -125,14 +125,15 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   const auto candidates = check::candidates(kraft(plane), judge.committed());
   std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);
   if (why.empty()) why = liveness_->excuse(candidates, judge.known_bugs());
-  if (!why.empty()) {
-    judge.end(Verdict::kInconclusive, "unrecoverable: " + why);
+  check::Violation violation = liveness_->missing();
+  if (why.empty()) {
+    violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound);
   } else {
-    judge.violated(
-        liveness_->missing().invariant,
-        liveness_->missing().detail + "; a healthy, connected majority was available for " + kraft::line(result_.bound),
-        plane);
+    violation.broken_locally.push_back(
+        {.assumption = check::Assumption::kElectableCore, .message = "unrecoverable: " + why});
   }
+  judge.violated(violation, plane);
+  judge.end();
 }
 
 void Healing::ended(cluster::NodeId node, world::World& world) const {

@@ -1,10 +1,10 @@
-// Who broke what, unless a disk did.
+// Passes events to the checkers, and turns their violations into a verdict.
 #include "sim/run/judge.hpp"
 
-#include <algorithm>
 #include <utility>
+#include <vector>
 
-#include "sim/check/assumptions.hpp"
+#include "sim/check/broken_assumptions.hpp"
 #include "sim/check/checker.hpp"
 #include "sim/check/data/data_promises.hpp"
 #include "sim/check/ensemble/checker.hpp"
@@ -14,14 +14,6 @@
 #include "sim/migration/cluster.hpp"
 
 namespace kraftsim::scenario {
-namespace {
-
-bool of_one_process(std::string_view invariant) {
-  const auto is_it = [&](const check::Card& card) { return card.of_one_process && card.name == invariant; };
-  return std::ranges::any_of(check::invariants(), is_it);
-}
-
-}  // namespace
 
 struct Judge::Promises {
   check::Checker kraft;
@@ -30,6 +22,7 @@ struct Judge::Promises {
   int quorum = 1;  // of a cluster that moves: a new one has a history of its own
   check::ClientHistory clients;
   check::DataPromises data;
+  std::vector<check::BrokenAssumption> broken_for_failed_event;
 
   /// Out of line, because the temporary checker needs a large stack frame.
   [[gnu::noinline]] void restart_kraft() { kraft = {}; }
@@ -71,45 +64,58 @@ void Judge::answered(const cluster::OperationDone& done, Time at, const cluster:
 }
 
 void Judge::observed(const cluster::Fact& fact, const cluster::ControlPlane& plane) {
-  if (const auto broken = promises_->data.judge(fact)) violated(*broken, plane);
+  if (const auto broken = promises_->data.judge(fact, plane, *spec_)) violated(*broken, plane);
 }
 
 void Judge::at_the_end(const cluster::ControlPlane& plane) {
-  if (verdict_ != Verdict::kHeld) return;
+  if (safety_violated_) return;
   if (const auto broken = promises_->migration.at_the_end()) violated(*broken, plane);
-  if (!judges() || verdict_ != Verdict::kHeld) return;
+  if (!judges() || safety_violated_) return;
   const auto broken = promises_->clients.judge(committed(), [&](const auto& topic, const auto& violation) {
     return known_bugs().tolerates_rejected_deletion(topic, violation);
   });
   if (broken) violated(*broken, plane);
 }
 
-void Judge::end(Verdict verdict, std::string detail) {
-  verdict_ = verdict;
-  detail_ = std::move(detail);
-  over_ = true;
+void Judge::end_inconclusive(std::string reason) {
+  end();
+  if (verdict_ != Verdict::kHeld) return;
+  verdict_ = Verdict::kInconclusive;
+  detail_ = std::move(reason);
 }
 
-std::optional<std::string> Judge::exemption(const std::string& invariant, const cluster::ControlPlane& plane) const {
-  // The signature of a known bug identifies its cause within one process.
-  if (of_one_process(invariant) || promises_->kraft.known_bugs().found_safety_violation()) return std::nullopt;
-  if (invariant == check::NoFatalFault::kCard.name) return check::assertion_exemption(plane, *spec_);
-  const auto broken = check::broken_assumption(plane, *spec_);
-  return broken ? std::optional(broken->message) : std::nullopt;
+void Judge::failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane) {
+  promises_->broken_for_failed_event = check::broken_for_event(event, plane, *spec_);
+}
+
+void Judge::assertion_failed(std::string detail, const cluster::ControlPlane& plane) {
+  check::Violation violation = check::violation_of(check::kAssertion, std::move(detail));
+  violation.broken_locally = promises_->broken_for_failed_event;
+  violated(violation, plane);
 }
 
 [[gnu::cold]] void Judge::violated(const check::Violation& violation, const cluster::ControlPlane& plane) {
-  violated(violation.invariant, violation.detail, plane);
-}
+  std::vector<check::BrokenAssumption> broken = check::broken_assumptions(plane, *spec_);
+  broken.insert(broken.end(), violation.broken_locally.begin(), violation.broken_locally.end());
+  const auto exemption = check::exemption(violation.assumptions, broken);
+  if (exemption && exemption->effect == check::Exemption::Effect::kDataLoss) return;
 
-void Judge::violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane) {
-  violated_at_ = plane.world().now();
-  if (const auto excuse = exemption(invariant, plane)) {
-    end(Verdict::kInconclusive, *excuse + "; then " + invariant + ": " + detail);
-    return;
+  const Verdict verdict = exemption ? Verdict::kInconclusive : Verdict::kViolated;
+  const std::string sequel = "; then " + violation.invariant + ": " + violation.detail;
+  // One event can violate several safety invariants. The last of them is reported, unless that weakens the verdict.
+  const bool is_worse = verdict_ == Verdict::kHeld || (!exemption && verdict_ == Verdict::kInconclusive);
+  if (is_worse || (verdict == verdict_ && verdict_is_of_safety_)) {
+    verdict_ = verdict;
+    violated_at_ = plane.world().now();
+    if (!exemption) invariant_ = violation.invariant;
+    detail_ = exemption ? exemption->message + sequel : violation.detail;
+    verdict_is_of_safety_ = violation.kind != check::PromiseKind::kLiveness;
+  } else if (!safety_violated_) {
+    detail_ += sequel;
   }
-  invariant_ = std::move(invariant);
-  end(Verdict::kViolated, std::move(detail));
+  if (violation.kind == check::PromiseKind::kLiveness) return;
+  safety_violated_ = true;
+  end();
 }
 
 void Judge::report(RunResult& result) const {

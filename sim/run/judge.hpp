@@ -28,12 +28,18 @@ class Judge {
   void answered(const cluster::OperationDone& done, Time at, const cluster::ControlPlane& plane);
   /// What was observed, under either coordination.
   void observed(const cluster::Fact& fact, const cluster::ControlPlane& plane);
-  /// The run is over: if nothing has been broken, whether what clients saw fits together.
+  /// The run is over: unless a safety violation ended it, whether what clients saw fits together.
   void at_the_end(const cluster::ControlPlane& plane);
 
-  /// The run is over because of this. The last word counts.
-  void end(Verdict verdict, std::string detail);
-  void violated(std::string invariant, std::string detail, const cluster::ControlPlane& plane);
+  /// Applies the exemptions. A safety violation ends the run, unless it is an allowed loss. A liveness violation does
+  /// not, so that it cannot hide a later loss. The verdict comes from the first event that is not exempt.
+  void violated(const check::Violation& violation, const cluster::ControlPlane& plane);
+  /// Precedes `assertion_failed` if the cluster was handling an event.
+  void failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane);
+  void assertion_failed(std::string detail, const cluster::ControlPlane& plane);
+  void end() { over_ = true; }
+  /// The remaining checks cannot be made. An earlier violation still decides the verdict.
+  void end_inconclusive(std::string reason);
 
   [[nodiscard]] bool over() const { return over_; }
   /// The promise that was broken and how, "ElectionSafety: ..."; empty: none was.
@@ -46,17 +52,14 @@ class Judge {
 
  private:
   [[nodiscard]] bool judges() const { return spec_->coordination == Coordination::kKraft; }
-  void violated(const check::Violation& violation, const cluster::ControlPlane& plane);
-
-  /// Why a violation of this invariant is not evidence of a bug.
-  [[nodiscard]] std::optional<std::string> exemption(const std::string& invariant,
-                                                     const cluster::ControlPlane& plane) const;
 
   struct Promises;  // what sim/check remembers of the run, to judge it by
 
   const cluster::ClusterSpec* spec_;
   kraft::Boxed<Promises> promises_;
   bool over_ = false;
+  bool safety_violated_ = false;  // even if exempt: the checkers' histories are no longer valid
+  bool verdict_is_of_safety_ = false;
   Verdict verdict_ = Verdict::kHeld;
   std::optional<std::string> invariant_;
   std::string detail_;

@@ -158,6 +158,7 @@ bool Run::step_until(Time until) {
     return disk_growth_from_ < until || next_sample() < until ? go_on_measuring(until) : go_on(until);
   } catch (const BrokenAssumption& broken) {
     broken_assumption_ = broken.what();
+    judge_.assertion_failed(broken.what(), *plane_);
     over_ = true;
     return true;
   }
@@ -197,7 +198,12 @@ bool Run::go_on(Time until) {
     due(static_cast<Due>(due_now->kind), static_cast<std::size_t>(due_now->value));
     page_caches_.update(*plane_, observations_);
   } else {
-    plane_->handle(*happening);
+    try {
+      plane_->handle(*happening);
+    } catch (const BrokenAssumption&) {
+      judge_.failed_to_handle(*happening, *plane_);
+      throw;
+    }
     judge_.after_event(*plane_, *happening);
   }
   if (world.has_process_changes()) note_processes();
@@ -224,7 +230,7 @@ bool Run::ran_out_of_events(Time until) {
   }
   // A cluster that never starts says nothing, unless life is what is demanded: then it is asked what it lacks.
   if (!began_ && !demands_liveness()) {
-    judge_.end(Verdict::kInconclusive, "the cluster was not ready within " + kraft::line(kStartLimit));
+    judge_.end_inconclusive("the cluster was not ready within " + kraft::line(kStartLimit));
   }
   finish_safety();
   if (is_over()) judge_.at_the_end(*plane_);
@@ -403,14 +409,7 @@ RunResult Run::result() const {
     result.epoch_lockout = epoch_lockout(static_cast<const zookeeper::ZookeeperCluster&>(*plane_));
     if (result.epoch_lockout) result.detail += "; " + *result.epoch_lockout;
   }
-  if (!broken_assumption_.empty()) {
-    if (const auto exemption = check::assertion_exemption(*plane_, *spec_)) {
-      end_inconclusive(result, *exemption + "; then " + broken_assumption_);
-    } else {
-      blame_assumption(result, broken_assumption_);
-      result.violated_at = world.now();
-    }
-  }
+  if (!broken_assumption_.empty()) judge_.report(result);  // a failed assertion overrides the expectations
   if (cluster::uses_external_engine(*spec_)) {
     const auto& kraft = static_cast<const kraft_host::KraftCluster&>(*plane_);
     result.engine_release = kraft.engine_release();

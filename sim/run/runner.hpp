@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/assumptions.hpp"
+#include "sim/check/broken_assumptions.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/run/client_load.hpp"
@@ -95,9 +95,9 @@ class Run {
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return strokes_.executed(); }
   /// What the last fault to strike did; nullptr: none has.
   [[nodiscard]] const cluster::Injected* last_stroke() const { return strokes_.last(); }
-  /// Why a violation would be inconclusive from now on.
+  /// Why a violation of consensus would be inconclusive from now on.
   [[nodiscard]] std::optional<std::string> durability_lost() const {
-    const auto broken = check::broken_assumption(*plane_, *spec_);
+    const auto broken = check::exemption(check::assumes::kConsensus, check::broken_assumptions(*plane_, *spec_));
     return broken ? std::optional(broken->message) : std::nullopt;
   }
   /// When the scenario's time 0 was; none while the cluster is still starting.

@@ -1,7 +1,7 @@
 // What producers and consumers rely on, judged by what the data plane tells of it, under either coordination.
 //
 // AcknowledgedIsKept and ReadIsKept: what was acknowledged with acks=all, or read, is in the log of every later leader,
-// unless brokers' disks have lost what nobody had synced. OneLeaderInAnEpoch is why.
+// unless a broker lost unflushed records or an election was unclean. OneLeaderInAnEpoch is why.
 #pragma once
 
 #include <fmt/format.h>
@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/check/card.hpp"
+#include "sim/check/data/unclean_elections.hpp"
 #include "sim/cluster/observation.hpp"
 
 namespace kraftsim::check {
@@ -19,33 +20,40 @@ class DataPromises {
  public:
   static constexpr Card kAcknowledged{
       "AcknowledgedIsKept", "A record acknowledged with acks=all is in the log of every later partition leader.",
-      "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory};
-  static constexpr Card kRead{"ReadIsKept",
-                              "A record that a consumer has read is in the log of every later partition leader.",
-                              "Apache Kafka documentation, Replication", PromiseKind::kHistory};
+      "Apache Kafka documentation, Replication; KIP-497", PromiseKind::kHistory, assumes::kCompleteLeaders};
+  static constexpr Card kRead{
+      "ReadIsKept", "A record that a consumer has read is in the log of every later partition leader.",
+      "Apache Kafka documentation, Replication", PromiseKind::kHistory, assumes::kCompleteLeaders};
   static constexpr Card kOneLeader{"OneLeaderInAnEpoch", "A partition has at most one leader in each leader epoch.",
-                                   "KIP-101", PromiseKind::kHistory};
+                                   "KIP-101", PromiseKind::kHistory, assumes::kContinuousMetadata};
 
-  [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact) {
-    if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) return judge(*lost);
-    if (const auto* led = get_if<cluster::PartitionLed>(&fact)) return judge(*led);
+  [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const cluster::ControlPlane& plane,
+                                               const cluster::ClusterSpec& spec) {
+    if (const auto* elected = get_if<cluster::LeadersElected>(&fact)) unclean_.observe(*elected, plane, spec);
+    if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) return check(*lost, plane, spec);
+    if (const auto* led = get_if<cluster::PartitionLed>(&fact)) return check(*led);
     return std::nullopt;
   }
 
  private:
-  static std::optional<Violation> judge(const cluster::RecordsLost& lost) {
-    if (lost.disks_forgot || lost.acks == cluster::Acks::kLeader) return std::nullopt;
-    return Violation{
-        lost.acks ? kAcknowledged.name : kRead.name,
-        fmt::format("{} records of partition {} were lost in a leader change", lost.records, lost.partition)};
+  std::optional<Violation> check(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
+                                 const cluster::ClusterSpec& spec) const {
+    if (lost.acks == cluster::Acks::kLeader) return std::nullopt;
+    Violation violation = violation_of(
+        lost.acks ? kAcknowledged : kRead,
+        fmt::format("{} records of partition {} were lost in a leader change", lost.records, lost.partition));
+    if (lost.disks_forgot) violation.broken_locally.push_back({Assumption::kDurableReplicas});
+    if (unclean_.explain(lost, plane, spec)) violation.broken_locally.push_back({Assumption::kCleanElections});
+    return violation;
   }
-  std::optional<Violation> judge(const cluster::PartitionLed& led) {
+  std::optional<Violation> check(const cluster::PartitionLed& led) {
     const auto [first, fresh] = leaders_.try_emplace({led.partition, led.epoch}, led.broker);
     if (fresh || first->second == led.broker) return std::nullopt;
-    return Violation{kOneLeader.name, fmt::format("n{} and n{} both lead partition {} in epoch {}",
-                                                  first->second.value(), led.broker.value(), led.partition, led.epoch)};
+    return violation_of(kOneLeader, fmt::format("n{} and n{} both lead partition {} in epoch {}", first->second.value(),
+                                                led.broker.value(), led.partition, led.epoch));
   }
 
+  UncleanElections unclean_;
   std::map<std::pair<std::int32_t, std::int64_t>, kraft::NodeId> leaders_;  // by partition and epoch
 };
 

@@ -13,7 +13,7 @@ template <class Invariant, class... Others>
 [[gnu::noinline]] bool is_violated_in_ensemble(std::optional<Violation>& found, const ensemble::Step& step,
                                                Invariant& invariant, Others&... others) {
   Broken broken = invariant.check(step, others...);
-  if (broken) found = Violation{Invariant::kCard.name, std::move(*broken)};
+  if (broken) found = violation_of(Invariant::kCard, std::move(*broken));
   return broken.has_value();
 }
 

@@ -27,7 +27,8 @@ namespace kraftsim::check::ensemble {
 class OneControllerAnEpoch {
  public:
   static constexpr Card kCard{"OneControllerAnEpoch", "At most one broker is the controller in each controller epoch.",
-                              "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta};
+                              "KAFKA-6082; KafkaZkClient.registerControllerAndIncrementControllerEpoch", kDelta,
+                              assumes::kContinuousMetadata};
 
   [[nodiscard]] static bool applies(const Step& step) {
     return cluster::is_broker(step.node) && step.cluster.broker(step.node).controller().is_active();
@@ -49,7 +50,7 @@ class OldControllersWriteNothing {
   static constexpr Card kCard{
       "OldControllersWriteNothing",
       "Once a controller has been elected, earlier controllers cannot change any partition's state.", "KAFKA-6082",
-      kDelta};
+      kDelta, assumes::kContinuousMetadata};
 
   [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
@@ -83,7 +84,7 @@ class PartitionStatesSound {
   static constexpr Card kCard{
       "PartitionStatesSound",
       "In the state stored in ZooKeeper, a partition's leader is in its ISR and its leader epoch never decreases.",
-      "PartitionStateMachine; ReplicaStateMachine", kDelta};
+      "PartitionStateMachine; ReplicaStateMachine", kDelta, assumes::kContinuousMetadata};
 
   [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {

@@ -18,7 +18,7 @@ class EphemeralsLiveAsSessions {
  public:
   static constexpr Card kCard{"EphemeralsLiveAsSessions",
                               "An ephemeral znode exists for exactly as long as the session that created it.",
-                              "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta};
+                              "ZooKeeper Programmer's Guide, Ephemeral Nodes", kDelta, assumes::kNothing};
 
   [[nodiscard]] static bool applies(const Step& step) { return step.has_commits(); }
   [[nodiscard]] Broken check(const Step& step) {
@@ -73,7 +73,7 @@ class SessionsExpireOfSilence {
   static constexpr Card kCard{
       "SessionsExpireOfSilence",
       "A session expires only after the ensemble leader has seen no activity from it for the full session timeout.",
-      "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta};
+      "ZooKeeper Programmer's Guide, ZooKeeper Sessions", kDelta, assumes::kNothing};
 
   [[nodiscard]] bool applies(const Step& step) const {
     if (step.server == nullptr) return false;
@@ -141,7 +141,7 @@ class ClientsNeverGoBack {
   static constexpr Card kCard{
       "ClientsNeverGoBack",
       "A ZooKeeper client never receives a response from a state older than one it has already seen.",
-      "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta};
+      "ZooKeeper Programmer's Guide, Consistency Guarantees", kDelta, assumes::kNothing};
 
   [[nodiscard]] static bool applies(const Step& step) {
     return step.has_heard<zookeeper::ConnectResponse, zookeeper::ClientReply>();

@@ -52,6 +52,7 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
   hit.affects_safety = true;
   if (found->is_new) ++hit.count;
   violation.detail += " (" + bug_label(hit.name) + ")";
+  violation.assumptions = assumes::kNothing;  // the bug's signature identifies the cause within one process
   return false;
 }
 
@@ -203,10 +204,6 @@ KnownBugHit& KnownBugDetector::hit_of(KnownBugId bug, const Violation& violation
 
 void KnownBugDetector::record(KnownBugId bug, const Violation& violation, Time now) {
   ++hit_of(bug, violation, now).count;
-}
-
-bool KnownBugDetector::found_safety_violation() const {
-  return std::ranges::any_of(hits_, &KnownBugHit::affects_safety);
 }
 
 }  // namespace kraftsim::check

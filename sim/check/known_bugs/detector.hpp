@@ -50,7 +50,6 @@ class KnownBugDetector {
   /// Counts an occurrence after which the run continues.
   void record(KnownBugId bug, const Violation& violation, Time now);
   [[nodiscard]] const std::vector<KnownBugHit>& hits() const { return hits_; }
-  [[nodiscard]] bool found_safety_violation() const;
 
  private:
   /// Of a node's running process, or of its last one.

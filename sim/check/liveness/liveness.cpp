@@ -17,20 +17,20 @@ using kraft_host::KraftCluster;
 
 constexpr Card kLeaderElected{"LeaderElected",
                               "After faults are healed, a connected majority elects a leader in bounded time.",
-                              "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness};
+                              "Raft §5.2; KIP-595; KIP-996", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr Card kCommitsResume{"CommitsResume",
                               "After faults are healed, the leader of a connected majority commits in bounded time.",
-                              "Raft §5.3; KIP-595", PromiseKind::kLiveness};
+                              "Raft §5.3; KIP-595", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr Card kConverges{
     "Converges",
     "Every node in the healed part of the cluster follows that leader and reaches its high watermark. Does not apply "
     "to a controller whose release lacks the finalized metadata.version.",
-    "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness};
+    "KIP-595; KAFKA-10706; KAFKA-17030", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 constexpr Card kBrokersServed{
     "BrokersServed",
     "Every broker in the healed part of the cluster is running and unfenced under that leader. Does not apply to a "
     "process whose registration an administrator has removed, because Kafka registers only at start-up.",
-    "KIP-631", PromiseKind::kLiveness};
+    "KIP-631", PromiseKind::kLiveness, assumes::kRecoverableQuorum};
 
 constexpr int kRounds = 20;
 
@@ -185,7 +185,7 @@ std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHi
 }
 
 bool Liveness::lacks(const Card& card, std::string detail) {
-  missing_ = {card.name, std::move(detail)};
+  missing_ = violation_of(card, std::move(detail));
   return false;
 }
 
@@ -241,7 +241,7 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
     if (Broken lag = lag_of(*replica, leader->id)) {
       const auto bug = known_bugs.explain_lag(index, {.leader_id = leader->id, .epoch = epoch_}, knows_nobody);
       if (!bug) return lacks(kConverges, std::move(*lag));
-      exempt.emplace_back(*bug, Violation{kConverges.name, std::move(*lag)});
+      exempt.emplace_back(*bug, violation_of(kConverges, std::move(*lag)));
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {

@@ -12,7 +12,7 @@ class ActiveControllerLeads {
   static constexpr Card kCard{"ActiveControllerLeads",
                               "The active controller is the Raft leader, has applied the first record of its epoch, "
                               "and bases its decisions on every record that it has written.",
-                              "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, kOfOneProcess};
+                              "KIP-631; KAFKA-15345; KAFKA-13100", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kProcess | about::kStanding | about::kImage | about::kActive | about::kWriting;
 

@@ -14,7 +14,7 @@ class BrokerEpochsRise {
  public:
   static constexpr Card kCard{"BrokerEpochsRise",
                               "Every new incarnation of a broker has a higher broker epoch than the previous one.",
-                              "KIP-631; KIP-380", kDelta};
+                              "KIP-631; KIP-380", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kImage;
 
   [[nodiscard]] Broken check(std::span<const kraft::records::BatchRef> fresh) {

@@ -16,7 +16,7 @@ namespace kraftsim::check {
 class FencedBrokerLeadsNothing {
  public:
   static constexpr Card kCard{"FencedBrokerLeadsNothing", "A fenced broker leads no partition.",
-                              "KIP-631; ReplicationControlManager.handleBrokerFenced", kBasic};
+                              "KIP-631; ReplicationControlManager.handleBrokerFenced", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kImage;
 
   [[nodiscard]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) const {

@@ -21,7 +21,7 @@ class ImagesAgree {
   static constexpr Card kCard{
       "ImagesAgree",
       "Metadata images at the same offset are identical on all nodes and contain only committed records.",
-      "Raft §5.4.3; KAFKA-14618", kBasic};
+      "Raft §5.4.3; KAFKA-14618", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kImage;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& history) {

@@ -142,10 +142,10 @@ std::optional<Violation> ClientHistory::settle(const CommittedHistory& committed
         ++i;
         continue;
       }
-      return Violation{kAcknowledged.name, std::string(owed.created ? "the creation" : "the deletion") + " of " +
-                                               topic.name + " was acknowledged when the committed log ended at " +
-                                               line(owed.end) + "; the log now ends at " + line(committed.end()) +
-                                               " and does not contain it"};
+      return violation_of(kAcknowledged, std::string(owed.created ? "the creation" : "the deletion") + " of " +
+                                             topic.name + " was acknowledged when the committed log ended at " +
+                                             line(owed.end) + "; the log now ends at " + line(committed.end()) +
+                                             " and does not contain it");
     }
     owed_.erase(owed_.begin() + static_cast<std::ptrdiff_t>(i));
   }
@@ -168,9 +168,9 @@ std::optional<Violation> ClientHistory::judge(const CommittedHistory& committed,
     const bool shown = topic.answered < committed.end();
     const int unseen = shown ? 0 : static_cast<int>(topic.calls.size());
     if (is_linearizable_within(topic.calls, changes, unseen)) continue;
-    Violation violation{kLinearizable.name,
-                        name + " was created or deleted " + std::to_string(changes) +
-                            " times in total, which matches no ordering of these calls: " + story(topic.calls)};
+    Violation violation = violation_of(
+        kLinearizable, name + " was created or deleted " + std::to_string(changes) +
+                           " times in total, which matches no ordering of these calls: " + story(topic.calls));
     const bool fits_otherwise =
         tolerates && is_linearizable_within(without_rejected_deletions(topic.calls), changes, unseen);
     if (!fits_otherwise || !tolerates(name, violation)) return violation;

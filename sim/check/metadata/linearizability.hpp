@@ -45,10 +45,9 @@ class ClientHistory {
  public:
   static constexpr Card kAcknowledged{"AcknowledgedIsCommitted",
                                       "Every metadata write that was acknowledged to a client is in the committed log.",
-                                      "Raft §8; KIP-631", PromiseKind::kHistory};
-  static constexpr Card kLinearizable{"MetadataLinearizable",
-                                      "Topic creations and deletions are linearizable.",
-                                      "Herlihy & Wing 1990; Raft §8", PromiseKind::kHistory};
+                                      "Raft §8; KIP-631", PromiseKind::kHistory, assumes::kConsensus};
+  static constexpr Card kLinearizable{"MetadataLinearizable", "Topic creations and deletions are linearizable.",
+                                      "Herlihy & Wing 1990; Raft §8", PromiseKind::kHistory, assumes::kConsensus};
 
   void call(const cluster::Operation& operation, Time now);
   /// `error` is Kafka's name of it, empty for success.

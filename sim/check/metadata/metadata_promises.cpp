@@ -213,45 +213,46 @@ constexpr PartitionPromise kOfPartitions[] = {
     {{"PartitionsSound",
       "For every partition, the ISR is a subset of the replicas, the leader is in the ISR, and no replica is both in "
       "the ISR and an eligible leader replica (ELR).",
-      "KIP-631; KIP-966; ReplicationControlManager", kBasic},
+      "KIP-631; KIP-966; ReplicationControlManager", kBasic, assumes::kConsensus},
      is_sound},
     {{"PartitionEpochsRise",
       "Each partition change increments the partition epoch by one, and each election increments the leader epoch by "
       "one.",
-      "KIP-497; PartitionRegistration.merge", kDelta},
+      "KIP-497; PartitionRegistration.merge", kDelta, assumes::kConsensus},
      epochs_rise},
     {{"NobodyFencedJoins", "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841",
-      kDelta},
+      kDelta, assumes::kConsensus},
      nobody_fenced_joins},
     {{"LeaderHasEverything",
       "A new partition leader was in the ISR or ELR, or the record marks it as recovering from an unclean election.",
-      "KIP-966; KIP-704", kDelta},
+      "KIP-966; KIP-704", kDelta, assumes::kConsensus},
      leader_has_everything},
-    {{"EligibleWereInSync", "An eligible leader replica was previously in the ISR or ELR.", "KIP-966", kDelta},
+    {{"EligibleWereInSync", "An eligible leader replica was previously in the ISR or ELR.", "KIP-966", kDelta,
+      assumes::kConsensus},
      eligible_were_in_sync},
     {{"UncleanElectionClearsElr", "An unclean leader election leaves the partition without eligible leader replicas.",
-      "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta},
+      "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta, assumes::kConsensus},
      unclean_election_clears_elr},
     {{"ReassignmentSound",
       "A replica that a reassignment adds or removes stays in the replica set until the reassignment completes.",
-      "KIP-455", kBasic},
+      "KIP-455", kBasic, assumes::kConsensus},
      reassignment_is_sound},
     {{"ReplicasGoLast",
       "A reassignment removes replicas only after all remaining replicas are in sync. From Kafka 4.3, the added "
       "replicas suffice unless it lowers the replication factor.",
-      "KIP-455; PartitionReassignmentReplicas", kDelta},
+      "KIP-455; PartitionReassignmentReplicas", kDelta, assumes::kConsensus},
      replicas_go_last},
     {{"ReplicasAreBrokers", "New replicas are assigned only to registered brokers.",
-      "ReplicationControlManager.validateManualPartitionAssignment", kDelta},
+      "ReplicationControlManager.validateManualPartitionAssignment", kDelta, assumes::kConsensus},
      replicas_are_brokers},
     {{"PartitionsNumbered", "The partitions of a topic are numbered from 0 without gaps.",
-      "ReplicationControlManager.createPartitions", kDelta},
+      "ReplicationControlManager.createPartitions", kDelta, assumes::kConsensus},
      numbers_have_no_gaps},
     {{"LeaderHasItsLog", "A replica in a failed log directory does not become the partition leader.",
-      "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic},
+      "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic, assumes::kConsensus},
      can_read},
     {{"EachReplicaHasAPlace", "A partition that lists log directories lists one for each replica.",
-      "KIP-858; PartitionRegistration", kBasic},
+      "KIP-858; PartitionRegistration", kBasic, assumes::kConsensus},
      each_has_a_place},
 };
 
@@ -360,33 +361,33 @@ struct RecordPromise {
 };
 constexpr RecordPromise kOfRecords[] = {
     {{"NobodyWaitsInVain", "A leaderless partition gets a leader when a broker that may lead it returns.",
-      "ReplicationControlManager.handleBrokerUnfenced", kBasic},
+      "ReplicationControlManager.handleBrokerUnfenced", kBasic, assumes::kConsensus},
      of<BrokerRegistrationChangeRecord, nobody_waits_in_vain>},
     {{"TopicNamesApart", "No two topic names differ only in '.' and '_'.", "common.internals.Topic.hasCollision",
-      kBasic},
+      kBasic, assumes::kConsensus},
      of<TopicRecord, names_are_apart>},
     {{"DeletedTopicLeavesNothing", "Deleting a topic also deletes its partitions and its configuration.",
-      "ReplicationControlManager.replay(RemoveTopicRecord)", kDelta},
+      "ReplicationControlManager.replay(RemoveTopicRecord)", kDelta, assumes::kConsensus},
      of<RemoveTopicRecord, leaves_nothing>},
-    {{"ProducerIdsGivenOnce", "No producer ID is allocated twice.", "KIP-730", kDelta},
+    {{"ProducerIdsGivenOnce", "No producer ID is allocated twice.", "KIP-730", kDelta, assumes::kConsensus},
      of<ProducerIdsRecord, was_given_once>},
     {{"TokensEndInTime", "Renewal never extends a delegation token beyond its maximum lifetime.",
-      "KIP-48; DelegationTokenControlManager", kDelta},
+      "KIP-48; DelegationTokenControlManager", kDelta, assumes::kConsensus},
      of<DelegationTokenRecord, ends_in_time>},
-    {{"AccessRulesDiffer", "There are no duplicate ACLs.", "AclControlManager.createAcls", kBasic},
+    {{"AccessRulesDiffer", "There are no duplicate ACLs.", "AclControlManager.createAcls", kBasic, assumes::kConsensus},
      of<AccessControlEntryRecord, is_said_once>},
     {{"TopicConfigsValid", "A topic's configuration contains only keys and values that brokers can parse.",
-      "ControllerConfigurationValidator", kDelta},
+      "ControllerConfigurationValidator", kDelta, assumes::kNothing},
      of<ConfigRecord, can_be_read>},
-    {{"QuotasPositive", "Every client quota is positive.", "ClientQuotaControlManager", kDelta},
+    {{"QuotasPositive", "Every client quota is positive.", "ClientQuotaControlManager", kDelta, assumes::kNothing},
      of<ClientQuotaRecord, permits_something>},
     {{"UnregisteredBrokerIsFree",
       "An unregistered broker is not in any ISR, except as the last member of an offline partition without ELR.",
-      "ReplicationControlManager.handleBrokerUnregistered", kDelta},
+      "ReplicationControlManager.handleBrokerUnregistered", kDelta, assumes::kConsensus},
      of<UnregisterBrokerRecord, has_no_work_left>},
     {{"FailedDirectoryLeadsNothing",
       "When a log directory fails, its broker stops leading the partitions in that directory.",
-      "KIP-858; ReplicationControlManager.handleDirectoriesOffline", kDelta},
+      "KIP-858; ReplicationControlManager.handleDirectoriesOffline", kDelta, assumes::kConsensus},
      of<BrokerRegistrationChangeRecord, leads_nothing>},
 };
 
@@ -431,7 +432,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
       if (!id) {
         const Card* const violated = first_violated<kOfRecords>(record, before, after);
         if (violated == nullptr) continue;
-        return Violation{violated->name, line(record)};
+        return violation_of(*violated, line(record));
       }
       const Partition* const now = in_after.find(*id);
       if (now == nullptr) continue;  // deleted again
@@ -440,7 +441,7 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
           *id,    then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, active_brokers,
           awaited};
       if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
-        return Violation{violated->name, line(*id) + " changed from " + line(changed.before) + " to " + line(*now)};
+        return violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));
       }
     }
   }

@@ -22,29 +22,29 @@ constexpr Card kEquals{
     "Whenever the offset in /migration advances, ZooKeeper has the metadata as of that offset. Does not apply to "
     "topics that a broker was creating for clients when KRaft took over, or to writes that the controller skipped "
     "because ZooKeeper lacks part of such a topic or the session expired.",
-    "KIP-866; KRaftMigrationDriver.MetadataChangeEvent", kDelta};
+    "KIP-866; KRaftMigrationDriver.MetadataChangeEvent", kDelta, assumes::kContinuousMetadata};
 constexpr Card kArrives{"EverythingArrives",
                         "Once the KRaft controller serves clients, it has exactly one copy of every topic, partition, "
                         "configuration, quota, ACL, credential, delegation token and producer ID that ZooKeeper had.",
-                        "KIP-866; ZkMigrationClient.readAllMetadata", kDelta};
+                        "KIP-866; ZkMigrationClient.readAllMetadata", kDelta, assumes::kContinuousMetadata};
 constexpr Card kOutlive{"TopicsOutliveTheMove", "A topic disappears from ZooKeeper only if it was deleted.",
-                        "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta};
+                        "KIP-866; KRaftMigrationZkWriter.handleTopicsSnapshot", kDelta, assumes::kContinuousMetadata};
 constexpr Card kCatchesUp{
     "ZookeeperCatchesUp",
     "While the KRaft controller can reach ZooKeeper and has all metadata, the offset in /migration advances at least "
     "once a minute, plus two seconds per 1,000 partitions. Does not apply to a controller that has lost a ZooKeeper "
     "response, or that finds a topic in ZooKeeper that a broker was creating when KRaft took over.",
-    "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness};
+    "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness, assumes::kContinuousMetadata};
 constexpr Card kEpochs{"ControllerEpochsRise",
                        "A broker that has accepted a controller's request accepts none with a lower controller epoch.",
-                       "KIP-866; KAFKA-6082", kDelta};
+                       "KIP-866; KAFKA-6082", kDelta, assumes::kContinuousMetadata};
 
 constexpr Card kReplicas{
     "BrokersHearOfTheirReplicas",
     "In dual-write mode, a ZooKeeper-mode broker is notified of every replica that it gains or loses. A broker that "
     "has no replica when a controller takes over may keep stray replicas, because Kafka sends it no full LeaderAndIsr "
     "request.",
-    "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta};
+    "KIP-866; KAFKA-15149, KAFKA-16120, KAFKA-16180", kDelta, assumes::kContinuousMetadata};
 
 bool same(const zookeeper::Replicas& a, const metadata::Replicas& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end());
@@ -190,18 +190,18 @@ const std::vector<Card>& migration_invariants() {
 }
 
 std::optional<Violation> MigrationChecker::after_event(const MigrationCluster& cluster) {
-  if (Broken broken = topics_outlive(cluster)) return Violation{kOutlive.name, *std::move(broken)};
+  if (Broken broken = topics_outlive(cluster)) return violation_of(kOutlive, *std::move(broken));
   std::optional<Violation> other = other_promises(cluster);
   return other && !gone_.empty() ? at_the_end() : other;  // it comes of that
 }
 
 std::optional<Violation> MigrationChecker::other_promises(const MigrationCluster& cluster) {
   note_excuses(cluster);
-  if (Broken broken = zookeeper_equals_image(cluster)) return Violation{kEquals.name, *std::move(broken)};
-  if (Broken broken = everything_arrives(cluster)) return Violation{kArrives.name, *std::move(broken)};
-  if (Broken broken = epochs_rise(cluster)) return Violation{kEpochs.name, *std::move(broken)};
-  if (Broken broken = replicas_known(cluster)) return Violation{kReplicas.name, *std::move(broken)};
-  if (Broken broken = catches_up(cluster)) return Violation{kCatchesUp.name, *std::move(broken)};
+  if (Broken broken = zookeeper_equals_image(cluster)) return violation_of(kEquals, *std::move(broken));
+  if (Broken broken = everything_arrives(cluster)) return violation_of(kArrives, *std::move(broken));
+  if (Broken broken = epochs_rise(cluster)) return violation_of(kEpochs, *std::move(broken));
+  if (Broken broken = replicas_known(cluster)) return violation_of(kReplicas, *std::move(broken));
+  if (Broken broken = catches_up(cluster)) return violation_of(kCatchesUp, *std::move(broken));
   return {};
 }
 
@@ -337,7 +337,7 @@ Broken MigrationChecker::topics_outlive(const MigrationCluster& cluster) {
 
 std::optional<Violation> MigrationChecker::at_the_end() const {
   if (gone_.empty()) return {};
-  return Violation{kOutlive.name, gone_text(gone_)};
+  return violation_of(kOutlive, gone_text(gone_));
 }
 
 /// Looked at now and then, in moments in which nothing is on its way. Brokers keep count of what they were told.
@@ -387,12 +387,13 @@ Broken MigrationChecker::catches_up(const MigrationCluster& cluster) {
                      cluster.world().is_whole(*controller, *leader) && cluster.world().is_whole(*leader, *controller) &&
                      !(driver->second.driver()->stuck() && excused_.contains(*controller));
   if (!works) progress_ = now;
-  if (now - progress_ < kPatience) return {};
+  if (stall_reported_ || now - progress_ < kPatience) return {};
   std::int64_t partitions = 0;
   for (const cluster::TopicSpec& topics : cluster.spec().topics) {
     partitions += std::int64_t{topics.count} * topics.partitions;
   }
   if (now - progress_ < kPatience + kForEach * partitions) return {};
+  stall_reported_ = true;
   return fmt::format("/migration has stayed at offset {} for {} while the KRaft metadata log has advanced", written_,
                      kraft::line(now - progress_));
 }

@@ -58,6 +58,7 @@ class MigrationChecker {
   std::set<std::int32_t> begun_topics_;        // by number: a broker has created no more than their configuration
   std::set<std::int32_t> interrupted_topics_;  // whoever was to choose their leaders is no longer the controller
   bool arrived_ = false;
+  bool stall_reported_ = false;
   std::vector<std::string> gone_;  // topics, from ZooKeeper
   kraft::Time gone_at_{};          // the last of them
   std::map<NodeId, std::int64_t> obeyed_;  // the epoch of the controller that each broker obeyed last

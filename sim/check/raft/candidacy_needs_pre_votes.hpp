@@ -17,7 +17,7 @@ class CandidacyNeedsPreVotes {
       "CandidacyNeedsPreVotes",
       "A node becomes a candidate only after a majority granted it pre-votes in the previous epoch, or a voter "
       "turned out not to support pre-vote.",
-      "KIP-996; Raft thesis §9.6", kDelta, kOfOneProcess};
+      "KIP-996; Raft thesis §9.6", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {

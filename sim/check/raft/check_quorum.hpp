@@ -18,7 +18,7 @@ class CheckQuorum {
  public:
   static constexpr Card kCard{"CheckQuorum",
                               "A leader resigns within a few check-quorum timeouts of losing contact with a majority.",
-                              "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, kOfOneProcess};
+                              "KIP-595; KAFKA-15489; Raft thesis §6.2", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

@@ -10,7 +10,7 @@ class CommitsComeFromLeaders {
  public:
   static constexpr Card kCard{"CommitsComeFromLeaders",
                               "No node's high watermark exceeds the highest offset that a leader has committed.",
-                              "KIP-595", kDelta};
+                              "KIP-595", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

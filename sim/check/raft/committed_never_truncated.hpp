@@ -16,7 +16,7 @@ namespace kraftsim::check {
 class CommittedNeverTruncated {
  public:
   static constexpr Card kCard{"CommittedNeverTruncated", "No node truncates committed records from its log.",
-                              "KIP-595; Raft §5.4.3", kDelta};
+                              "KIP-595; Raft §5.4.3", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, const CommittedHistory& committed) {

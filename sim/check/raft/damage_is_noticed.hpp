@@ -9,7 +9,7 @@ namespace kraftsim::check {
 class DamageIsNoticed {
  public:
   static constexpr Card kCard{"DamageIsNoticed", "No process starts with a batch that has an invalid checksum.",
-                              "LogSegment.recover; KAFKA-14104", kBasic, kOfOneProcess};
+                              "LogSegment.recover; KAFKA-14104", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -12,7 +12,7 @@ class ElectionSafety {
  public:
   static constexpr Card kCard{"ElectionSafety",
                               "Each epoch has at most one leader, and all nodes agree on its identity.",
-                              "Raft §5.2; KIP-595", kBasic};
+                              "Raft §5.2; KIP-595", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   [[nodiscard]] Broken check(const Step& step);
 

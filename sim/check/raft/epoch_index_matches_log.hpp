@@ -11,7 +11,7 @@ class EpochIndexMatchesLog {
  public:
   static constexpr Card kCard{"EpochIndexMatchesLog",
                               "The leader epoch index matches the epochs of the records in the log.",
-                              "KIP-595; KAFKA-10706", kBasic, kOfOneProcess};
+                              "KIP-595; KAFKA-10706", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

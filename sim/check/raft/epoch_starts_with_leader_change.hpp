@@ -14,7 +14,7 @@ class EpochStartsWithLeaderChange {
  public:
   static constexpr Card kCard{"EpochStartsWithLeaderChange",
                               "The first record of an epoch is a LeaderChange record that identifies its leader.",
-                              "KIP-595; KAFKA-12331", kDelta};
+                              "KIP-595; KAFKA-12331", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) {

@@ -11,7 +11,7 @@ class FetchAcknowledgesOnlyDurable {
  public:
   static constexpr Card kCard{"FetchAcknowledgesOnlyDurable",
                               "A voter's fetch offset never exceeds the offset that it has synced to disk.",
-                              "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, kOfOneProcess};
+                              "KIP-595; KAFKA-10533; KAFKA-17332", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kRequestSent;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

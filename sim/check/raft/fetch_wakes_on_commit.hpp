@@ -19,7 +19,7 @@ class FetchWakesOnCommit {
   static constexpr Card kCard{
       "FetchWakesOnCommit",
       "A Fetch request is not held for a commit that has already occurred, or by a node that is not the leader.",
-      "KIP-1166; KAFKA-13959; KAFKA-10677", kDelta, kOfOneProcess};
+      "KIP-1166; KAFKA-13959; KAFKA-10677", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kTimer | about::kProcess | about::kStanding | about::kCommits | about::kWriting;
 

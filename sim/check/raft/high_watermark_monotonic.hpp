@@ -10,7 +10,7 @@ class HighWatermarkMonotonic {
  public:
   static constexpr Card kCard{"HighWatermarkMonotonic",
                               "The high watermark never decreases during the lifetime of a process.",
-                              "KIP-595; Kafka's MonotonicHighWatermark", kDelta, kOfOneProcess};
+                              "KIP-595; Kafka's MonotonicHighWatermark", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

@@ -10,7 +10,7 @@ class HighWatermarkNeedsOwnEpoch {
  public:
   static constexpr Card kCard{"HighWatermarkNeedsOwnEpoch",
                               "The last record that a leader has committed belongs to its own epoch.",
-                              "Raft §5.4.2; KAFKA-12619", kDelta};
+                              "Raft §5.4.2; KAFKA-12619", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

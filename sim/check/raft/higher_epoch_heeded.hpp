@@ -13,7 +13,7 @@ class HigherEpochHeeded {
  public:
   static constexpr Card kCard{"HigherEpochHeeded",
                               "A voter that receives a request with a higher epoch transitions to that epoch.",
-                              "Raft §5.1; KIP-595", kDelta, kOfOneProcess};
+                              "Raft §5.1; KIP-595", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
 
   [[nodiscard]] Broken check(const Step& step) const {

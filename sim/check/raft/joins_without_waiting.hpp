@@ -13,7 +13,7 @@ class JoinsWithoutWaiting {
   static constexpr Card kCard{
       "JoinsWithoutWaiting",
       "A node that requests to join the voter set does not wait for a commit that needs its own Fetch.",
-      "KIP-1186; KAFKA-19400", kDelta, kOfOneProcess};
+      "KIP-1186; KAFKA-19400", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kOtherTalk;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -8,8 +8,8 @@ namespace kraftsim::check {
 
 class LeaderAppendOnly {
  public:
-  static constexpr Card kCard{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3",
-                              kDelta, kOfOneProcess};
+  static constexpr Card kCard{"LeaderAppendOnly", "A leader only appends to its log.", "Raft §5.3", kDelta,
+                              assumes::kNothing};
   static constexpr Facets kLooksAt = about::kTruncation;
 
   [[nodiscard]] Broken check(const Step& step) const {

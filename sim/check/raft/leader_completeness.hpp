@@ -10,7 +10,7 @@ namespace kraftsim::check {
 class LeaderCompleteness {
  public:
   static constexpr Card kCard{"LeaderCompleteness", "A new leader's log contains every previously committed record.",
-                              "Raft §5.4", kBasic};
+                              "Raft §5.4", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed);
 };

@@ -11,7 +11,7 @@ class LeaderHasMajority {
  public:
   static constexpr Card kCard{"LeaderHasMajority",
                               "A leader has received the votes of a majority of its voter set in its epoch.",
-                              "Raft §5.2; KIP-595", kDelta};
+                              "Raft §5.2; KIP-595", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step, const VoteOnce& votes) const {

@@ -16,7 +16,7 @@ class LeaderTellsVoters {
  public:
   static constexpr Card kCard{"LeaderTellsVoters",
                               "The leader keeps sending BeginQuorumEpoch to a voter that does not fetch.",
-                              "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, kOfOneProcess};
+                              "KIP-595; KAFKA-17030; KAFKA-16926", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kTimer | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

@@ -12,7 +12,7 @@ class LeadershipHeldOnce {
  public:
   static constexpr Card kCard{"LeadershipHeldOnce",
                               "A node that has stopped leading does not become the leader again in the same epoch.",
-                              "KIP-595; KAFKA-10527; KAFKA-18379", kDelta};
+                              "KIP-595; KAFKA-10527; KAFKA-18379", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {

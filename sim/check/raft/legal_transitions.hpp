@@ -10,7 +10,7 @@ namespace kraftsim::check {
 class LegalTransitions {
  public:
   static constexpr Card kCard{"LegalTransitions", "A node makes only the state transitions that KRaft permits.",
-                              "KIP-595; KIP-996; KAFKA-16144; KAFKA-18379", kDelta, kOfOneProcess};
+                              "KIP-595; KIP-996; KAFKA-16144; KAFKA-18379", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -14,7 +14,7 @@ class LiveFollowerDeniesPreVote {
   static constexpr Card kCard{
       "LiveFollowerDeniesPreVote",
       "A follower that has received a high watermark from its leader rejects pre-vote requests.",
-      "KIP-996; KAFKA-17641", kDelta, kOfOneProcess};
+      "KIP-996; KAFKA-17641", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections | about::kProcess | about::kStanding | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

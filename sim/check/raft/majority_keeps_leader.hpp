@@ -16,7 +16,7 @@ class MajorityKeepsLeader {
  public:
   static constexpr Card kCard{"MajorityKeepsLeader",
                               "A leader does not fail its quorum check while a majority is fetching from it.",
-                              "KIP-595; Raft thesis §6.2", kDelta, kOfOneProcess};
+                              "KIP-595; Raft thesis §6.2", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kLeaderTalk | about::kProcess | about::kStanding;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

@@ -11,7 +11,7 @@ namespace kraftsim::check {
 class NoBusyLoop {
  public:
   static constexpr Card kCard{"NoBusyLoop", "A node's timers do not fire repeatedly while almost no time passes.",
-                              "KAFKA-17751; KAFKA-19605", kDelta, kOfOneProcess};
+                              "KAFKA-17751; KAFKA-19605", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kTimer | about::kIncident;
   /// Within `kWindow`, besides one for each node: fetches that wait may all be due at once.
   static constexpr int kLimit = 16;

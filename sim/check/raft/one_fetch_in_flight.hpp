@@ -11,7 +11,7 @@ namespace kraftsim::check {
 class OneFetchInFlight {
  public:
   static constexpr Card kCard{"OneFetchInFlight", "A replica has at most one Fetch request in flight.",
-                              "KIP-595; KafkaRaftClient.maybeSendFetch", kDelta, kOfOneProcess};
+                              "KIP-595; KafkaRaftClient.maybeSendFetch", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kFetches | about::kDisconnected | about::kProcess | about::kStanding | about::kQuorumState;
 

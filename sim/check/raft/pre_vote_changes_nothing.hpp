@@ -11,7 +11,7 @@ class PreVoteChangesNothing {
  public:
   static constexpr Card kCard{"PreVoteChangesNothing",
                               "A pre-vote neither starts a new epoch nor changes the state on disk.", "KIP-996", kDelta,
-                              kOfOneProcess};
+                              assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) const {

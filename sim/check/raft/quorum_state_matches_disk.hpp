@@ -12,7 +12,7 @@ class QuorumStateMatchesDisk {
   static constexpr Card kCard{
       "QuorumStateMatchesDisk",
       "A voter acts in a role only after persisting the corresponding state in its quorum-state file.",
-      "KIP-595; Raft §5.2", kBasic, kOfOneProcess};
+      "KIP-595; Raft §5.2", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding | about::kQuorumState | about::kWriting;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

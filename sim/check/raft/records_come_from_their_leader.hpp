@@ -12,7 +12,7 @@ class RecordsComeFromTheirLeader {
  public:
   static constexpr Card kCard{"RecordsComeFromTheirLeader",
                               "Every record in a log was appended by the leader of the record's epoch.",
-                              "Raft §5.3; camunda#5360", kDelta};
+                              "Raft §5.3; camunda#5360", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {

@@ -10,7 +10,7 @@ class RemovedLeaderResigns {
  public:
   static constexpr Card kCard{"RemovedLeaderResigns",
                               "A leader resigns once its removal from the voter set is committed.",
-                              "KIP-853; Raft thesis §4.2.2", kBasic, kOfOneProcess};
+                              "KIP-853; Raft thesis §4.2.2", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kCommits | about::kWriting;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

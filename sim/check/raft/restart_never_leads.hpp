@@ -11,7 +11,7 @@ class RestartNeverLeads {
  public:
   static constexpr Card kCard{"RestartNeverLeads",
                               "A restarted process does not resume as the leader of an epoch from before the restart.",
-                              "KIP-595; KAFKA-10527", kDelta, kOfOneProcess};
+                              "KIP-595; KAFKA-10527", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -17,7 +17,7 @@ class SnapshotArrivesWhole {
  public:
   static constexpr Card kCard{"SnapshotArrivesWhole",
                               "A fetched snapshot is installed only after all of its chunks have been received.",
-                              "KIP-630; RaftSnapshotWriter", kDelta, kOfOneProcess};
+                              "KIP-630; RaftSnapshotWriter", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kSnapshotTransfer | about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {

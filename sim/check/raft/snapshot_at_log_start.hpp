@@ -10,7 +10,7 @@ class SnapshotAtLogStart {
  public:
   static constexpr Card kCard{"SnapshotAtLogStart",
                               "A node has a snapshot that covers all records before its log start offset.",
-                              "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, kOfOneProcess};
+                              "KIP-630; KAFKA-14238; KAFKA-14240", kBasic, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kLogStart | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {

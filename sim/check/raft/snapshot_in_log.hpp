@@ -11,7 +11,7 @@ class SnapshotInLog {
  public:
   static constexpr Card kCard{"SnapshotInLog",
                               "A node's log extends at least to its latest snapshot and is consistent with it.",
-                              "KIP-630; KAFKA-14619", kBasic};
+                              "KIP-630; KAFKA-14619", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kLogStructure;
 
   [[nodiscard]] Broken check(const Step& step) const {

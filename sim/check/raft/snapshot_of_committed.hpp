@@ -10,7 +10,7 @@ namespace kraftsim::check {
 class SnapshotOfCommitted {
  public:
   static constexpr Card kCard{"SnapshotOfCommitted", "A snapshot ends at the end of a committed batch.",
-                              "KIP-630; KAFKA-14618; KAFKA-14619", kBasic};
+                              "KIP-630; KAFKA-14618; KAFKA-14619", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step, const CommittedHistory& committed) const {

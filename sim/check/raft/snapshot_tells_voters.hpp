@@ -15,7 +15,7 @@ namespace kraftsim::check {
 class SnapshotTellsVoters {
  public:
   static constexpr Card kCard{"SnapshotTellsVoters", "A snapshot records the voter set as of its end offset.",
-                              "KIP-853", kBasic};
+                              "KIP-853", kBasic, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kSnapshots;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -13,7 +13,7 @@ namespace kraftsim::check {
 class StaleResponseIgnored {
  public:
   static constexpr Card kCard{"StaleResponseIgnored", "A response to a request that is no longer in flight is ignored.",
-                              "KIP-595; KafkaRaftClient.RequestManager", kDelta, kOfOneProcess};
+                              "KIP-595; KafkaRaftClient.RequestManager", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt =
       about::kRequestSent | about::kResponseReceived | about::kProcess | about::kStanding;
 

@@ -10,7 +10,7 @@ namespace kraftsim::check {
 class StateMachineSafety {
  public:
   static constexpr Card kCard{"StateMachineSafety", "No two nodes commit different records at the same offset.",
-                              "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic};
+                              "Raft §5.4.3; Kafka's ConsistentCommittedData", kBasic, assumes::kConsensus};
   /// Includes the facets of every invariant that reads `grew` or `fresh` of the history, which `check` resets.
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits | about::kLog | about::kDisk;
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) { return history_.extend(step); }

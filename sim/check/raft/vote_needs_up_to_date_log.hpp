@@ -11,7 +11,7 @@ class VoteNeedsUpToDateLog {
  public:
   static constexpr Card kCard{"VoteNeedsUpToDateLog",
                               "A node does not vote for a candidate whose log is behind its own.",
-                              "Raft §5.4.1; KIP-595", kDelta, kOfOneProcess};
+                              "Raft §5.4.1; KIP-595", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
 
   [[nodiscard]] Broken check(const Step& step) {

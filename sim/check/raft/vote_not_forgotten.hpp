@@ -11,7 +11,7 @@ class VoteNotForgotten {
  public:
   static constexpr Card kCard{"VoteNotForgotten",
                               "A vote or leader ID that has been persisted is retained for the rest of the epoch.",
-                              "Raft §5.2; KIP-595; KAFKA-10661", kDelta};
+                              "Raft §5.2; KIP-595; KAFKA-10661", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kQuorumState;
 
   [[nodiscard]] Broken check(const Step& step) {

@@ -16,7 +16,7 @@ class VoteOnce {
  public:
   static constexpr Card kCard{"VoteOnce",
                               "A node votes for at most one candidate per epoch, and only after persisting the vote.",
-                              "Raft §5.2; KIP-595", kDelta};
+                              "Raft §5.2; KIP-595", kDelta, assumes::kRememberedVotes};
   static constexpr Facets kLooksAt = about::kElections;
   [[nodiscard]] Broken check(const Step& step);
   /// Whether this voter voted for the candidate in that epoch; one without a directory, on whichever disk.

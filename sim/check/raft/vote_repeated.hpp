@@ -14,7 +14,7 @@ class VoteRepeated {
  public:
   static constexpr Card kCard{
       "VoteRepeated", "A voter grants its vote again whenever the same candidate requests it with an up-to-date log.",
-      "Raft §5.2; nebula#2419", kDelta, kOfOneProcess};
+      "Raft §5.2; nebula#2419", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kElections;
 
   [[nodiscard]] Broken check(const Step& step) const {

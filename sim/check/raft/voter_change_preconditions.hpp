@@ -33,7 +33,7 @@ class OneVoterChangeInFlight {
  public:
   static constexpr Card kCard{"OneVoterChangeInFlight",
                               "A leader changes the voter set only after the previous change is committed.",
-                              "KIP-853; Raft thesis §4.1", kDelta};
+                              "KIP-853; Raft thesis §4.1", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {
@@ -51,7 +51,7 @@ class NoVoterChangeBeforeOwnCommit {
  public:
   static constexpr Card kCard{"NoVoterChangeBeforeOwnCommit",
                               "A leader changes the voter set only after committing a record in its own epoch.",
-                              "KIP-853; Ongaro, raft-dev, 2015", kDelta};
+                              "KIP-853; Ongaro, raft-dev, 2015", kDelta, assumes::kIntactFiles};
   static constexpr Facets kLooksAt = about::kTruncation | about::kControlBatch;
 
   [[nodiscard]] Broken check(const Step& step) const {

@@ -17,7 +17,7 @@ namespace kraftsim::check {
 class VotersChangeOneByOne {
  public:
   static constexpr Card kCard{"VotersChangeOneByOne", "Successive voter sets differ by at most one voter.",
-                              "Raft thesis §4.1; KIP-853", kDelta};
+                              "Raft thesis §4.1; KIP-853", kDelta, assumes::kConsensus};
   static constexpr Facets kLooksAt = about::kProcess | about::kCommits;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step, std::span<const kraft::records::BatchRef> fresh) {

@@ -21,8 +21,9 @@ namespace kraftsim::check {
 
 class VotersMatchLog {
  public:
-  static constexpr Card kCard{
-      "VotersMatchLog", "A node's voter set matches the one recorded in its own snapshot and log.", "KIP-853", kBasic};
+  static constexpr Card kCard{"VotersMatchLog",
+                              "A node's voter set matches the one recorded in its own snapshot and log.", "KIP-853",
+                              kBasic, assumes::kKnownVoters};
   static constexpr Facets kLooksAt = about::kProcess | about::kLog | about::kSnapshots;
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) const {

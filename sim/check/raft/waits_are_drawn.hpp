@@ -21,7 +21,7 @@ class WaitsAreDrawn {
  public:
   static constexpr Card kCard{"WaitsAreDrawn",
                               "Election timeouts are randomised: no three consecutive waits have the same duration.",
-                              "Raft §5.2; KAFKA-18345", kDelta, kOfOneProcess};
+                              "Raft §5.2; KAFKA-18345", kDelta, assumes::kNothing};
   static constexpr Facets kLooksAt = about::kProcess | about::kStanding;
 
   [[nodiscard]] Broken check(const Step& step) {

@@ -190,7 +190,7 @@ TEST_CASE("stale_voter_set is a violation that names the bug") {
   Cluster cluster("4.4.0");
   CHECK(grow_after_truncation(cluster, 4, {1, 2, 3}).value_or("").ends_with("(known Kafka bug stale_voter_set)"));
   CHECK(cluster.hits() == "stale_voter_set");
-  CHECK(cluster.detector().found_safety_violation());
+  CHECK(cluster.detector().hits().front().affects_safety);
 }
 
 TEST_CASE("stale_voter_set does not explain a record beyond the former log end, or another voter set") {
@@ -244,7 +244,7 @@ TEST_CASE("commit_before_fsync lets the run continue if the fsync completes") {
   CHECK_FALSE(cluster.broken(1));
   REQUIRE(cluster.hits() == "commit_before_fsync");
   CHECK(cluster.detector().hits().front().count == 1);
-  CHECK_FALSE(cluster.detector().found_safety_violation());
+  CHECK_FALSE(cluster.detector().hits().front().affects_safety);
 }
 
 TEST_CASE("commit_before_fsync is a violation if a crash loses the records") {
@@ -252,7 +252,7 @@ TEST_CASE("commit_before_fsync is a violation if a crash loses the records") {
   CHECK_FALSE(commit_before_sync(cluster, {1}));
   cluster.node().view.up = false;
   CHECK(cluster.look(1).value_or("").find("commit_before_fsync") != std::string::npos);
-  CHECK(cluster.detector().found_safety_violation());
+  CHECK(cluster.detector().hits().front().affects_safety);
 }
 
 TEST_CASE("commit_before_fsync does not explain several voters, a missing fsync or a native node") {

@@ -1,0 +1,20 @@
+// Finds the assumptions that a run has broken.
+// Whether one of them exempts a violation is decided by `exemption` (assumption.hpp).
+#pragma once
+
+#include <vector>
+
+#include "sim/check/assumption.hpp"
+#include "sim/cluster/control_plane.hpp"
+
+namespace kraftsim::check {
+
+/// The assumptions that are broken for the whole cluster.
+[[nodiscard]] std::vector<BrokenAssumption> broken_assumptions(const cluster::ControlPlane& plane,
+                                                               const cluster::ClusterSpec& spec);
+/// The assumptions that are broken only for the code that handles this event.
+[[nodiscard]] std::vector<BrokenAssumption> broken_for_event(const world::Happening& event,
+                                                             const cluster::ControlPlane& plane,
+                                                             const cluster::ClusterSpec& spec);
+
+}  // namespace kraftsim::check

@@ -1,0 +1,75 @@
+// An observed election names only the new leaders.
+// Its partitions are taken to be those whose ISR then consists of such a leader alone.
+#include "sim/check/data/unclean_elections.hpp"
+
+#include <algorithm>
+#include <span>
+
+#include "sim/kraft/config_keys.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/migration/cluster.hpp"
+#include "sim/zookeeper/cluster.hpp"
+
+namespace kraftsim::check {
+namespace {
+
+std::span<const kraft_host::Host> kraft_hosts(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  if (spec.coordination == cluster::Coordination::kZookeeper) return {};
+  return spec.coordination == cluster::Coordination::kKraft
+             ? static_cast<const kraft_host::KraftCluster&>(plane).hosts()
+             : static_cast<const migration::MigrationCluster&>(plane).kraft_part().hosts();
+}
+
+/// Reads the nodes' present settings, because a restart can change them.
+bool allows_unclean_elections(const cluster::ControlPlane& plane, const cluster::ClusterSpec& spec) {
+  for (const kraft_host::Host& host : kraft_hosts(plane, spec)) {
+    if (!cluster::is_coordinator(host.id)) continue;
+    const auto rules = kraft_host::controller_config(spec, *host.spec).elections;
+    if (rules.unclean && rules.heeds_unclean) return true;
+  }
+  if (spec.coordination == cluster::Coordination::kKraft) return false;
+  const auto& zookeeper = spec.coordination == cluster::Coordination::kZookeeper
+                              ? static_cast<const zookeeper::ZookeeperCluster&>(plane)
+                              : static_cast<const migration::MigrationCluster&>(plane).zookeeper_part();
+  return std::ranges::any_of(spec.brokers, [&](const cluster::NodeSpec& node) {
+    return zookeeper.broker(node.id).config().controller.unclean_election;
+  });
+}
+
+/// The data plane numbers the partitions of the initial topics consecutively.
+std::pair<std::string, std::int32_t> topic_and_index(std::int32_t number, const cluster::ClusterSpec& spec) {
+  for (std::size_t group = 0;; ++group) {
+    const cluster::TopicSpec& topics = spec.topics.at(group);
+    const std::int32_t topic = number / topics.partitions;
+    if (topic < topics.count) return {initial_topic_name(spec, group, topic), number % topics.partitions};
+    number -= topics.count * topics.partitions;
+  }
+}
+
+}  // namespace
+
+void UncleanElections::observe(const cluster::LeadersElected& elected, const cluster::ControlPlane& plane,
+                               const cluster::ClusterSpec& spec) {
+  if (elected.type != cluster::LeadersElected::Type::kUnclean || spec.workload.data_clients.empty()) return;
+  if (!allows_unclean_elections(plane, spec)) return;
+  for (const cluster::PartitionStatus& partition : plane.partitions()) {
+    if (partition.isr.size() == 1 && std::ranges::count(elected.leaders, partition.isr.front()) > 0) {
+      partitions_.emplace(partition.topic, partition.index);
+    }
+  }
+}
+
+bool UncleanElections::explain(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
+                               const cluster::ClusterSpec& spec) const {
+  const auto key = topic_and_index(lost.partition, spec);
+  if (partitions_.contains(key)) return true;
+  // A broker can apply a committed election before the active controller does, and so before it is observed.
+  const auto has_applied_election = [&](const kraft_host::Host& host) {
+    const auto* topic = host.image() == nullptr ? nullptr : host.image()->topic(key.first);
+    const auto* partition = topic == nullptr ? nullptr : topic->partitions.find(kraft::PartitionId(key.second));
+    return partition != nullptr && partition->is_recovering;
+  };
+  return std::ranges::any_of(kraft_hosts(plane, spec), has_applied_election) && allows_unclean_elections(plane, spec);
+}
+
+}  // namespace kraftsim::check
