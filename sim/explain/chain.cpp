@@ -177,7 +177,7 @@ class Chain {
     const auto expiry = std::ranges::find_if(fenced.reasons, cluster::is_session_expiry);
     if (run_.coordination != Coordination::kKraft || expiry == fenced.reasons.end()) return;
     add(fenced.at, fenced.nodes,
-        fmt::format("no heartbeat from {} has reached the controller for {}{}",
+        fmt::format("no heartbeat from {} has reached the controller for at least {}{}",
                     cluster::names(fenced.nodes, run_.coordination), about(expiry->timeout.value_or(Duration{})),
                     because_of(fenced.faults)));
   }

@@ -18,6 +18,7 @@
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
+#include "sim/swarm/timeline_check.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -175,7 +176,8 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     const Document document = swarm_scenario(seed, options);
     bool stopped = false;
     RunOptions run_options;
-    run_options.verdict_only = !total.of_file;
+    constexpr std::uint64_t kSeedsPerTimeline = 10;
+    run_options.verdict_only = !total.of_file && seed % kSeedsPerTimeline != 0;
     run_options.keep_going = [&](std::uint64_t, Time) {
       stopped = stopped || !workers.keep_going();
       return !stopped;
@@ -193,6 +195,11 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
       return;
     }
     if (stopped) return;
+    if (const auto error = timeline_error(run.measures); error && !total.of_file && run.verdict == Verdict::kHeld) {
+      run.verdict = Verdict::kViolated;
+      run.invariant = "Assertion";
+      run.detail = *error;
+    }
     if (!total.of_file) exempt_epoch_lockout(run);
     const auto loss = total.of_file ? data_loss(run.measures) : std::nullopt;
     std::vector<measure::NotModelled> gaps = std::move(run.measures.not_modelled);

@@ -74,7 +74,9 @@ void Narrative::link_causes() {
     for (const Causes* next = &origins_[i]; !next->empty() && !entry.cause; next = &episodes()[next->front()].causes) {
       const auto cause = shown.find(next->front());
       if (cause == shown.end() || entries_[cause->second].kind == entry.kind) continue;
-      if (entries_[cause->second].at <= entry.at || episodes()[cause->first].index) entry.cause = cause->second;
+      // A fault can hit a wait that has already begun.
+      const Duration grace = episodes()[cause->first].index ? entry.duration.value_or(Duration{}) : Duration{};
+      if (entries_[cause->second].at <= entry.at + grace) entry.cause = cause->second;
     }
   }
 }

@@ -196,10 +196,7 @@ ISOLATED_LEADER = small_cluster([{"at": "10s", "partition": {"isolate": "broker:
 
 
 def test_a_heartbeat_that_the_network_dropped_does_not_count_as_received():
-    silence = re.search(
-        r"no heartbeat from broker 1 has reached controller \d for ([\d.]+) s", steps(explain(ISOLATED_LEADER))
-    )
-    assert 9 <= float(silence[1]) <= 9 * 1.125 + 0.1  # Kafka checks sessions every eighth of the timeout
+    assert "no heartbeat from broker 1 has reached the controller for at least 9 s" in steps(explain(ISOLATED_LEADER))
 
 
 def test_explain_gives_the_total_of_lost_records_with_the_first_loss():

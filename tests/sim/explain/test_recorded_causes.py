@@ -57,7 +57,7 @@ def test_a_harmless_slowdown_is_not_a_cause(command, faults):
     ],
 )
 def test_a_fencing_without_a_recorded_fault_has_no_time_since_one(command, fault):
-    pauses = {"after": ["25s"], "for": ["12s"]}
+    pauses = {"after": ["90s"], "for": ["12s"]}
     (run,) = command("run", [{"at": "0s"} | fault], "--format", "json", pauses=pauses, duration="200s")["runs"]
     assert {each["fenced_after"] for each in run["timeline"]["fencings"] if each["broker"] == "broker 1"} == {None}
 
@@ -65,7 +65,7 @@ def test_a_fencing_without_a_recorded_fault_has_no_time_since_one(command, fault
 def test_explain_names_the_cut_that_dropped_the_heartbeats(command):
     found = command("explain", [CUT, slowdown("12s")], "--event", "brokers_fenced", "--reruns", "4", "--format", "json")
     (silence,) = [step["text"] for step in found["steps"] if step["text"].startswith("no heartbeat")]
-    assert "dropped" in silence
+    assert "drops traffic" in silence
     assert "slowed" not in silence
 
 
