@@ -38,19 +38,24 @@ Causes CauseTracker::behind_session(NodeId broker, Time from, Time to) const {
       return track.touches(broker) && is_on_channel(track, {channel::kHeartbeat, channel::kSession});
     return track.node == broker && (track.is_process() || track.what == Blocked::kStarting);
   });
-  if (!causes.empty() && log_.at(to - Duration(1), Track{Blocked::kStarting, broker}).empty()) return causes;
+  // A new leader starts every session again, and finds it expired a little more than one timeout later.
+  const bool in_zookeeper = cluster::is_broker(controller_);
+  const NodeId server = in_zookeeper ? ensemble_leader_ : controller_;
+  const Causes restarted =
+      episodes_.between(in_zookeeper ? Kind::kEnsembleLeader : Kind::kController, {server}, from - (to - from) / 4, to);
+  if (!causes.empty() && log_.at(to - Duration(1), Track{Blocked::kStarting, broker}).empty()) {
+    merge(causes, restarted);
+    return causes;
+  }
   // The broker could send, but had not found the controller, or the other side could not handle the request.
-  const NodeId server = cluster::is_broker(controller_) ? ensemble_leader_ : controller_;
   merge(causes, log_.behind(from, to, [&](const Track& track) {
     if (track.is_message())
       return track.touches(broker) && is_on_channel(track, {channel::kRaft, channel::kRaftBootstrap});
     return is_without_controller(track) || (track.node == broker && track.is_write()) ||
            (track.node == server && track.is_process());
   }));
-  if (!causes.empty()) return causes;
-  if (cluster::is_broker(controller_)) return log_.behind(from, to, is_within_quorum);
-  // A new controller starts every session, so one that expires within two timeouts may never have been renewed.
-  return episodes_.between(Kind::kController, {controller_}, from - (to - from), to);
+  merge(causes, restarted);
+  return causes.empty() && in_zookeeper ? log_.behind(from, to, is_within_quorum) : causes;
 }
 
 Causes CauseTracker::behind_replication(NodeId leader, NodeId follower, Time from, Time to) const {
@@ -141,19 +146,20 @@ Causes CauseTracker::behind_metadata_operations(Time from, Time to) const {
   const auto is_request = [](const Track& track) {
     return is_on_channel(track, {channel::kForwarding, channel::kKraftAdmin, channel::kZookeeperAdmin});
   };
-  Causes causes;
-  for (const Time until : {end_of_onset(from, to), to}) {
-    merge(causes, log_.behind(from, until, is_without_controller));
-    merge(causes, log_.behind(from, until, is_request));
-  }
-  if (!causes.empty()) return causes;
-  // The requests arrived, but were slow to commit or to reach the brokers, or too few brokers were available.
-  return log_.behind(from, to, [](const Track& track) {
+  // The requests arrive, but are slow to commit or to reach the brokers, or too few brokers are available.
+  const auto is_handling = [](const Track& track) {
     return is_within_quorum(track) ||
            track.is(
                {Blocked::kDown, Blocked::kFenced, Blocked::kStopping, Blocked::kStarting, Blocked::kThreadDelayed}) ||
            is_on_channel(track, {channel::kRaft, channel::kSession, channel::kControllerToBroker});
-  });
+  };
+  Causes causes;
+  for (const Time until : {end_of_onset(from, to), to}) {
+    merge(causes, log_.behind(from, until, is_without_controller));
+    merge(causes, log_.behind(from, until, is_request));
+    if (causes.empty()) causes = log_.behind(from, until, is_handling);
+  }
+  return causes;
 }
 
 Causes CauseTracker::behind_nodes(const std::vector<NodeId>& nodes, Time from, Time to) const {

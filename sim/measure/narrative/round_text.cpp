@@ -51,6 +51,9 @@ std::string round_text(const ElectionRound& round, cluster::Coordination mode) {
     votes +=
         (votes.empty() ? ": " : "; ") + votes_text(result, voters.empty() ? "ZooKeeper" : cluster::names(voters, mode));
   }
+  const bool has_majority = 2 * (by_result[cluster::VoteResult::kGranted].size() + 1) > round.votes.size() + 1;
+  if (!round.won && has_majority && round.type <= cluster::RoundType::kVote)
+    votes += "; the round ended before these votes took effect";
   return cluster::name(round.candidate, mode) + " " + attempt_text(round) + votes;
 }
 
