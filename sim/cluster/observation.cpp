@@ -101,7 +101,7 @@ std::string line(const Fact& fact) {
           [](const RoundStarted& f) { return fmt::format("round {} e{}", line(f.type), f.epoch); },
           [](const VoteDecided& f) { return fmt::format("vote for n{} {}", f.candidate.value(), line(f.result)); },
           [](const Reason& f) { return line(f); },
-          [](const LeadersMoved& f) { return fmt::format("leaders changed partitions={}", f.moves.size()); },
+          [](const LeadersMoved& f) { return fmt::format("leaders changed partitions={}", f.partitions); },
           [](const TopicsCounted& f) { return fmt::format("topics {} partitions={}", f.topics, f.partitions); },
           [](const IsrChanged& f) {
             return fmt::format("isr {} partitions={} last={}", f.joined ? "joined" : "left", f.partitions,
@@ -120,6 +120,7 @@ std::string line(const Fact& fact) {
           [](const DiskOverloaded& f) { return std::string(f.overloaded ? "disk overloaded" : "disk keeps up"); },
           [](const AppendsBlocked& f) { return std::string(f.blocked ? "appends block" : "appends resume"); },
           [](const PartitionsChanged& f) { return fmt::format("{} partitions changed", f.partitions.size()); },
+          [](const LeadershipsChanged& f) { return fmt::format("{} leaderships changed", f.partitions.size()); },
           [](const DiskFilled& f) { return fmt::format("metadata disk full capacity={}", f.capacity); },
           [](const UpgradeObserved&) { return std::string("upgrade event"); },
           [](const PartitionLed& f) {

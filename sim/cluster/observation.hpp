@@ -106,16 +106,10 @@ struct PartitionsLed {
   std::int64_t unreadable = 0;  // of these: their log directory has failed
   friend bool operator==(const PartitionsLed&, const PartitionsLed&) = default;
 };
-/// The partitions behind a change of PartitionsLed and LeaderlessPartitions, observed at the same time.
+/// A commit created or deleted partitions, or changed their leaders.
 struct LeadersMoved {
-  static constexpr NodeId kNone{-1};    // the partition has no leader
-  static constexpr NodeId kAbsent{-2};  // it does not exist
-  struct Move {
-    std::pair<std::uint64_t, std::int32_t> partition;  // any identity of the topic, and the partition's index
-    NodeId from;
-    NodeId to;
-  };
-  std::vector<Move> moves;
+  std::int64_t partitions = 0;
+  std::int64_t repaired = 0;  // of these: partitions that had no leader, or were deleted
 };
 /// The committed metadata now contain this many topics and partitions.
 struct TopicsCounted {
@@ -291,7 +285,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             MigrationEnded, ZookeeperBehind, OperatorActed, TopicVanished, Reason, TopicsCounted,
                             IsrChanged, LeadersElected, MetadataLost, LeadersMoved,
                             DiskOverloaded, AppendsBlocked, DiskFilled,
-                            PartitionsChanged,
+                            PartitionsChanged, LeadershipsChanged,
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided>;

@@ -23,9 +23,40 @@ struct PartitionStatus {
   friend bool operator==(const PartitionStatus&, const PartitionStatus&) = default;
 };
 
-/// An observation of partitions that were created, changed or deleted; see ClusterSpec::tracks_partitions.
+/// An observation of partitions that were created, changed or deleted; emitted only for the recovery model.
 struct PartitionsChanged {
   std::vector<PartitionStatus> partitions{};
+};
+
+/// An observation of the leaders and ISRs that the observed controller has committed. Every run emits it, so it is
+/// stored in flat arrays, without an allocation for each partition.
+struct LeadershipsChanged {
+  static constexpr kraft::NodeId kNoLeader{-1};
+  struct Topic {
+    std::string name{};
+    std::int32_t partitions = 0;  // it owns the next so many entries of `partitions`
+  };
+  struct Partition {
+    std::int32_t index = 0;
+    kraft::NodeId leader = kNoLeader;
+    std::int32_t replicas = 0;  // 0: the partition was deleted
+    std::int32_t min_isr = 1;
+    std::uint16_t in_sync = 0;  // the next so many entries of `brokers` are its ISR,
+    std::uint16_t failed = 0;   // followed by the members whose log directory has failed
+  };
+  std::vector<Topic> topics{};
+  std::vector<Partition> partitions{};
+  std::vector<kraft::NodeId> brokers{};
+  bool is_complete = false;  // partitions that are not listed no longer exist
+
+  /// Adds a partition to the last topic.
+  template <class Nodes> void add(Partition partition, const Nodes& isr) {
+    partition.in_sync = static_cast<std::uint16_t>(isr.size());
+    ++topics.back().partitions;
+    partitions.push_back(partition);
+    brokers.insert(brokers.end(), isr.begin(), isr.end());
+  }
+  void add_deleted(std::int32_t index) { add({.index = index}, std::vector<kraft::NodeId>()); }
 };
 
 }  // namespace kraftsim::cluster

@@ -19,9 +19,7 @@ void GateCheck::observe(const Fact& fact) {
   if (const auto* changed = get_if<IsrChanged>(&fact); changed != nullptr && changed->joined) {
     scan_->repairs += changed->partitions;
   } else if (const auto* moved = get_if<LeadersMoved>(&fact)) {
-    scan_->repairs += std::ranges::count_if(moved->moves, [](const LeadersMoved::Move& move) {
-      return move.from == LeadersMoved::kNone || move.to == LeadersMoved::kAbsent;
-    });
+    scan_->repairs += moved->repaired;
   } else if (holds_alternative<ActiveControllerChanged>(fact)) {
     invalidate();
   }

@@ -294,14 +294,11 @@ struct ClusterSpec {
   std::vector<PauseSpec> pauses{};  // a recording that every process plays, each from a place of its own
   Workload workload;
   std::optional<RaftPaperPolicy> raft_paper;
-  bool availability = false;  // the availability of every partition is computed
+  bool availability = false;  // availability results name topics and keep every sample
   std::string release{};  // the scenario's "kafka"; empty if it names none
   std::string metadata_version{};  // KRaft: finalized at the start; empty: the newest that all nodes support
   Duration uptime{};               // before the warm-up; it ages idle connections and cached DNS lookups
   std::shared_ptr<const RecoverySpec> recovery{};  // null: topics are empty, and processes start instantly
-
-  /// Whether the cluster emits PartitionsChanged.
-  [[nodiscard]] bool tracks_partitions() const { return availability || recovery != nullptr; }
 };
 
 /// These compare the values behind shared pointers.

@@ -54,6 +54,7 @@ class DataPlane {
   /// Those that clients use, by index.
   [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
   [[nodiscard]] std::optional<PartitionIndex> find(const Place& place) const;
+  [[nodiscard]] const ReplicaManager& replicas(NodeId broker) const { return brokers_.at(broker).replicas; }
 
   // ---- told by who coordinates ----
   void configure(NodeId broker, const cluster::ConfigValues& values);

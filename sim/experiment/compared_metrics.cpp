@@ -11,7 +11,7 @@
 namespace kraftsim::report {
 namespace {
 
-enum class Shown : std::uint8_t { kUnlessZero, kWithWrites, kAsCommitStage };
+enum class Shown : std::uint8_t { kUnlessZero, kIfObserved, kWithWrites, kAsCommitStage };
 
 struct ComparedMetric {
   std::string_view metric;
@@ -21,9 +21,11 @@ struct ComparedMetric {
 constexpr std::array kComparedMetrics{
     ComparedMetric{"metadata_lost", "metadata lost"},
     ComparedMetric{"records_lost", "records lost"},
+    ComparedMetric{"partitions_with_loss", "partitions with data loss", Shown::kIfObserved},
     ComparedMetric{"unavailable_controller", "controller unavailability"},
     ComparedMetric{"unavailable_changes", "metadata write unavailability"},
     ComparedMetric{"unavailable_partitions_longest", "longest partition outage"},
+    ComparedMetric{"unavailable_acks_all_longest", "longest acks=all outage"},
     ComparedMetric{"unavailable_writing_longest", "longest produce outage"},
     ComparedMetric{"unavailable_reading_longest", "longest consume outage"},
     ComparedMetric{"operations_failed", "failed metadata operations"},
@@ -35,10 +37,10 @@ constexpr std::array kComparedMetrics{
     ComparedMetric{"metadata_propagation", "metadata propagation", Shown::kWithWrites},
 };
 
-bool may_be_nonzero(const Summary& side, const measure::Metric& metric) {
+bool may_be_nonzero(const Summary& side, const measure::Metric& metric, bool counts_open) {
   return std::ranges::any_of(side.values, [&](const RunValues& run) {
     const auto& value = run.of(metric).compared;
-    return value && (value->mean != 0 || value->open);
+    return value && (value->mean != 0 || (counts_open && value->open));
   });
 }
 
@@ -50,9 +52,12 @@ std::vector<const measure::Metric*> default_metrics(const std::vector<Summary>& 
   std::vector<const measure::Metric*> metrics;
   for (const ComparedMetric& row : kComparedMetrics) {
     const measure::Metric* metric = measure::find_metric(row.metric);
-    const auto has_impact = [&](const Summary& side) { return may_be_nonzero(side, *metric); };
+    const auto has_impact = [&](const Summary& side) {
+      return may_be_nonzero(side, *metric, /*counts_open=*/row.shown == Shown::kUnlessZero);
+    };
     if ((row.shown == Shown::kWithWrites && has_writes) ||
-        (row.shown == Shown::kUnlessZero && std::ranges::any_of(sides, has_impact))) {
+        ((row.shown == Shown::kUnlessZero || row.shown == Shown::kIfObserved) &&
+         std::ranges::any_of(sides, has_impact))) {
       metrics.push_back(metric);
     }
   }

@@ -33,7 +33,8 @@ KRAFTSIM_KEPT(cluster::Obstacle, kind, nodes, partitions, error);
 KRAFTSIM_KEPT(cluster::RollStep, node, stopped, killed, started, serving);
 KRAFTSIM_KEPT(cluster::Reason, kind, request, key, error, timeout, peer, client, partition);
 KRAFTSIM_KEPT(measure::Asked, at, took, error, answered);
-KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses);
+KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses, controller_offline, served_while_offline,
+              longest_at_least);
 KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
 KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);

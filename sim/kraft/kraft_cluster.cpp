@@ -422,6 +422,7 @@ void KraftCluster::lose_log_dirs(Host& host) {
     tell_main(host, kMainThread, node::LogDirFailed{host.log_dir(number)});
   }
   note_leaderships(/*directory_failed=*/true);
+  if (!partition_events_.committed_image()->topics.empty()) emit(active_.value_or(host.id), leaderships());
 }
 
 /// Of the partitions that clients use.

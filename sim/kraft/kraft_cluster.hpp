@@ -84,6 +84,9 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
+  /// Of every partition.
+  [[nodiscard]] cluster::LeadershipsChanged leaderships();
+  [[nodiscard]] const data::DataPlane& data_plane() const { return *data_; }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   void configure(NodeId id, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId id, const cluster::NodeChange& change) override;
@@ -318,6 +321,7 @@ class KraftCluster final : public cluster::ControlPlane {
   kraft::Epoch served_epoch_{-1};
   Leaderships leaderships_;
   PartitionEvents partition_events_;
+  std::map<NodeId, data::ReplicaConfig> replica_configs_;  // a cache of the brokers' settings in spec_
   FenceChanges fence_changes_;
   cluster::Propagation propagation_;
   cluster::ReasonThrottle throttle_;

@@ -54,6 +54,7 @@ void KraftCluster::replace_spec(const cluster::NodeSpec& replacement) {
     }
   }
   spec_ = std::move(changed);
+  replica_configs_.erase(replacement.id);
 }
 
 void KraftCluster::configure(NodeId id, const cluster::ConfigValues& settings) {

@@ -280,6 +280,12 @@ std::vector<cluster::PartitionStatus> KraftCluster::partitions() const {
   return partition_statuses(*partition_events_.committed_image(), *spec_);
 }
 
+cluster::LeadershipsChanged KraftCluster::leaderships() {
+  LeadershipWriter writer(*partition_events_.committed_image(), *spec_, hosts_, replica_configs_);
+  writer.add_all();
+  return writer.take();
+}
+
 void KraftCluster::note_leaderships(bool directory_failed) {
   const HostedController* const controller = active_ ? hosts_[index_of(*active_)].controller() : nullptr;
   if (controller == nullptr) return;
@@ -291,13 +297,15 @@ void KraftCluster::note_leaderships(bool directory_failed) {
     propagation_.set_fenced(change.broker, change.fenced, world_->now());
     report_propagation();
   }
-  if (spec_->tracks_partitions()) {
+  if (spec_->recovery) {
     cluster::PartitionsChanged changed = changed_partitions(*partition_events_.committed_image(), image, *spec_);
     if (!changed.partitions.empty()) emit(*active_, std::move(changed));
   }
-  for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image())) {
+  LeadershipWriter writer(image, *spec_, hosts_, replica_configs_);
+  for (auto& [id, fact] : partition_events_.advance(*active_, controller->committed_image(), writer)) {
     emit_and_trace(id, std::move(fact));
   }
+  if (!writer.empty()) emit(*active_, writer.take());
   leaderships_.look(
       image, [&](NodeId broker) { return unreadable_on(broker, image); },
       [&](NodeId node, cluster::Fact fact) { emit(node, std::move(fact)); }, directory_failed);

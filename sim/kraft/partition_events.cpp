@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/metadata/apply.hpp"
+#include "sim/kraft/partition_status.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -14,6 +15,7 @@ struct PartitionChangeSummary {
   using Partition = kraft::metadata::Partition;
   using Topic = kraft::metadata::Topic;
 
+  LeadershipWriter& leaderships;
   cluster::TopicsCounted counts;
   std::map<std::pair<bool, kraft::NodeId>, cluster::IsrChanged> isrs{};
   cluster::LeadersElected preferred{.type = cluster::LeadersElected::Type::kPreferred};
@@ -22,17 +24,16 @@ struct PartitionChangeSummary {
 
   void add_topic(const kraft::TopicId& topic, const Topic* before, const Topic* after) {
     const Topic none;
-    if (moved.moves.empty() && (before == nullptr || after == nullptr)) {
-      moved.moves.reserve((before == nullptr ? after : before)->partitions.size());
-    }
+    leaderships.begin_topic(topic, before, after);
     const auto leader = [](const Partition* partition) {
-      return partition == nullptr ? cluster::LeadersMoved::kAbsent : partition->leader;
+      return partition == nullptr ? std::nullopt : std::optional(partition->leader);
     };
     const auto add = [&](kraft::PartitionId id, const Partition* was, const Partition* is) {
       if (leader(was) != leader(is)) {
-        moved.moves.push_back(
-            {.partition = {topic.high ^ topic.low, id.value()}, .from = leader(was), .to = leader(is)});
+        ++moved.partitions;
+        if (leader(was) == kraft::records::kNoLeader || is == nullptr) ++moved.repaired;
       }
+      leaderships.add(id, was, is);
       count(was, -1);
       count(is, 1);
       if (was == nullptr || is == nullptr) return;
@@ -81,21 +82,23 @@ struct PartitionChangeSummary {
 }  // namespace
 
 PartitionEvents::Facts PartitionEvents::advance(kraft::NodeId controller,
-                                                const kraft::Ref<kraft::metadata::Image>& image) {
+                                                const kraft::Ref<kraft::metadata::Image>& image,
+                                                LeadershipWriter& leaderships) {
   // ZooKeeper owns the metadata until a migration has copied all of them.
   if (image == image_ || image->migration == kraft::metadata::MigrationPhase::kBefore) return {};
-  PartitionChangeSummary summary{.counts = counts_};
+  PartitionChangeSummary summary{.leaderships = leaderships, .counts = counts_};
   summary.counts.topics = static_cast<std::int64_t>(image->topics.size());
   image_->topics.diff(image->topics, [&](const auto& id, const auto* before, const auto* after) {
     summary.add_topic(id, before, after);
   });
+  leaderships.add_reconfigured(*image_);
   image_ = image;
   loss_reported_ = false;
 
   Facts facts;
-  if (!summary.moved.moves.empty()) facts.reserve(2 + summary.isrs.size());
+  if (summary.moved.partitions > 0) facts.reserve(2 + summary.isrs.size());
   if (std::exchange(counts_, summary.counts) != summary.counts) facts.emplace_back(kraft::NodeId(-1), counts_);
-  if (!summary.moved.moves.empty()) facts.emplace_back(kraft::NodeId(-1), std::move(summary.moved));
+  if (summary.moved.partitions > 0) facts.emplace_back(kraft::NodeId(-1), summary.moved);
   for (const auto& [key, change] : summary.isrs) facts.emplace_back(key.second, change);
   for (cluster::LeadersElected* elected : {&summary.preferred, &summary.unclean}) {
     if (elected->partitions > 0) facts.emplace_back(controller, std::move(*elected));

@@ -13,12 +13,15 @@
 
 namespace kraftsim::kraft_host {
 
+class LeadershipWriter;
+
 class PartitionEvents {
  public:
   using Facts = std::vector<std::pair<kraft::NodeId, cluster::Fact>>;
 
   /// The changes since the previous call. `image` is the committed image of the active controller.
-  [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image);
+  [[nodiscard]] Facts advance(kraft::NodeId controller, const kraft::Ref<kraft::metadata::Image>& image,
+                              LeadershipWriter& leaderships);
 
   /// The image of the last call.
   [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const { return image_; }

@@ -3,12 +3,24 @@
 
 #include <iterator>
 #include <map>
+#include <span>
 
 #include "core/metadata/partition_change.hpp"
-#include "sim/data/config.hpp"
+#include "sim/kraft/host.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
+
+[[gnu::noinline]] const data::ReplicaConfig& config_of(const cluster::ClusterSpec& spec,
+                                                       std::map<kraft::NodeId, data::ReplicaConfig>& cache,
+                                                       kraft::NodeId broker) {
+  const auto [known, is_new] = cache.try_emplace(broker);
+  if (is_new) {
+    const auto node = std::ranges::find(spec.brokers, broker, &cluster::NodeSpec::id);
+    known->second = data::replica_config(node == spec.brokers.end() ? cluster::ConfigValues{} : node->config);
+  }
+  return known->second;
+}
 
 class StatusReader {
  public:
@@ -25,21 +37,12 @@ class StatusReader {
       topic_ = id;
       topic_min_isr_ = kraft::metadata::rules_of(image_, id, {.min_isr = 0}).min_isr;
     }
-    const data::ReplicaConfig& config = config_of(status.leader.value_or(partition.replicas.front()));
+    const data::ReplicaConfig& config = config_of(spec_, configs_, status.leader.value_or(partition.replicas.front()));
     status.min_isr = config.effective_min_isr(topic_min_isr_, status.replicas.size());
     return status;
   }
 
  private:
-  const data::ReplicaConfig& config_of(kraft::NodeId broker) {
-    const auto [known, is_new] = configs_.try_emplace(broker);
-    if (is_new) {
-      const auto node = std::ranges::find(spec_.brokers, broker, &cluster::NodeSpec::id);
-      known->second = data::replica_config(node == spec_.brokers.end() ? cluster::ConfigValues{} : node->config);
-    }
-    return known->second;
-  }
-
   const kraft::metadata::Image& image_;
   const cluster::ClusterSpec& spec_;
   std::map<kraft::NodeId, data::ReplicaConfig> configs_;
@@ -49,8 +52,8 @@ class StatusReader {
 
 /// An ISR expansion and a clean election can commit together. Returns the state between them, without which the new
 /// leader would seem to come from outside the ISR.
-std::optional<kraft::metadata::Partition> expansion_before_election(const kraft::metadata::Partition& before,
-                                                                    const kraft::metadata::Partition& after) {
+[[gnu::noinline]] std::optional<kraft::metadata::Partition> expansion_before_election(
+    const kraft::metadata::Partition& before, const kraft::metadata::Partition& after) {
   const bool had_leader = before.leader != kraft::records::kNoLeader;
   if (!had_leader || after.leader == before.leader || after.is_recovering) return std::nullopt;
   kraft::metadata::Partition between = before;
@@ -102,6 +105,79 @@ cluster::PartitionsChanged changed_partitions(const kraft::metadata::Image& befo
   if (before.settings.configs != after.settings.configs) existing = partition_statuses(after, spec);
   std::ranges::move(existing, std::back_inserter(changed.partitions));
   return changed;
+}
+
+void LeadershipWriter::begin_topic(const kraft::TopicId& id, const Topic* before, const Topic* after) {
+  if (changed_.topics.empty()) {
+    constexpr std::size_t kUsualPartitions = 16;
+    changed_.partitions.reserve(kUsualPartitions);
+    changed_.brokers.reserve(3 * kUsualPartitions);
+    for (const Host& host : hosts_) {
+      if (!host.failed_log_dirs.empty() && host.broker() != nullptr) with_failed_dirs_.push_back(&host);
+    }
+  }
+  topic_ = id;
+  changed_.topics.push_back({.name = (after == nullptr ? before : after)->name});
+  if (after != nullptr) {
+    topic_min_isr_ = kraft::metadata::rules_of(image_, id, {.min_isr = 0}).min_isr;
+  } else if (const kraft::TopicId* const successor = image_.topics_by_name.find(before->name)) {
+    recreated_.push_back(*successor);
+  }
+}
+
+[[gnu::flatten]] void LeadershipWriter::add(kraft::PartitionId index, const Partition* before, const Partition* after) {
+  if (after == nullptr) {
+    changed_.add_deleted(index.value());
+    return;
+  }
+  const auto was_in_sync = [&](kraft::NodeId member) { return kraft::metadata::contains(before->isr, member); };
+  if (before != nullptr && before->leader != after->leader && !std::ranges::all_of(after->isr, was_in_sync)) {
+    if (const auto between = expansion_before_election(*before, *after)) add(index, nullptr, &*between);
+  }
+  const kraft::NodeId enforcer = after->leader == kraft::records::kNoLeader ? after->replicas.front() : after->leader;
+  const auto cached = configs_.find(enforcer);
+  const data::ReplicaConfig& config = cached == configs_.end() ? config_of(spec_, configs_, enforcer) : cached->second;
+  changed_.add({.index = index.value(),
+                .leader = after->leader,
+                .replicas = static_cast<std::int32_t>(after->replicas.size()),
+                .min_isr = config.effective_min_isr(topic_min_isr_, after->replicas.size())},
+               std::span(after->isr.data(), after->isr.size()));
+  for (const Host* host : with_failed_dirs_) {
+    if (!kraft::metadata::contains(after->isr, host->id)) continue;
+    const kraft::DirectoryId directory = host->broker()->directory_of({topic_, index}, *host->image());
+    if (std::ranges::none_of(host->failed_log_dirs, [&](std::int32_t n) { return host->log_dir(n) == directory; }))
+      continue;
+    ++changed_.partitions.back().failed;
+    changed_.brokers.push_back(host->id);
+  }
+}
+
+void LeadershipWriter::add_topic(const kraft::TopicId& id) {
+  const Topic* const topic = image_.topics.find(id);
+  if (topic == nullptr) return;
+  begin_topic(id, nullptr, topic);
+  for (const auto& [index, partition] : topic->partitions) add(index, nullptr, &partition);
+}
+
+void LeadershipWriter::add_reconfigured(const kraft::metadata::Image& before) {
+  for (const kraft::TopicId& id : recreated_) add_topic(id);
+  const auto min_insync = [](const auto* configs) {
+    const std::string* const value = configs == nullptr ? nullptr : configs->find(cluster::kMinInsync);
+    return value == nullptr ? std::string_view() : std::string_view(*value);
+  };
+  before.settings.configs.diff(image_.settings.configs, [&](const auto& resource, const auto* was, const auto* is) {
+    if (min_insync(was) == min_insync(is)) return;
+    if (resource.type != decltype(resource.type)::kTopic) {
+      add_all();
+    } else if (const kraft::TopicId* const id = before.topics_by_name.find(resource.name)) {
+      add_topic(*id);
+    }
+  });
+}
+
+void LeadershipWriter::add_all() {
+  changed_.is_complete = true;
+  for (const auto& [id, topic] : image_.topics) add_topic(id);
 }
 
 }  // namespace kraftsim::kraft_host

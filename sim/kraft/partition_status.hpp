@@ -2,11 +2,14 @@
 // The effective min.insync.replicas is that of the leader, which is the broker that enforces it.
 #pragma once
 
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "core/metadata/image.hpp"
 #include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/data/config.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -17,5 +20,40 @@ namespace kraftsim::kraft_host {
 [[nodiscard]] cluster::PartitionsChanged changed_partitions(const kraft::metadata::Image& before,
                                                             const kraft::metadata::Image& after,
                                                             const cluster::ClusterSpec& spec);
+
+struct Host;
+
+/// Builds the cluster::LeadershipsChanged that leads to an image.
+class LeadershipWriter {
+ public:
+  using Partition = kraft::metadata::Partition;
+  using Topic = kraft::metadata::Topic;
+
+  LeadershipWriter(const kraft::metadata::Image& image, const cluster::ClusterSpec& spec,
+                   const std::vector<Host>& hosts, std::map<kraft::NodeId, data::ReplicaConfig>& configs)
+      : image_(image), spec_(spec), hosts_(hosts), configs_(configs) {}
+
+  /// `before` is null for a created topic or partition, and `after` for a deleted one.
+  void begin_topic(const kraft::TopicId& id, const Topic* before, const Topic* after);
+  void add(kraft::PartitionId index, const Partition* before, const Partition* after);
+  /// Adds the topics whose min.insync.replicas differs from that in `before`, and those that were recreated.
+  void add_reconfigured(const kraft::metadata::Image& before);
+  void add_all();
+  [[nodiscard]] bool empty() const { return changed_.partitions.empty(); }
+  [[nodiscard]] cluster::LeadershipsChanged take() { return std::move(changed_); }
+
+ private:
+  void add_topic(const kraft::TopicId& id);
+
+  const kraft::metadata::Image& image_;
+  const cluster::ClusterSpec& spec_;
+  const std::vector<Host>& hosts_;
+  std::map<kraft::NodeId, data::ReplicaConfig>& configs_;
+  std::vector<const Host*> with_failed_dirs_;
+  std::vector<kraft::TopicId> recreated_;  // topics that have the name of a deleted one
+  kraft::TopicId topic_{};
+  std::int32_t topic_min_isr_ = 0;
+  cluster::LeadershipsChanged changed_;
+};
 
 }  // namespace kraftsim::kraft_host

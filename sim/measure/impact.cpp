@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "sim/measure/availability_effects.hpp"
+#include "sim/measure/availability/effects.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/narrative/narrative.hpp"
@@ -286,7 +286,11 @@ ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& s
   if (effects.empty() && !has_topics) {
     return {ImpactArea::kPartitions, ImpactStatus::kNotSimulated, "not simulated: the scenario has no topics"};
   }
-  return availability_row(measures, ImpactArea::kPartitions, effects, "unavailable_partitions_longest");
+  ImpactRow row =
+      availability_row(measures, ImpactArea::kPartitions, effects,
+                       measures.availability ? "unavailable_acks_all_longest" : "unavailable_partitions_longest");
+  for (const std::string& clause : controller_view_effects(measures)) row.text += "; " + clause;
+  return row;
 }
 
 ImpactRow clients_row(const Measures& measures, bool readers) {
@@ -321,6 +325,12 @@ ImpactRow producers_row(const Measures& measures) {
     row.text = "acknowledged records were lost; write availability is " + row.text;
   }
   row.status = ImpactStatus::kAffected;
+  return row;
+}
+
+ImpactRow with_coverage(ImpactRow row, const Measures& measures) {
+  const std::string coverage = partial_coverage(measures, /*readers=*/row.area == ImpactArea::kConsumers);
+  if (!coverage.empty()) row.text += "; they use " + coverage;
   return row;
 }
 
@@ -488,8 +498,8 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   append_clauses(brokers, recovery_effects(measures));
   add_if_affected(ImpactArea::kBrokers, brokers);
   rows.push_back(partitions_row(measures, spec));
-  rows.push_back(producers_row(measures));
-  rows.push_back(clients_row(measures, /*readers=*/true));
+  rows.push_back(with_coverage(producers_row(measures), measures));
+  rows.push_back(with_coverage(clients_row(measures, /*readers=*/true), measures));
   rows.push_back(data_loss_row(measures));
   if (auto row = migration_row(measures, spec.migration)) rows.push_back(*std::move(row));
   add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
@@ -503,8 +513,14 @@ std::vector<std::string> availability_effects(const Measures& measures) {
   // The main effect of each area comes before the secondary effects of any.
   Clauses primary = full_disk_effects(measures);
   Clauses secondary;
+  Clauses partitions = partition_effects(measures);
+  const Duration mentioned = std::max(measures.unavailable.partitions_longest, measures.data.writing_longest);
+  if (const auto acks_all = find_metric("unavailable_acks_all_longest")->value(measures, 0);
+      acks_all && (mentioned < kNoticed || Duration(*acks_all) > mentioned + std::chrono::seconds(1))) {
+    append_clauses(partitions, acks_all_effects(measures));
+  }
   for (const Clauses& area : {client_effects(measures, /*readers=*/false), client_effects(measures, /*readers=*/true),
-                              partition_effects(measures), controller_effects(measures), operation_effects(measures),
+                              partitions, controller_effects(measures), operation_effects(measures),
                               broker_effects(measures), supervision_effects(measures)}) {
     for (std::size_t i = 0; i < area.size(); ++i) (i == 0 ? primary : secondary).push_back(area[i]);
   }

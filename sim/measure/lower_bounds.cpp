@@ -104,7 +104,8 @@ Bound partitions(const Measures& measures, std::size_t) {
 }
 
 Bound acks_all(const Measures& measures, std::size_t) {
-  return measured_if(measures.availability && measures.availability->is_open());
+  return measured_if(measures.availability &&
+                     (measures.availability->is_open() || measures.availability->longest_at_least));
 }
 
 Bound writing(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kWriting); }

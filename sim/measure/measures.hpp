@@ -15,7 +15,7 @@
 #include "sim/cluster/disk_usage.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/availability.hpp"
+#include "sim/measure/availability/availability.hpp"
 #include "sim/measure/narrative/story.hpp"
 #include "sim/measure/roll_result.hpp"
 
@@ -278,7 +278,7 @@ struct Measures {
   std::optional<std::int64_t> probe_kills{};          // likewise
   std::string summary;                    // one sentence: what clients went through
   std::vector<Entry> story;               // in order of time
-  std::optional<Availability> availability;  // if the scenario asks for it
+  std::optional<Availability> availability;  // results that an older release saved may lack it
 
   /// Times that a broker was thrown out without having asked for it.
   [[nodiscard]] std::int64_t brokers_fenced() const;

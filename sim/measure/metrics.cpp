@@ -197,12 +197,13 @@ constexpr std::array kMetrics{
            "peak number of partitions without an available leader", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }},
     Metric{"unavailable_acks_all_longest", Unit::kNanoseconds, "run",
-           "longest time that any partition could not acknowledge acks=all writes; requires \"availability\"", "",
+           "longest time that any partition could not acknowledge acks=all writes", "",
            [](const Measures& m, std::size_t) {
-             return m.availability ? Value(m.availability->longest().count()) : Value();
+             if (!m.availability) return Value();
+             return Value(m.availability->longest_at_least.value_or(m.availability->longest()).count());
            }}.open_if(so_far::acks_all),
     Metric{"partitions_with_loss", Unit::kCount, "run",
-           "partitions that lose acknowledged acks=all records if written to continuously; requires \"availability\"",
+           "partitions that lose acknowledged acks=all records if written to continuously",
            "",
            [](const Measures& m, std::size_t) {
              return m.availability ? Value(m.availability->partitions_with_loss()) : Value();

@@ -35,6 +35,7 @@ class Presence {
   [[nodiscard]] bool writes(NodeId node) const { return !stalled_.contains(node); }
   /// The network would carry a question from one to the other, and its answer.
   [[nodiscard]] bool linked(NodeId a, NodeId b) const { return a == b || (carries({a, b}) && carries({b, a})); }
+  [[nodiscard]] bool has_broken_links() const { return !cut_.empty() || !lost_.empty(); }
   /// Both run as well.
   [[nodiscard]] bool talk(NodeId a, NodeId b) const { return runs(a) && runs(b) && linked(a, b); }
 

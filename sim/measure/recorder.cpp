@@ -6,7 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/cluster/upgrade_event.hpp"
-#include "sim/data/config.hpp"
+#include "sim/measure/availability/tracker.hpp"
 #include "sim/measure/model_gaps.hpp"
 #include "sim/measure/narrative/dns_entries.hpp"
 #include "sim/stats/statistics.hpp"
@@ -75,16 +75,12 @@ void count_from_zero(Measures& measures, Duration zero) {
 }  // namespace
 
 Recorder::Recorder(const cluster::ClusterSpec& spec)
-    : command_(spec), failovers_(spec), causes_(spec), knows_disks_(spec.kraft_version > 0) {
+    : command_(spec), failovers_(spec), availability_(std::in_place, spec), causes_(spec),
+      knows_disks_(spec.kraft_version > 0) {
   chronicle_.coordination = spec.coordination;
   chronicle_.clients = spec.workload.data_clients;
   chronicle_.recovery.is_modelled = spec.recovery != nullptr;
   chronicle_.dns = spec.connection.dns;
-  if (spec.availability) {
-    // In ZooKeeper mode an ISR shrink by the controller starts a new leader epoch, which resets the followers' state.
-    const bool awaits = spec.coordination == cluster::Coordination::kKraft && spec.recovery && !spec.brokers.empty();
-    availability_.emplace(awaits ? data::replica_config(spec.brokers.front().config).lag_time_max : Duration{});
-  }
   chronicle_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
   const auto is_supervised = [](const cluster::NodeSpec& node) { return node.supervision != nullptr; };
   chronicle_.is_supervised =
@@ -110,8 +106,7 @@ void Recorder::begin(Time at) {
   measures_ = {};
   failovers_.begin(at);
   ensemble_.begin(at);
-  unserved_.begin(at);
-  if (availability_) availability_->begin(at);
+  availability_->begin(at);
   std::vector<UpgradeSeen> upgrades = std::move(chronicle_.upgrades);  // a conflict can date from the start
   RecoveryLog recovery{.is_modelled = chronicle_.recovery.is_modelled, .overloads = chronicle_.recovery.overloads};
   chronicle_ = {.coordination = chronicle_.coordination,
@@ -170,7 +165,7 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   if (const auto* crash = get_if<cluster::CrashFault>(&fault.action); knows_disks_ && crash && crash->wipe) {
     for (const NodeId node : fault.nodes) command_.disk_replaced(node, presence_, at);
   }
-  if (const auto* crash = get_if<cluster::CrashFault>(&fault.action); availability_ && crash != nullptr) {
+  if (const auto* crash = get_if<cluster::CrashFault>(&fault.action)) {
     const bool loses_cache = crash->machine && crash->unsynced != cluster::Unsynced::kKept;
     for (const NodeId node : fault.nodes) {
       if (!cluster::is_broker(node) || (!crash->wipe && !loses_cache)) continue;
@@ -291,34 +286,35 @@ void Recorder::look_at_command(Time at) {
 bool Recorder::serves(NodeId broker) const {
   if (!presence_.runs(broker) || not_ready_.contains(broker)) return false;
   if (has_blocked_appends(broker)) return false;
-  if (!presence_.linked(broker, cluster::kClientNode)) return false;
-  const auto reached = std::ranges::count_if(brokers_, [&](NodeId other) { return presence_.linked(broker, other); });
-  return 2 * reached >= std::ssize(brokers_);  // itself included
+  return presence_.linked(broker, cluster::kClientNode);
 }
 
 void Recorder::look_at_broker(NodeId broker, Time at) {
   if (!cluster::is_broker(broker)) return;
   const bool is_serving = serves(broker);
-  unserved_.serves(broker, is_serving, at);
   causes_.serves(broker, is_serving, at);
-  if (!availability_) return;
-  const bool ready = presence_.runs(broker) && !not_ready_.contains(broker);
-  AvailabilityTracker::BrokerHealth health{.can_lead = ready && presence_.linked(broker, cluster::kClientNode),
-                                           .can_follow = ready};
-  for (const NodeId other : brokers_) {
-    if (!presence_.linked(broker, other)) health.cut_off.insert(other);
+  BrokerHealth health{.can_lead = is_serving,
+                      .is_ready = presence_.runs(broker) && !not_ready_.contains(broker),
+                      .can_append = !has_blocked_appends(broker)};
+  for (const auto* nodes : {&brokers_, &chronicle_.controllers}) {
+    if (!presence_.has_broken_links()) break;
+    for (const NodeId other : *nodes) {
+      if (!presence_.linked(broker, other)) health.cut_off.insert(other);
+    }
   }
   availability_->broker_changed(broker, std::move(health), at);
 }
 
 void Recorder::name_failure(const world::NameFailure& failure) {
   note_name_failure(chronicle_, failure);
-  if (availability_) availability_->link_blocked(failure.client, failure.server, failure.at, failure.until);
+  availability_->link_blocked(failure.client, failure.server, failure.at, failure.until);
 }
 
-void Recorder::on(const Observation& observation, const cluster::PartitionsChanged& changed) {
-  if (availability_) availability_->partitions_changed(changed, observation.at);
+void Recorder::on(const Observation& observation, const cluster::LeadershipsChanged& changed) {
+  availability_->committed(observation.node, changed, observation.at);
 }
+
+std::vector<UnservedStretch> Recorder::unserved(Time end) const { return availability_->finish(end).unserved; }
 
 void Recorder::voters_change_asked(std::uint64_t operation, const cluster::QuorumChange& change, Time at) {
   using Change = cluster::QuorumChange::Kind;
@@ -385,6 +381,7 @@ void Recorder::on(const Observation& observation, const cluster::RoleChanged& ch
 
 void Recorder::on(const Observation& observation, const cluster::ActiveControllerChanged& changed) {
   if (changed.controller) {
+    availability_->controller_changed(*changed.controller, observation.at);
     failovers_.controller_is_active(*changed.controller, observation.at, context());
   }
   command_.set_active(changed.controller, presence_, observation.at);
@@ -466,15 +463,7 @@ void Recorder::on(const Observation& observation, const cluster::OperationDone& 
 }
 
 void Recorder::on(const Observation& observation, const cluster::LeaderlessPartitions& partitions) {
-  unserved_.leaderless(partitions.leaderless, observation.at);
-}
-
-void Recorder::on(const Observation& observation, const cluster::PartitionsLed& led) {
-  unserved_.led(observation.node, led, observation.at);
-}
-
-void Recorder::on(const Observation& observation, const cluster::LeadersMoved& moved) {
-  unserved_.moved(moved, observation.at);
+  availability_->offline_changed(partitions.leaderless, observation.at);
 }
 
 void Recorder::on(const Observation& observation, const cluster::VotersChanged& changed) {
@@ -743,10 +732,10 @@ std::vector<Outage> measure_controller_outages(Command command, Time began, Time
   return outages;
 }
 
-void measure_partition_outages(const Unserved& unserved, Measures& measures) {
+void measure_partition_outages(const AvailabilityResult& partitions, Measures& measures) {
   Unavailable& unavailable = measures.unavailable;
-  unavailable.partitions = unserved.sum();
-  for (const UnservedStretch& stretch : unserved.stretches()) {
+  unavailable.partitions = partitions.unserved_sum;
+  for (const UnservedStretch& stretch : partitions.unserved) {
     unavailable.partitions_longest = std::max(unavailable.partitions_longest, stretch.longest);
     unavailable.partitions_most = std::max(unavailable.partitions_most, stretch.most);
     measures.missed.push_back({.what = Missed::What::kPartitions,
@@ -799,10 +788,9 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
       chronicle_.changes, [](const VotersChange& change) { return !change.ended || !change.error.empty(); });
   const std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
 
-  Unserved unserved = unserved_;
-  unserved.finish(end);
-  measure_partition_outages(unserved, measures);
-  if (availability_) measures.availability = availability_->finish(end);
+  AvailabilityResult partitions = availability_->finish(end);
+  measure_partition_outages(partitions, measures);
+  measures.availability = std::move(partitions.availability);
 
   Changes changes = changes_;
   changes.finish(end, floor_of(measures.operations), unanswered_);
@@ -849,7 +837,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   chronicle.cut_short = cut_short;
   tell(chronicle,
        {.outages = outages,
-        .unserved = unserved.stretches(),
+        .unserved = partitions.unserved,
         .standstills = changes.standstills(),
         .hangs = changes.hangs(),
         .data = data_standstills,

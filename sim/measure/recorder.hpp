@@ -2,8 +2,8 @@
 // copyable value, so that it forks with the simulation it watches.
 //
 // Each question has a part that answers it: who took over and how (Failovers), whether anybody could commit (Command),
-// which partitions were not served (Unserved), whether clients got anything done (Changes). What the recorder adds is
-// who must hear of what. It must not know how either coordination works.
+// which partitions were available (AvailabilityTracker), whether clients got anything done (Changes). What the recorder
+// adds is who must hear of what. It must not know how either coordination works.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,11 @@
 #include <string>
 #include <vector>
 
+#include "core/base/boxed.hpp"
 #include "sim/cluster/fault_plan.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/availability_tracker.hpp"
+#include "sim/measure/availability/unserved_stretch.hpp"
 #include "sim/measure/causes/cause_tracker.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
@@ -27,9 +28,10 @@
 #include "sim/measure/measures.hpp"
 #include "sim/measure/narrative/chronicle.hpp"
 #include "sim/measure/presence.hpp"
-#include "sim/measure/unserved.hpp"
 
 namespace kraftsim::measure {
+
+class AvailabilityTracker;
 
 class Recorder {
  public:
@@ -83,7 +85,7 @@ class Recorder {
   [[nodiscard]] bool is_fenced(NodeId broker) const;
 
   /// The outages of individual partitions, of which Measures keeps only a summary.
-  [[nodiscard]] const Unserved& unserved() const { return unserved_; }
+  [[nodiscard]] std::vector<UnservedStretch> unserved(Time end) const;
   [[nodiscard]] const DataFlow& data_flow() const { return data_flow_; }
 
   /// Closes what is open and hands everything over, with times that count from `begin`. `behind`: the voters that run
@@ -107,9 +109,10 @@ class Recorder {
   void on(const cluster::Observation& observation, const cluster::BatchCommitted& batch);
   void on(const cluster::Observation& observation, const cluster::OperationDone& done);
   void on(const cluster::Observation& observation, const cluster::LeaderlessPartitions& partitions);
-  void on(const cluster::Observation& observation, const cluster::PartitionsLed& led);
-  void on(const cluster::Observation& observation, const cluster::LeadersMoved& moved);
-  void on(const cluster::Observation& observation, const cluster::PartitionsChanged& changed);
+  void on(const cluster::Observation&, const cluster::PartitionsLed&) {}
+  void on(const cluster::Observation&, const cluster::LeadersMoved&) {}
+  void on(const cluster::Observation&, const cluster::PartitionsChanged&) {}
+  void on(const cluster::Observation& observation, const cluster::LeadershipsChanged& changed);
   void on(const cluster::Observation& observation, const cluster::VotersChanged& changed);
   void on(const cluster::Observation& observation, const cluster::DamageRead& damage);
   void on(const cluster::Observation& observation, const cluster::GaveUp& gave_up);
@@ -172,8 +175,7 @@ class Recorder {
   Command command_;
   Failovers failovers_;
   EnsembleFailovers ensemble_;
-  Unserved unserved_;
-  std::optional<AvailabilityTracker> availability_;
+  kraft::Boxed<AvailabilityTracker> availability_;
   Changes changes_;
   std::multiset<Time> unanswered_;  // when operations were asked for that have no answer yet
   DataFlow data_flow_;

@@ -28,7 +28,6 @@ void Recorder::on(const cluster::Observation& observation, const cluster::Append
       if (chronicle_.overloads[blocked.overload].broker == observation.node && !blocked.to) blocked.to = observation.at;
     }
   }
-  if (availability_) availability_->appends_blocked(observation.node, appends.blocked, observation.at);
   look_at_broker(observation.node, observation.at);
 }
 

@@ -56,6 +56,8 @@ void MigrationCluster::look_who_commands() {
   if (now != active_) {
     active_ = now;
     observe(now.value_or(NodeId(-1)), cluster::ActiveControllerChanged{now});
+    // Changes that KRaft committed while ZooKeeper owned the metadata were not passed on.
+    if (now && kraft_commands_) observe(*now, kraft_.leaderships());
   }
   if (!writes_to_both()) return;
   last_image_ = latest_image();
@@ -71,7 +73,8 @@ void MigrationCluster::report_rollback() {
   const NodeId leader = zookeeper_.leader().value_or(ensemble_of(*spec_).front());
   if (lost.topics > 0 || lost.partitions > 0) observe(leader, lost);
   observe(leader, zookeeper_.truth().counts());
-  if (spec_->tracks_partitions()) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
+  observe(leader, zookeeper_.leaderships());
+  if (spec_->recovery) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
   last_image_ = {};
 }
 
@@ -118,6 +121,7 @@ void MigrationCluster::sort_observations() {
                    std::is_same_v<What, cluster::CommitAdvanced> || std::is_same_v<What, cluster::TopicsCounted> ||
                    std::is_same_v<What, cluster::IsrChanged> || std::is_same_v<What, cluster::LeadersElected> ||
                    std::is_same_v<What, cluster::LeadersMoved> || std::is_same_v<What, cluster::PartitionsChanged> ||
+                   std::is_same_v<What, cluster::LeadershipsChanged> ||
                    std::is_same_v<What, cluster::MetadataPropagated>;
           },
           observation.fact);

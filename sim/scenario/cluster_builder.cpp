@@ -149,9 +149,6 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.pauses = surroundings_.pauses;
   spec.uptime = cluster_.duration("uptime");
   spec.availability = scenario_.boolean("availability");
-  if (spec.availability && coordination == Coordination::kMigration) {
-    scenario_.wrong(problems, "availability", "\"availability\" requires coordination \"kraft\" or \"zookeeper\"");
-  }
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
   if (moves && !release().empty() && !has(release(), coordination)) {

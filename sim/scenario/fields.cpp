@@ -90,8 +90,8 @@ ObjectType scenario() {
            .what = "Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless "
                    "`no_alert` is used, which samples every second."},
           {.name = "availability", .kind = Kind::kBoolean, .fallback = "false",
-           .what = "Computes for every partition, from its leader and ISR, when it cannot acknowledge acks=all writes "
-                   "and whether it loses acknowledged records. Clients only sample partitions. Not for migrations."},
+           .what = "Names the affected topics in the availability results, which costs time and memory in large "
+                   "clusters. The availability of every partition is always computed."},
           {.name = "stop_at_first_failover", .kind = Kind::kBoolean, .fallback = "false",
            .what = "Ends the run when the failover caused by its last fault completes."},
           {.name = "coordination", .kind = Kind::kChoice, .shape = Shape::kOneOrList, .choices = coordinations(),

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/measure/unserved.hpp"
+#include "sim/measure/narrative/waves.hpp"
 #include "sim/swarm/symptom.hpp"
 
 namespace kraftsim::scenario {

@@ -171,12 +171,11 @@ void ZookeeperCluster::boot() {
   data_->boot(*world_);
   Truth::Facts facts;
   truth_.report_partitions(servers_.begin()->first, facts);
-  if (spec_->tracks_partitions()) {
-    for (const cluster::NodeSpec& broker : spec_->brokers) {
-      replica_configs_[broker.id] = data::replica_config(broker.config);
-    }
-    facts.emplace_back(servers_.begin()->first, cluster::PartitionsChanged{partitions()});
+  for (const cluster::NodeSpec& broker : spec_->brokers) {
+    replica_configs_[broker.id] = data::replica_config(broker.config);
   }
+  facts.emplace_back(servers_.begin()->first, leaderships());
+  if (spec_->recovery) facts.emplace_back(servers_.begin()->first, cluster::PartitionsChanged{partitions()});
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
 }
 
@@ -485,6 +484,7 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     }
   }
   const Time now = world_->local_now(server);
+  cluster::LeadershipsChanged led;
   for (const Committed& committed : fx.committed) {
     if (truth_.has_seen(*committed.txn)) continue;
     CommittedTxn& recorded = committed_.emplace_back();
@@ -495,11 +495,13 @@ void ZookeeperCluster::record_decisions(NodeId server, const Effects& fx) {
     };
     if (std::ranges::any_of(recorded.touched, is_state))
       propagation_.committed(world_->now(), committed.txn->zxid.value());
-    if (!spec_->tracks_partitions()) continue;
+    for (const Path& path : recorded.touched) partition_reader().add_leaderships(path, led);
+    if (!spec_->recovery) continue;
     cluster::PartitionsChanged changed;
     for (const Path& path : recorded.touched) partition_reader().add_if_partition(path, changed);
     if (!changed.partitions.empty()) facts.emplace_back(server, std::move(changed));
   }
+  if (!led.partitions.empty()) facts.emplace_back(truth_.controller().value_or(server), std::move(led));
   if (!fx.committed.empty()) truth_.report_partitions(server, facts);
   for (auto& [who, fact] : facts) observe(who, std::move(fact));
   report_propagation();
@@ -577,7 +579,7 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   const auto* const reason = get_if<cluster::Reason>(&fact);
   if (reason != nullptr && !throttle_.admits(world_->now(), node, *reason)) return;
   observations_.push_back({world_->now(), world_->current_event(), node, std::move(fact)});
-  if (!world_->trace().enabled()) return;
+  if (!world_->trace().enabled() || holds_alternative<cluster::LeadershipsChanged>(observations_.back().fact)) return;
   const NodeId shown_on = node == NodeId(-1) ? leader().value_or(servers_.begin()->first) : node;
   world_->note(shown_on, (reason != nullptr ? "reason: " : "") + line(observations_.back().fact));
 }
@@ -604,7 +606,10 @@ ZookeeperCluster::NodeStatus ZookeeperCluster::status(NodeId node) const {
 
 TopicNumber ZookeeperCluster::number_of(const std::string& topic) {
   const auto [it, fresh] = topics_.try_emplace(topic);
-  if (fresh) it->second = TopicNumber(++last_topic_);
+  if (fresh) {
+    it->second = TopicNumber(++last_topic_);
+    topic_names_.try_emplace(topic_names_.end(), it->second, topic);
+  }
   return it->second;
 }
 
@@ -614,8 +619,8 @@ PartitionStatusReader ZookeeperCluster::partition_reader() const {
     for (std::size_t kind = 0; kind < spec_->topics.size(); number -= spec_->topics[kind++].count) {
       if (number < spec_->topics[kind].count) return cluster::initial_topic_name(*spec_, kind, number);
     }
-    const auto created = std::ranges::find_if(topics_, [&](const auto& each) { return each.second == topic; });
-    return created == topics_.end() ? "topic-" + std::to_string(topic.value()) : created->first;
+    const auto created = topic_names_.find(topic);
+    return created == topic_names_.end() ? "topic-" + std::to_string(topic.value()) : created->second;
   };
   return {.tree = truth_.tree(), .brokers = replica_configs_, .topic_name = topic_name};
 }

@@ -59,6 +59,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;
   [[nodiscard]] std::vector<cluster::PartitionStatus> partitions() const override;
+  /// Of every partition.
+  [[nodiscard]] cluster::LeadershipsChanged leaderships() const { return partition_reader().leaderships(); }
+  [[nodiscard]] const data::DataPlane& data_plane() const { return *data_; }
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override {
     return brokers_.at(broker).metadata();
   }
@@ -83,7 +86,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void logs_loaded(NodeId broker);
   void request_isrs(NodeId leader, const std::vector<data::IsrRequest>& requests);
   /// A topic has this number, which the larger cluster gives out.
-  void know(const std::string& topic, TopicNumber number) { topics_.try_emplace(topic, number); }
+  void know(const std::string& topic, TopicNumber number) {
+    if (topics_.try_emplace(topic, number).second) topic_names_.try_emplace(number, topic);
+  }
   /// Who waits for this operation's answer waits no longer.
   void forget(std::uint64_t operation) { admin_.forget(operation); }
   void forget_last_event();
@@ -172,6 +177,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   std::map<NodeId, std::map<NodeId, world::Address>> first_addresses_;
   cluster::Propagation propagation_;
   std::map<std::string, TopicNumber> topics_;
+  std::map<TopicNumber, std::string> topic_names_;  // the inverse of topics_
   std::int32_t last_topic_ = 0;
   bool elections_released_ = false;
   bool ready_ = false;

@@ -28,7 +28,7 @@ void PartitionEvents::add(const ZnodeTree& before, const Txn& txn) {
     const auto* const set = get_if<SetData>(&change);
     if (changed.kind == Path::Kind::kPartitionState) {
       const DataRef* const written = created != nullptr ? &created->data : nullptr;
-      add_move(changed, old == nullptr ? nullptr : &old->data, set != nullptr ? &set->data : written);
+      add_move(old == nullptr ? nullptr : &old->data, set != nullptr ? &set->data : written);
     }
     if (changed.kind == Path::Kind::kTopic) {
       if (old != nullptr) count_topic(old->data, -1);
@@ -58,14 +58,13 @@ void PartitionEvents::count_topic(const DataRef& assignment, std::int64_t sign) 
   }
 }
 
-void PartitionEvents::add_move(const Path& path, const DataRef* before, const DataRef* after) {
+void PartitionEvents::add_move(const DataRef* before, const DataRef* after) {
   const auto leader = [](const DataRef* state) {
-    return state == nullptr ? cluster::LeadersMoved::kAbsent : as<PartitionState>(*state).leader;
+    return state == nullptr ? std::nullopt : std::optional(as<PartitionState>(*state).leader);
   };
   if (leader(before) == leader(after)) return;
-  moved_.moves.push_back({.partition = {static_cast<std::uint64_t>(path.first), path.second},
-                          .from = leader(before),
-                          .to = leader(after)});
+  ++moved_.partitions;
+  if (leader(before) == kNoLeader || after == nullptr) ++moved_.repaired;
 }
 
 void PartitionEvents::add_isr_change(const Path& path, const PartitionState& before, const PartitionState& after) {
@@ -106,7 +105,7 @@ void PartitionEvents::add_election(NodeId preferred, const PartitionState& befor
 
 void PartitionEvents::report(NodeId controller, Facts& facts) {
   if (std::exchange(reported_, counts_) != counts_) facts.emplace_back(NodeId(-1), counts_);
-  if (!moved_.moves.empty()) facts.emplace_back(NodeId(-1), std::exchange(moved_, {}));
+  if (moved_.partitions > 0) facts.emplace_back(NodeId(-1), std::exchange(moved_, {}));
   for (const auto& [key, change] : isrs_) facts.emplace_back(key.second, change);
   for (auto& [type, elected] : elections_) facts.emplace_back(controller, std::move(elected));
   isrs_.clear();

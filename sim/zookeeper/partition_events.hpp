@@ -27,7 +27,7 @@ class PartitionEvents {
 
  private:
   void count_topic(const DataRef& assignment, std::int64_t sign);
-  void add_move(const Path& path, const DataRef* before, const DataRef* after);
+  void add_move(const DataRef* before, const DataRef* after);
   void add_isr_change(const Path& path, const PartitionState& before, const PartitionState& after);
   void add_election(NodeId preferred, const PartitionState& before, const PartitionState& after);
 

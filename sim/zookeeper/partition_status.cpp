@@ -6,6 +6,13 @@
 namespace kraftsim::zookeeper {
 namespace {
 
+std::int32_t min_isr_of(const PartitionStatusReader& reader, NodeId leader, const Replicas& replicas,
+                        std::int32_t of_topic) {
+  const auto broker = reader.brokers.find(leader == kNoLeader ? replicas.front() : leader);
+  const data::ReplicaConfig config = broker == reader.brokers.end() ? data::replica_config({}) : broker->second;
+  return config.effective_min_isr(of_topic, replicas.size());
+}
+
 cluster::PartitionStatus read_status(const PartitionStatusReader& reader, TopicNumber topic, std::int32_t index) {
   cluster::PartitionStatus status{.topic = reader.topic_name(topic), .index = index};
   const Znode* const assignment = reader.tree.find(topic_path(topic));
@@ -18,13 +25,49 @@ cluster::PartitionStatus read_status(const PartitionStatusReader& reader, TopicN
   status.replicas.assign(replicas.begin(), replicas.end());
   status.isr.assign(state.isr.begin(), state.isr.end());
   if (state.leader != kNoLeader) status.leader = state.leader;
-  const auto broker = reader.brokers.find(status.leader.value_or(replicas.front()));
-  const data::ReplicaConfig config = broker == reader.brokers.end() ? data::replica_config({}) : broker->second;
-  status.min_isr = config.effective_min_isr(own_min_insync(reader.tree, topic), replicas.size());
+  status.min_isr = min_isr_of(reader, state.leader, replicas, own_min_insync(reader.tree, topic));
   return status;
 }
 
+/// Adds one partition of the topic, or all of them.
+void add_topic(const PartitionStatusReader& reader, TopicNumber topic, std::optional<std::int32_t> only,
+               cluster::LeadershipsChanged& changed) {
+  const Znode* const znode = reader.tree.find(topic_path(topic));
+  if (znode == nullptr && !only) return;
+  const std::vector<Replicas> none;
+  const std::vector<Replicas>& assignment = znode == nullptr ? none : as<AssignmentData>(znode->data).partitions;
+  const std::int32_t min_insync = own_min_insync(reader.tree, topic);
+  changed.topics.push_back({.name = reader.topic_name(topic)});
+  for (std::int32_t index = only.value_or(0); index < (only ? *only + 1 : std::ssize(assignment)); ++index) {
+    const Znode* const written = reader.tree.find(state_path({topic, index}));
+    if (written == nullptr || index >= std::ssize(assignment)) {
+      changed.add_deleted(index);
+      continue;
+    }
+    const Replicas& replicas = assignment[static_cast<std::size_t>(index)];
+    const auto& state = as<PartitionState>(written->data);
+    changed.add({.index = index,
+                 .leader = state.leader,
+                 .replicas = static_cast<std::int32_t>(replicas.size()),
+                 .min_isr = min_isr_of(reader, state.leader, replicas, min_insync)},
+                state.isr);
+  }
+}
+
 }  // namespace
+
+cluster::LeadershipsChanged PartitionStatusReader::leaderships() const {
+  cluster::LeadershipsChanged changed{.is_complete = true};
+  for (const std::int32_t number : tree.children(path(Path::Kind::kTopics))) {
+    add_topic(*this, TopicNumber(number), std::nullopt, changed);
+  }
+  return changed;
+}
+
+void PartitionStatusReader::add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const {
+  if (path.kind == Path::Kind::kPartitionState) add_topic(*this, TopicNumber(path.first), path.second, changed);
+  if (path.kind == Path::Kind::kTopicConfig) add_topic(*this, TopicNumber(path.first), std::nullopt, changed);
+}
 
 std::vector<cluster::PartitionStatus> PartitionStatusReader::all() const {
   std::vector<cluster::PartitionStatus> statuses;

@@ -22,6 +22,9 @@ struct PartitionStatusReader {
   [[nodiscard]] std::vector<cluster::PartitionStatus> all() const;
   /// Adds the partition if `path` is the znode of its state.
   void add_if_partition(const Path& path, cluster::PartitionsChanged& changed) const;
+  [[nodiscard]] cluster::LeadershipsChanged leaderships() const;
+  /// Adds the partitions that a change of this znode can affect.
+  void add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const;
 };
 
 }  // namespace kraftsim::zookeeper

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/availability/unserved_stretch.hpp"
 #include "sim/measure/causes/cause_tracker.hpp"
 #include "sim/measure/changes.hpp"
 #include "sim/measure/command.hpp"
@@ -20,7 +21,6 @@
 #include "sim/measure/reason_log.hpp"
 #include "sim/measure/recovery_log.hpp"
 #include "sim/measure/supervisor_event.hpp"
-#include "sim/measure/unserved.hpp"
 #include "sim/measure/watched_faults.hpp"
 
 namespace kraftsim::measure {

@@ -1,5 +1,5 @@
 // Entries of the event narrative about partitions that have no working leader or that clients cannot use.
-// They group the waits that Unserved and DataFlow measured, and add no figure of their own.
+// They group the waits that AvailabilityTracker and DataFlow measured, and add no figure of their own.
 #pragma once
 
 #include <string>

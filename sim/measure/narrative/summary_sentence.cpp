@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/measure/availability/effects.hpp"
 #include "sim/measure/impact.hpp"
 #include "sim/measure/model_gaps.hpp"
 #include "sim/measure/narrative/narrative.hpp"
@@ -64,8 +65,10 @@ std::string absence_of_impact(const Chronicle& seen, const Measures& measures, b
   const bool asked = measures.operations.ok + measures.operations.failed > 0;
   if (seen.clients.empty() && (!quiet || !asked)) return quiet ? "no outage; no client requests were simulated" : "";
   if (measures.unfinished.records_at_risk) return "acknowledged records may still be lost after the end of the run";
-  if (!seen.clients.empty() && measures.unavailable.partitions_longest >= kNoticed) {
-    return kinds_of(seen.clients) + " had no outage";
+  if (!seen.clients.empty() && !acks_all_effects(measures).empty()) {
+    const bool readers = covered_partitions(measures, true) > covered_partitions(measures, false);
+    const std::string coverage = partial_coverage(measures, readers);
+    return kinds_of(seen.clients) + " had no outage" + (coverage.empty() ? "" : ", but use only " + coverage);
   }
   if (!gaps.empty()) {
     return fmt::format("{} had no outage in the simulation, but part of the scenario is not modelled",

@@ -1,6 +1,8 @@
 // Outages and losses share the keys that describe their group of partitions.
 #include "sim/report/data/availability_json.hpp"
 
+#include "sim/measure/availability/effects.hpp"
+
 namespace kraftsim::report {
 namespace {
 
@@ -31,6 +33,16 @@ void add_availability_key(const measure::Measures& measures, scenario::Document&
     losses.push_back(with_partition_group({{"at_ns", kraft::nanos(loss.at)}, {"cause", line(loss.cause)}}, loss.group));
   }
   json["availability"] = {{"partitions", measures.availability->partitions}, {"outages", outages}, {"losses", losses}};
+  const measure::Availability& measured = *measures.availability;
+  scenario::Document& added = json["availability"];
+  added["producer_partitions"] = measure::covered_partitions(measures, /*readers=*/false);
+  added["consumer_partitions"] = measure::covered_partitions(measures, /*readers=*/true);
+  added["longest_at_least_ns"] =
+      measured.longest_at_least ? scenario::Document(measured.longest_at_least->count()) : scenario::Document();
+  added["controller_view"] = nullptr;
+  if (!measured.controller_offline) return;
+  added["controller_view"] = {{"offline", *measured.controller_offline},
+                              {"still_served", measured.served_while_offline}};
 }
 
 }  // namespace kraftsim::report

@@ -1,5 +1,5 @@
 // The "availability" key of a run's JSON result: the outages and data loss of every partition.
-// It is present only if the scenario sets "availability". schema.cpp describes it.
+// Topics are named only if the scenario sets "availability". schema.cpp describes it.
 #pragma once
 
 #include "sim/measure/measures.hpp"

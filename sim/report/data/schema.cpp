@@ -106,7 +106,11 @@ Json with_availability(Json schema) {
                            {"open", flag()},
                            {"longest_ns", count()},
                            {"condition", text()}})},
-       {"losses", groups({{"at_ns", count()}, {"cause", text()}})}});
+       {"losses", groups({{"at_ns", count()}, {"cause", text()}})},
+       {"producer_partitions", count()},
+       {"consumer_partitions", count()},
+       {"longest_at_least_ns", maybe(count())},
+       {"controller_view", maybe(object({{"offline", count()}, {"still_served", count()}}))}});
   return schema;
 }
 

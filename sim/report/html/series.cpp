@@ -45,10 +45,9 @@ Document commit_series(const measure::Measures& measures) {
   return {{"bucket_ns", width}, {"points", std::move(points)}};
 }
 
-Document offline_series(measure::Unserved unserved, kraft::Time zero, kraft::Time end) {
-  unserved.finish(end);
+Document offline_series(const std::vector<measure::UnservedStretch>& stretches, kraft::Time zero) {
   std::vector<PartitionWait> waits;
-  for (const measure::UnservedStretch& stretch : unserved.stretches()) {
+  for (const measure::UnservedStretch& stretch : stretches) {
     waits.insert(waits.end(), stretch.waits.begin(), stretch.waits.end());
   }
   return {{"points", steps_json(waits, zero)}};
@@ -136,7 +135,7 @@ Document repeat_for_series(const scenario::Scenario& scenario, std::uint64_t see
       {"unwritable", unwritable_series(run.recorder().data_flow(), result.measures.data.clients, zero, end)},
       {"under_replicated", nullptr}};
   if (has_partitions) {
-    series["offline"] = offline_series(run.recorder().unserved(), zero, end);
+    series["offline"] = offline_series(run.recorder().unserved(end), zero);
     series["under_replicated"] = {{"points", std::move(samples)}, {"every_ns", interval.count()}};
   }
   return series;

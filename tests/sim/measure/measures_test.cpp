@@ -4,10 +4,10 @@
 #include <map>
 #include <string>
 
+#include "sim/measure/availability/tracker.hpp"
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/changes.hpp"
 #include "sim/measure/command.hpp"
-#include "sim/measure/unserved.hpp"
 #include "tests/sim/measure/spec.hpp"
 
 namespace {
@@ -174,19 +174,30 @@ TEST_CASE("ZooKeeper: a controller that is cut off is not the ensemble's fault")
 
 // ---- partitions without a leader that serves ----
 
+/// Brokers 101 to 103 lead `each` partitions, and measuring begins at second 2.
+struct LedPartitions {
+  AvailabilityTracker tracker{spec(cluster::Coordination::kKraft)};
+
+  explicit LedPartitions(int each = 10) {
+    for (int i = 0; i < 3; ++i) commit(led_by(101 + i, i * each, each), Time(1s));
+    tracker.begin(Time(2s));
+  }
+  void commit(const cluster::LeadershipsChanged& changed, Time at) { tracker.committed(NodeId(1), changed, at); }
+  void serves(NodeId broker, bool is_up, Time at) {
+    tracker.broker_changed(broker, {.can_lead = is_up, .is_ready = is_up}, at);
+  }
+};
+
 TEST_CASE("partitions of a dead broker are not served from its death on, not from when the controller notices") {
-  Unserved unserved;
-  for (int broker = 101; broker <= 103; ++broker) unserved.led(NodeId(broker), {10}, Time(1s));
-  unserved.begin(Time(2s));
-  unserved.serves(NodeId(101), false, Time(5s));
-  unserved.led(NodeId(102), {15}, Time(14s));  // it is fenced: the others take over, in one commit
-  unserved.led(NodeId(103), {14}, Time(14s));
-  unserved.led(NodeId(101), {0}, Time(14s));
-  unserved.leaderless(1, Time(14s));  // nobody was in sync with it
-  unserved.leaderless(0, Time(20s));
-  unserved.finish(Time(60s));
-  REQUIRE(unserved.stretches().size() == 1);
-  const UnservedStretch& stretch = unserved.stretches()[0];
+  LedPartitions run;
+  run.serves(NodeId(101), false, Time(5s));
+  run.commit(led_by(102, 0, 5), Time(14s));  // it is fenced: the others take over, in one commit
+  run.commit(led_by(103, 5, 4), Time(14s));
+  run.commit(led_by(-1, 9, 1), Time(14s));  // no follower was in sync
+  run.commit(led_by(102, 9, 1), Time(20s));
+  const AvailabilityResult result = run.tracker.finish(Time(60s));
+  REQUIRE(result.unserved.size() == 1);
+  const UnservedStretch& stretch = result.unserved[0];
   CHECK(stretch.from == Time(5s));
   CHECK(stretch.to == Time(20s));
   CHECK(stretch.most == 10);
@@ -195,43 +206,37 @@ TEST_CASE("partitions of a dead broker are not served from its death on, not fro
   CHECK(stretch.total_at(wave.peak().at) == 30);
   CHECK(wave.median() == 9s);
   CHECK(stretch.longest == 15s);  // the one without a follower: 9 s with a dead leader, 6 s with none
-  CHECK(unserved.sum() == 96s);
+  CHECK(result.unserved_sum == 96s);
 }
 
 TEST_CASE("a partition that gets no leader has waited since its broker died, however slowly leaders are written") {
-  Unserved unserved;
-  unserved.led(NodeId(101), {10}, Time(1s));
-  unserved.led(NodeId(102), {10}, Time(1s));
-  unserved.begin(Time(2s));
-  unserved.serves(NodeId(101), false, Time(5s));
+  LedPartitions run;
+  run.serves(NodeId(101), false, Time(5s));
   for (int written = 1; written <= 8; ++written) {  // by ZooKeeper's controller, one znode after the other
     const Time at = Time(20s + written * 100ms);
-    unserved.led(NodeId(101), {10 - written}, at);
-    written <= 2 ? unserved.leaderless(written, at) : unserved.led(NodeId(102), {8 + written}, at);
+    run.commit(led_by(written <= 2 ? -1 : 102, written, 1), at);
   }
-  unserved.serves(NodeId(101), true, Time(50s));
-  unserved.leaderless(0, Time(50s));
-  unserved.finish(Time(60s));
-  REQUIRE(unserved.stretches().size() == 1);
-  CHECK(unserved.stretches()[0].longest == 45s);
-  CHECK(waves_of(unserved.stretches()[0].waits).at(0).median() == 15700ms);
+  run.serves(NodeId(101), true, Time(50s));
+  run.commit(led_by(101, 1, 2), Time(50s));
+  const AvailabilityResult result = run.tracker.finish(Time(60s));
+  REQUIRE(result.unserved.size() == 1);
+  CHECK(result.unserved[0].longest == 45s);
+  CHECK(waves_of(result.unserved[0].waits).at(0).median() == 15700ms);
 }
 
 TEST_CASE("the hiccups of healthy brokers are no part of the outage beside them") {
-  Unserved unserved;
-  for (int broker = 101; broker <= 103; ++broker) unserved.led(NodeId(broker), {10}, Time(1s));
-  unserved.begin(Time(2s));
-  unserved.serves(NodeId(102), false, Time(4990ms));
-  unserved.serves(NodeId(101), false, Time(5s));
-  unserved.serves(NodeId(102), true, Time(5040ms));
+  LedPartitions run;
+  run.serves(NodeId(102), false, Time(4990ms));
+  run.serves(NodeId(101), false, Time(5s));
+  run.serves(NodeId(102), true, Time(5040ms));
   for (Duration at = 6s; at < 9s; at += 1s) {
-    unserved.serves(NodeId(103), false, Time(at));
-    unserved.serves(NodeId(103), true, Time(at + 80ms));
+    run.serves(NodeId(103), false, Time(at));
+    run.serves(NodeId(103), true, Time(at + 80ms));
   }
-  unserved.serves(NodeId(101), true, Time(13s));
-  unserved.finish(Time(60s));
-  REQUIRE(unserved.stretches().size() == 1);
-  const UnservedStretch& stretch = unserved.stretches()[0];
+  run.serves(NodeId(101), true, Time(13s));
+  const AvailabilityResult result = run.tracker.finish(Time(60s));
+  REQUIRE(result.unserved.size() == 1);
+  const UnservedStretch& stretch = result.unserved[0];
   CHECK(stretch.from == Time(4990ms));
   CHECK(stretch.most == 20);
   const std::vector<Wave> waves = waves_of(stretch.waits);
@@ -242,38 +247,31 @@ TEST_CASE("the hiccups of healthy brokers are no part of the outage beside them"
 }
 
 TEST_CASE("each offline partition keeps the start of its own wait") {
-  using Moved = cluster::LeadersMoved;
-  Unserved unserved;
-  for (int broker = 101; broker <= 102; ++broker) unserved.led(NodeId(broker), {1}, Time(1s));
-  unserved.begin(Time(2s));
-  const auto go_offline = [&](int broker, std::int64_t leaderless, Time at) {
-    unserved.serves(NodeId(broker), false, at);
-    unserved.moved({{{.partition = {0, broker}, .from = NodeId(broker), .to = Moved::kNone}}}, at + 9s);
-    unserved.led(NodeId(broker), {0}, at + 9s);
-    unserved.leaderless(leaderless, at + 9s);
+  LedPartitions run(1);
+  const auto go_offline = [&](int broker, Time at) {
+    run.serves(NodeId(broker), false, at);
+    run.commit(led_by(-1, broker - 101, 1), at + 9s);
   };
-  go_offline(101, 1, Time(10s));
-  go_offline(102, 2, Time(25s));
-  const auto longest_after_deleting = [&](int partition) {
-    Unserved copy = unserved;
-    copy.moved({{{.partition = {0, partition}, .from = Moved::kNone, .to = Moved::kAbsent}}}, Time(40s));
-    copy.leaderless(1, Time(40s));
-    copy.finish(Time(60s));
-    return copy.stretches().at(0).longest;
+  go_offline(101, Time(10s));
+  go_offline(102, Time(25s));
+  const auto longest_after_deleting = [&](int broker) {
+    LedPartitions copy = run;
+    cluster::LeadershipsChanged deletion = led_by(-1, 0, 0);
+    deletion.add_deleted(broker - 101);
+    copy.commit(deletion, Time(40s));
+    return copy.tracker.finish(Time(60s)).unserved.at(0).longest;
   };
   CHECK(longest_after_deleting(101) == 35s);
   CHECK(longest_after_deleting(102) == 50s);
 }
 
 TEST_CASE("a controlled shutdown hands its partitions over: none is ever without a leader") {
-  Unserved unserved;
-  unserved.led(NodeId(101), {10}, Time(1s));
-  unserved.begin(Time(2s));
-  unserved.led(NodeId(101), {0}, Time(5s));
-  unserved.led(NodeId(102), {10}, Time(5s));
-  unserved.serves(NodeId(101), false, Time(6s));
-  unserved.finish(Time(60s));
-  CHECK(unserved.stretches().empty());
+  LedPartitions run;
+  run.commit(led_by(-1, 0, 10), Time(5s));
+  run.commit(led_by(102, 0, 10), Time(5s));
+  run.serves(NodeId(101), false, Time(6s));
+  const AvailabilityResult result = run.tracker.finish(Time(60s));
+  CHECK(result.unserved.empty());
 }
 
 // ---- changes of the metadata ----

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::measure {
@@ -17,6 +18,16 @@ inline cluster::ClusterSpec spec(cluster::Coordination coordination, std::int32_
   }
   for (std::int32_t i = 1; i <= brokers; ++i) spec.brokers.emplace_back().id = cluster::broker_id(i);
   return spec;
+}
+
+/// These partitions of one topic get this leader, or -1 for none, as their only in-sync replica.
+inline cluster::LeadershipsChanged led_by(std::int32_t leader, std::int32_t first, std::int32_t count) {
+  cluster::LeadershipsChanged changed{.topics = {{.name = "topic"}}};
+  const std::vector isr(leader < 0 ? 0U : 1U, kraft::NodeId(leader));
+  for (std::int32_t index = first; index < first + count; ++index) {
+    changed.add({.index = index, .leader = kraft::NodeId(leader), .replicas = 3}, isr);
+  }
+  return changed;
 }
 
 }  // namespace kraftsim::measure

@@ -72,9 +72,8 @@ bool NaiveOutages::serves(const world::World& world, NodeId broker) const {
   const auto linked = [&](NodeId other) {
     return other == broker || (!world.is_cut(broker, other) && !world.is_cut(other, broker));
   };
-  const auto reached = std::ranges::count_if(spec_.brokers, linked, &cluster::NodeSpec::id);
   return world.process(broker) == world::ProcessState::kUp && !restarting_.contains(broker) &&
-         linked(cluster::kClientNode) && 2 * reached >= std::ssize(spec_.brokers);
+         linked(cluster::kClientNode);
 }
 
 void NaiveOutages::look(const scenario::Run& run) {

@@ -22,7 +22,15 @@ def partitions(groups, **match):
 
 @both_modes
 def test_a_healthy_cluster_is_always_available(mode):
-    assert availability(mode, [], duration="10s") == {"partitions": 30, "outages": [], "losses": []}
+    assert availability(mode, [], duration="10s") == {
+        "partitions": 30,
+        "outages": [],
+        "losses": [],
+        "producer_partitions": 0,
+        "consumer_partitions": 0,
+        "longest_at_least_ns": None,
+        "controller_view": {"offline": 0, "still_served": 0},
+    }
 
 
 @both_modes
@@ -93,3 +101,32 @@ def test_a_leader_waits_for_a_recently_caught_up_follower_as_the_producers_see_i
 def test_clean_shutdowns_lose_nothing_however_fast_they_follow_each_other(seed):
     roll = {"rolling_restart": {"node": "brokers", "gate": "port", "order": "id"}}
     assert not run(loaded_cluster([roll]), "--seed", str(seed))["availability"]["losses"]
+
+
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper", "migration"])
+def test_partitions_without_clients_are_measured_by_default(mode):
+    topics = [{"partitions": 3, "replication": 3}, {"partitions": 3, "replication": 3, "min_insync_replicas": 3}]
+    scenario = {
+        "duration": "15s",
+        "coordination": mode,
+        "cluster": {"topics": topics},
+        "workload": [{"clients": {"producers": 1, "partitions": 3}}],
+        "faults": [{"at": "1s", "stop": {"node": "broker:3"}}],
+    }
+    result = run(scenario)["availability"]
+    assert partitions(result["outages"], open=True, condition="under_min_isr", min_isr=3) == 3
+    assert (result["producer_partitions"], result["partitions"]) == (3, 6)
+
+
+def test_brokers_keep_serving_when_an_isolated_controller_fences_them():
+    cluster = {"controllers": {"count": 1}, "topics": [{"partitions": 6, "replication": 3}]}
+    cut = {"at": "1s", "cut": {"from": "controller:1", "to": "*", "both": True}}
+    result = run({"duration": "20s", "cluster": cluster, "faults": [cut]})["availability"]
+    assert result["controller_view"] == {"offline": 6, "still_served": 6}
+    assert not result["outages"]
+
+
+@both_modes
+def test_an_outage_that_an_unsimulated_isr_shrink_would_end_is_a_lower_bound(mode):
+    cut = {"at": "1s", "cut": {"from": "broker:2", "to": "broker:3", "both": True}}
+    assert availability(mode, [cut])["longest_at_least_ns"] == 30 * SECOND

@@ -1,5 +1,5 @@
 // Names and summaries of partition availability.
-#include "sim/measure/availability.hpp"
+#include "sim/measure/availability/availability.hpp"
 
 #include <algorithm>
 #include <iterator>

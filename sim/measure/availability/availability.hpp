@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,7 @@ namespace kraftsim::measure {
 /// Why a partition cannot acknowledge an acks=all write. With the first two it cannot be read either.
 enum class PartitionCondition : std::uint8_t {
   kNoLeader,             // the metadata name no leader
-  kLeaderUnavailable,    // the leader is down, paused, isolated, still starting, or blocked on its disk
+  kLeaderUnavailable,    // the leader is down, paused, starting, unreachable for clients, or cannot use its disk
   kUnderMinIsr,          // the ISR is smaller than min.insync.replicas
   kFollowerUnavailable,  // a follower that does not replicate is still in the ISR
 };
@@ -29,7 +30,7 @@ struct PartitionGroup {
   std::int64_t partitions = 0;
   std::int32_t replicas = 0;
   std::int32_t min_isr = 0;
-  std::vector<std::string> topics{};  // the first kMostTopics in alphabetical order
+  std::vector<std::string> topics{};  // the first kMostTopics in alphabetical order, if the scenario asks for them
   bool has_more_topics = false;
 };
 
@@ -67,10 +68,17 @@ struct PartitionLoss {
 };
 
 struct Availability {
-  std::int64_t partitions = 0;             // the most that existed at one time
-  std::vector<PartitionOutage> outages{};  // in order of `from`
-  std::vector<AvailabilitySample> samples{};
-  std::vector<PartitionLoss> losses{};  // in order of time; each partition counts once
+  std::int64_t partitions = 0;                // the most that existed at one time
+  std::vector<PartitionOutage> outages{};     // in order of `from`
+  std::vector<AvailabilitySample> samples{};  // only the peak and the last, unless the scenario asks for details
+  std::vector<PartitionLoss> losses{};        // in order of time; each partition counts once
+  /// The most partitions that had no leader in the committed metadata, which is the controller's view.
+  std::optional<std::int64_t> controller_offline{};
+  /// At least this many of them were still served at one time, by leaders that had not received the change.
+  std::int64_t served_while_offline = 0;
+  /// Set if the longest outage is only known to last this long: its leader would have removed a lagging follower from
+  /// the ISR, which is simulated only for partitions with producers or with the recovery model.
+  std::optional<kraft::Duration> longest_at_least{};
 
   /// The partitions that were unavailable at this time, after all changes at it.
   [[nodiscard]] AvailabilitySample at(kraft::Time time) const;

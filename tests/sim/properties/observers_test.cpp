@@ -1,0 +1,139 @@
+// The observers of a run agree: the clients with the availability of partitions, and reported losses with the logs.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "sim/migration/cluster.hpp"
+#include "sim/run/runner.hpp"
+#include "tests/sim/properties/generator.hpp"
+
+namespace kraftsim::properties::observers {
+namespace {
+
+using namespace std::chrono_literals;
+using kraft::Duration;
+using kraft::Time;
+
+/// Clients need this long to notice a change: a produce interval, a fetch backoff and a retry.
+constexpr Duration kClientDelay = 1500ms;
+constexpr int kPartitions = 4;
+
+/// A scenario in which acks=all producers use every partition. A third of them have a power loss, which loses records.
+Document fully_covered(std::uint64_t seed, Coordination mode) {
+  Document document = faulty_scenario(seed, mode);
+  Document topic = document["cluster"]["topics"][0];
+  topic["count"] = 1;
+  topic["partitions"] = kPartitions;
+  document["cluster"]["topics"] = Document::array({topic});
+  document["workload"] = Document::array({document["workload"][0]});
+  document["workload"][0]["clients"]["acks"] = "all";
+  if (seed % 3 != 0) return document;
+  for (const char* const broker : {"broker:1", "broker:2"}) {
+    const Document crash{{"node", broker}, {"machine", true}, {"unsynced", "lost"}, {"restart_after", "3s"}};
+    document["faults"].push_back({{"at", "5s"}, {"crash", crash}});
+  }
+  return document;
+}
+
+const data::DataPlane& data_plane(const cluster::ControlPlane& plane, Coordination mode) {
+  if (mode == Coordination::kKraft) return static_cast<const kraft_host::KraftCluster&>(plane).data_plane();
+  if (mode == Coordination::kZookeeper) return static_cast<const zookeeper::ZookeeperCluster&>(plane).data_plane();
+  return static_cast<const migration::MigrationCluster&>(plane).kraft_part().data_plane();
+}
+
+/// Follows the logs of one partition's leaders, without the ledger that reports losses.
+struct LogWitness {
+  const data::PartitionLog* log = nullptr;  // of the leader in the latest epoch
+  std::int64_t epoch = -1;
+  std::map<kraft::LeaderEpoch, kraft::Offset> committed;  // the last such record of each epoch
+  kraft::Offset high_watermark;
+  bool is_missing = false;
+  bool is_reported = false;
+
+  void elected(std::int64_t new_epoch, const data::PartitionLog& new_log) {
+    if (new_epoch < epoch) return;
+    epoch = new_epoch;
+    log = &new_log;
+    for (const auto& [written_in, offset] : committed) is_missing = is_missing || !log->holds(written_in, offset);
+  }
+
+  void look() {
+    if (log == nullptr || log->high_watermark() <= high_watermark) return;
+    high_watermark = log->high_watermark();
+    const kraft::Offset last(high_watermark.value() - 1);
+    committed[log->read(last, high_watermark).at(0).epoch] = last;
+  }
+};
+
+std::map<std::int32_t, LogWitness> witness_logs(scenario::Run& run, Coordination mode) {
+  std::map<std::int32_t, LogWitness> logs;
+  while (run.step()) {
+    for (const cluster::Observation& observation : run.observations()) {
+      if (const auto* led = get_if<cluster::PartitionLed>(&observation.fact)) {
+        const data::ReplicaManager& replicas = data_plane(run.plane(), mode).replicas(led->broker);
+        logs[led->partition].elected(led->epoch, replicas.log(data::PartitionIndex(led->partition)));
+      } else if (const auto* lost = get_if<cluster::RecordsLost>(&observation.fact)) {
+        logs[lost->partition].is_reported = true;
+      }
+    }
+    for (auto& [partition, witness] : logs) witness.look();
+  }
+  return logs;
+}
+
+void check_stalls_are_explained(const measure::Measures& measures) {
+  for (const measure::Entry& stall : measures.story) {
+    if (!stall.client || stall.duration.value_or(Duration{}) < kClientDelay) continue;
+    const auto overlaps = [&](const measure::PartitionOutage& outage) {
+      return outage.from <= stall.at + *stall.duration && stall.at <= outage.to + kClientDelay;
+    };
+    INFO(stall.text);
+    CHECK((std::ranges::any_of(measures.availability->outages, overlaps) || stall.cause.has_value()));
+  }
+}
+
+void check_outages_stall_producers(const scenario::Run& run, const measure::Measures& measures) {
+  const Duration zero = run.began()->time_since_epoch();
+  const auto stalls = run.recorder().data_flow().standstills(Time(zero), measures.end + zero);
+  for (const measure::PartitionOutage& outage : measures.availability->outages) {
+    if (outage.longest < 2 * kClientDelay) continue;
+    const auto spans_outage = [&](const measure::PartitionWait& wait) {
+      return wait.from - zero <= outage.from + kClientDelay && wait.to - zero >= outage.to - kClientDelay;
+    };
+    std::int64_t stalled = 0;
+    for (const measure::DataStandstill& stall : stalls) {
+      if (measures.data.clients.at(static_cast<std::size_t>(stall.client)).reads) continue;
+      stalled += std::ranges::count_if(stall.waits, spans_outage);
+    }
+    INFO(line(outage.condition), " from ", kraft::nanos(outage.from), " to ", kraft::nanos(outage.to));
+    // The run must report it if a former leader keeps serving the clients that know it.
+    const bool is_offline = outage.condition == measure::PartitionCondition::kNoLeader;
+    CHECK(stalled + (is_offline ? measures.availability->served_while_offline : 0) >= outage.group.partitions);
+  }
+}
+
+TEST_CASE("the observers agree on outages and on lost records") {
+  for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper, Coordination::kMigration}) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(20); ++seed) {
+      const Document document = fully_covered(seed, mode);
+      INFO("seed ", seed, " of ", document.dump());
+      const scenario::Scenario scenario = read(document);
+      scenario::Run run(scenario, mode, seed, {});
+      const auto logs = witness_logs(run, mode);
+      const measure::Measures measures = run.result().measures;
+      check_stalls_are_explained(measures);
+      check_outages_stall_producers(run, measures);
+      std::int64_t with_loss = 0;
+      for (const auto& [partition, witness] : logs) {
+        CHECK(witness.is_reported == witness.is_missing);
+        if (witness.is_missing) ++with_loss;
+      }
+      CHECK(measures.availability->partitions_with_loss() >= with_loss);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace kraftsim::properties::observers
