@@ -53,7 +53,9 @@ std::string election_phases(const ElectionRow& row, const measure::Measures& mea
     const auto phase = static_cast<cluster::Phase>(i);
     if (const auto& after = row.failover->at(phase)) reached.emplace_back(*after, phase);
   }
-  std::ranges::sort(reached);
+  // A ZooKeeper-mode controller with nothing to write is active at the instant that it has loaded its state.
+  std::ranges::stable_sort(
+      reached, {}, [](const auto& each) { return std::pair(each.first, each.second != cluster::Phase::kStateLoaded); });
   std::vector<std::string> parts;
   parts.reserve(reached.size());
   for (const auto& [after, phase] : reached) parts.push_back(line(phase) + " " + duration_text(after.count()));

@@ -84,9 +84,9 @@ TEST_CASE("of several faults the one that was needed is named, with the silence 
   CHECK(told.luck.still == 6);
   CHECK(line(told.tried[1].verdict) == "makes no difference");
   CHECK(line(told.tried[2].verdict) == "makes no difference");
-  CHECK(has_step(told, "no Fetch response from"));
+  CHECK(has_step(told, "(fetch timeout), because"));
   CHECK(has_step(told, ", because controller "));
-  CHECK(has_step(told, " is paused"));
+  CHECK(has_step(told, "starts an election to replace controller "));
   CHECK(has_step(told, "wins the election"));
   CHECK(told.steps.size() <= 10);
   for (const Step& step : told.steps) CHECK(step.event > 0);

@@ -369,7 +369,7 @@ TEST_CASE("leader cut off, two leaders at once: the newer one is the controller,
   CHECK(measures.failovers[0].fault == "partition controller:1 | *");
   CHECK(phase(measures.failovers[0], Phase::kActive) == 1050ms);
   CHECK(phase(measures.failovers[0], Phase::kBrokersServed) == 1500ms);
-  CHECK(measures.unavailable.controller == 0ns);
+  CHECK(measures.unavailable.controller == 1050ms);
 }
 
 TEST_CASE("brokers served waits for the live ones only") {

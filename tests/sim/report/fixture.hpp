@@ -59,7 +59,10 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
       .epochs = 1,
       .elections = coordination == Coordination::kKraft ? 1 : 0,
       .leader = cluster::coordinator_id(2),
-      .phases = {}};
+      .phases = {},
+      .previous_leader = coordination == Coordination::kKraft ? cluster::coordinator_id(1) : cluster::broker_id(1),
+      .epoch = 2,
+      .is_of_a_fault = true};
   if (coordination == Coordination::kKraft) {
     const bool split = seed % 4 == 0;
     const auto extra = split ? 1s : 0s;

@@ -208,6 +208,7 @@ TEST_CASE("what a design does to nodes that live makes it no better, and is name
   for (scenario::RunResult& run : hasty.result.runs) {
     measure::Failover without_fault = run.measures.failovers.front();
     without_fault.fault.clear();
+    without_fault.is_of_a_fault = false;
     without_fault.at(cluster::Phase::kActive) = 10ms;
     for (int i = 0; i < 3; ++i) run.measures.failovers.push_back(without_fault);
     for (const int broker : {1, 2}) {
