@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 
 import pytest
 from scenario_cli import THREE_ZONES, entries, kraftsim, on_scenario, run, small_cluster, warnings
