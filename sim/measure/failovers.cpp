@@ -184,10 +184,12 @@ Failover Failovers::origin_of(Time until, const FailoverContext& run) const {
     if (recent == failover.faults.end() && initiator == nullptr) return failover;
   }
   const FaultSeen& fault = faults[failover.faults.front()];
+  // A fault under which the previous leader was elected has contributed, but something else started the failover.
+  if (fault.at < won_at_ && (!fault.ended || *fault.ended < won_at_)) return failover;
   const Time lost = run.lost_since >= won_at_ ? std::min(*run.lost_since, failover.fault_at) : failover.fault_at;
   if (!hit_leader(failover.faults.front()) && fault.ended && *fault.ended <= lost) {
     failover.fault = std::string(kEndOf) + fault.text;
-    failover.fault_at = *fault.ended >= won_at_ ? *fault.ended : lost;
+    failover.fault_at = *fault.ended;
     return failover;
   }
   failover.is_of_a_fault = true;

@@ -242,7 +242,7 @@ void PartitionCohorts::settle() {
     release(id);
   }
   for (const auto& [origin, id] : splits_) {
-    states_[origin.second].last_split = {};
+    states_[origin.second].last_split = {0, 0};
     if (cohorts_[id].partitions == 0) continue;
     if (!all_changed) evaluate(cohorts_[id]);
     merge_if_steady(id);

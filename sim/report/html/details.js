@@ -37,7 +37,7 @@ function electionsOf(run) {
     return element("details", {open: failovers.length <= 3 && rounds.length <= 12},
         element("summary", {},
             element("b", {}, `${clock(fault_at_ns)}: ${previous_leader ?? "none"} → ${leader ?? "none"}`),
-            `${epoch ? `, epoch ${epoch}` : ""}; ${fault ?? "no recorded fault"}`,
+            `${epoch ? `, epoch ${epoch}` : ""}; ${fault ?? "no initiating fault"}`,
             element("div", {className: "faint"},
                 reached.map(([name, ns]) => `${labelOf({name})} ${amount(ns)}`).join(" · "))),
         element("dl", {}, ...rounds.flatMap(({at_ns, text}) =>

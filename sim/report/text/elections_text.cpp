@@ -44,7 +44,7 @@ std::string election_heading(const measure::Failover& failover, cluster::Coordin
   const auto name = [mode](std::optional<cluster::NodeId> node) { return node ? cluster::name(*node, mode) : "none"; };
   std::string text = name(failover.previous_leader) + " -> " + name(failover.leader);
   if (failover.epoch) text += fmt::format(", epoch {}", *failover.epoch);
-  return text + ": " + (failover.fault.empty() ? "no recorded fault" : failover.fault);
+  return text + ": " + (failover.fault.empty() ? "no initiating fault" : failover.fault);
 }
 
 std::string election_phases(const ElectionRow& row, const measure::Measures& measures, std::size_t indent) {

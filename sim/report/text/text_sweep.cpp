@@ -189,7 +189,7 @@ std::vector<Group> groups_of(const Side& side) {
     groups[i].fault = scheduled_text(faults[i]);
     groups[faults.size() + i].fault = std::string(measure::kEndOf) + groups[i].fault;
   }
-  groups.back().fault = "no recorded fault";
+  groups.back().fault = "no initiating fault";
   for (const RunResult* run : side.runs) {
     for (std::size_t row = 0; row < run->measures.failovers.size(); ++row) {
       const measure::Failover& failover = run->measures.failovers[row];

@@ -87,4 +87,11 @@ def test_every_repeat_of_a_fault_has_its_failover(command):
         assert {"voter": failover["previous_leader"], "result": "no_response", "after_ns": None} in won["votes"]
     report = command("sweep", faults, "--seeds", "1-4", workload=[])
     assert "every 10s, 3 times" in report
-    assert "no recorded fault" not in report
+    assert "no initiating fault" not in report
+
+
+def test_an_earlier_crash_does_not_initiate_the_failovers_of_a_timeout_that_is_too_low(command):
+    cluster = {"controllers": {"count": 3, "config": {"controller.quorum.fetch.timeout.ms": 400}}}
+    faults = [{"at": "1s", "crash": {"node": "controller:1"}}]
+    (run,) = command("run", faults, "--format", "json", cluster=cluster, workload=[])["runs"]
+    assert {each["fault"] for each in run["failovers"] if each["fault_at_ns"] > 10**10} == {None}

@@ -67,7 +67,8 @@ try {
   const rows = many.locator(".spread tbody tr");
   expect(await rows.count() === 2, "a row for each coordination");
   await rows.nth(1).locator("button").last().click();
-  expect((await many.locator("#runs h2").textContent()).startsWith("ZooKeeper, seed"), "the slowest run opens");
+  expect((await many.locator("#runs .run h2").textContent()).startsWith("ZooKeeper, seed"), "the slowest run opens");
+  expect((await many.locator("#runs .elections").textContent()).includes("creates /controller"), "its election is listed");
   await many.locator(".spread canvas").focus();
   await many.keyboard.press("Home");
   expect(/seed \d+: /.test(await many.locator(".spread .said").textContent()), "the keyboard goes from run to run");
