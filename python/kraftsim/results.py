@@ -346,7 +346,8 @@ class Run:
     @property
     def _brief(self) -> str:
         """The summary, the caveats and the event narrative, for a message that already states the verdict."""
-        return f"{self.summary}\n{self._told}".rstrip()
+        without_elections = self._told.partition("\n\n")[0]
+        return f"{self.summary}\n{without_elections}".rstrip()
 
     def __str__(self) -> str:
         width = max(len(label) for label, _ in self._impact_rows)
