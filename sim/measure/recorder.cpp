@@ -913,7 +913,7 @@ bool Recorder::are_records_at_risk(Time end) const {
   return std::ranges::any_of(brokers_, is_stale) || std::ranges::any_of(chronicle_.gone, is_recent);
 }
 
-/// Whoever was fenced, with the time since the initiating fault.
+/// Each fencing of a broker, with the time since the initiating fault.
 std::vector<Fenced> Recorder::fencings() const {
   std::vector<Fenced> result;
   for (const Fencing& fencing : chronicle_.fencings) {

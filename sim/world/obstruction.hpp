@@ -1,5 +1,5 @@
 // Obstruction: the world's note that it dropped or delayed a message, a disk completion or a thread.
-// It names the state that acted. Whoever set that state can resolve it to a cause.
+// It names the state that acted. The recorder resolves that state to the fault that set it.
 #pragma once
 
 #include <chrono>

@@ -43,6 +43,13 @@ Causes CauseTracker::behind_session(NodeId broker, Time from, Time to) const {
   const NodeId server = in_zookeeper ? ensemble_leader_ : controller_;
   const Causes restarted =
       episodes_.between(in_zookeeper ? Kind::kEnsembleLeader : Kind::kController, {server}, from - (to - from) / 4, to);
+  const auto is_own = [&](const Track& track) { return track.node == broker && track.is_process(); };
+  if (!restarted.empty() && !in_zookeeper && log_.behind(from, to, is_own).empty()) {
+    // Heartbeats still go to the previous controller while the broker cannot discover the new one.
+    Causes unreachable = log_.behind(from, to, [&](const Track& track) { return track.joins(broker, server); });
+    merge(unreachable, causes);
+    causes = std::move(unreachable);
+  }
   if (!causes.empty() && log_.at(to - Duration(1), Track{Blocked::kStarting, broker}).empty()) {
     merge(causes, restarted);
     return causes;

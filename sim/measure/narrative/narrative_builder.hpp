@@ -74,7 +74,7 @@ class NarrativeBuilder : Narrative {
   void tell_lost_records();
   void tell_standstills();
 
-  std::string stands_;  // why the move stood still when the run ended
+  std::string stands_;  // why the migration was stalled when the run ended
 };
 
 }  // namespace kraftsim::measure

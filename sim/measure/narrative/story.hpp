@@ -27,7 +27,7 @@ struct Entry {
   Kind kind{};
   std::vector<NodeId> nodes{};             // that it is about; ascending
   std::string text{};                      // "controller 3 is the active controller"
-  std::optional<std::size_t> cause{};      // the entry that set it off, by its place in the list; none: nobody knows
+  std::optional<std::size_t> cause{};      // the index of the initiating entry; none if unknown
   std::optional<Duration> duration{};      // where it has one
   std::vector<cluster::Reason> reasons{};  // the timeouts and errors behind it, most significant first
   bool open = false;                       // it had not ended when the run did: `duration` is a lower bound

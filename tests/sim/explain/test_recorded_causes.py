@@ -95,3 +95,10 @@ def test_an_earlier_crash_does_not_initiate_the_failovers_of_a_timeout_that_is_t
     faults = [{"at": "1s", "crash": {"node": "controller:1"}}]
     (run,) = command("run", faults, "--format", "json", cluster=cluster, workload=[])["runs"]
     assert {each["fault"] for each in run["failovers"] if each["fault_at_ns"] > 10**10} == {None}
+
+
+def test_a_broker_that_cannot_reach_the_new_controller_is_fenced_because_of_its_own_cut(command):
+    power_loss = {"at": "9s", "crash": {"node": "active_controller", "machine": True}}
+    (run,) = command("run", [power_loss, CUT], "--format", "json")["runs"]
+    (fenced,) = [entry for entry in run["story"] if entry["kind"] == "brokers_fenced"]
+    assert fenced["faults"] == [1, 0]
