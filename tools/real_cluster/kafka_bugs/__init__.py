@@ -1,0 +1,1 @@
+"""Reproductions of Kafka bugs on ordinary Kafka processes; see reproduce.py."""

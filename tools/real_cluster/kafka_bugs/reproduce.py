@@ -1,0 +1,94 @@
+"""Reproduces a Kafka bug of docs/kafka_bugs.md on ordinary Kafka processes, without kraftsim.
+
+The processes run unmodified jars and listen on free ports of the loopback interface. A run takes a few minutes and
+needs a JDK and Maven, and for some bugs strace. The exit code is 1 if the bug is reproduced, 0 if it is not, and 2 if
+the experiment could not be completed.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+INCOMPLETE = 2
+# The exit codes of Experiment.java, which avoids 1 because the Java launcher uses it for its own errors.
+EXIT_CODES = {0: 0, 10: 1}
+JVM_OPTIONS = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+
+
+@dataclass(frozen=True)
+class Bug:
+    main_class: str
+    default_release: str = "4.4.0"
+    needs_strace: bool = False
+    has_workaround: bool = False
+
+
+BUGS = {
+    "stale_voter_set": Bug("StaleVoterSet", has_workaround=True),
+}
+
+
+def run_in_process_group(command: list[str]) -> int:
+    """Kills the command and all its descendants afterwards, even if it crashes or this process is interrupted."""
+    with subprocess.Popen(command, start_new_session=True) as process:
+        try:
+            return process.wait()
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+def run(bug: Bug, release: str, directory: Path, workaround: bool) -> int:
+    jars = subprocess.check_output([HERE.parent / "kafka_jars", release], text=True).strip()
+    classes = directory / "classes"
+    compiler = ["javac", *(f"-J{option}" for option in JVM_OPTIONS), "-proc:none", "-cp", f"{jars}/*"]
+    subprocess.check_call([*compiler, "-sourcepath", HERE, "-d", classes, HERE / f"{bug.main_class}.java"])
+    print(f"Kafka {release}; data and logs are in {directory}", flush=True)
+    options = [
+        *JVM_OPTIONS,
+        f"-Dlog={directory}/admin.log",
+        f"-Dlog4j2.configurationFile={HERE.parent}/log4j2.xml",
+        f"-Dlog4j.configuration=file:{HERE.parent}/migration/log4j.properties",  # before Kafka 4.0
+    ]
+    arguments = [str(directory), *(["--workaround"] if workaround else [])]
+    status = run_in_process_group(["java", *options, "-cp", f"{classes}:{jars}/*", bug.main_class, *arguments])
+    return EXIT_CODES.get(status, INCOMPLETE)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("name", metavar="NAME", choices=BUGS, help="one of %(choices)s")
+    parser.add_argument("release", metavar="RELEASE", nargs="?", help="3.9.0 or later (default: an affected release)")
+    parser.add_argument(
+        "--workaround", action="store_true", help="stale_voter_set: restart the former leader after it has caught up"
+    )
+    arguments = parser.parse_intermixed_args()
+    bug = BUGS[arguments.name]
+    if arguments.workaround and not bug.has_workaround:
+        parser.error(f"--workaround does not apply to {arguments.name}")
+    if bug.needs_strace and not shutil.which("strace"):
+        parser.error(f"{arguments.name} needs strace, which is not on the PATH")
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    try:
+        directory = Path(tempfile.mkdtemp(prefix=f"{arguments.name}_"))
+        return run(bug, arguments.release or bug.default_release, directory, arguments.workaround)
+    except (OSError, subprocess.CalledProcessError) as error:
+        print(f"{arguments.name}: {error}", file=sys.stderr)
+    except KeyboardInterrupt:
+        print(f"{arguments.name}: interrupted", file=sys.stderr)
+    return INCOMPLETE
+
+
+if __name__ == "__main__":
+    sys.exit(main())
