@@ -35,6 +35,12 @@ class Bug:
 
 BUGS = {
     "stale_voter_set": Bug("StaleVoterSet", has_workaround=True),
+    "stale_voter_set_after_snapshot": Bug("StaleVoterSetAfterSnapshot"),
+    "commit_before_fsync": Bug("CommitBeforeFsync", needs_strace=True),
+    "removed_voter_cannot_start": Bug("RemovedVoterCannotStart", needs_strace=True),
+    "deleted_topic_keeps_config": Bug("DeletedTopicKeepsConfig"),
+    "two_voter_deadlock": Bug("TwoVoterDeadlock"),
+    "KAFKA-18106": Bug("DeadBrokerNotFenced", default_release="3.9.0"),
 }
 
 
