@@ -20,9 +20,10 @@ constexpr Duration kForEver = std::chrono::hours(24 * 365 * 100);
 }  // namespace
 
 Broker::Broker(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Time now,
-               std::optional<BrokerEpoch> previous)
+               std::optional<BrokerEpoch> previous, std::shared_ptr<Lifecycle> lifecycle)
     : self_(self),
       lifecycle_(config, self, incarnation_id, now, previous),
+      replacement_(std::move(lifecycle)),
       // A request stuck at a dead controller must not cost the session (KAFKA-19294).
       heartbeats_(self, Channel::kHeartbeat, config.heartbeat_timeout.value_or(config.heartbeat_interval),
                   config.controller_socket_timeout,
@@ -39,7 +40,7 @@ Broker::Broker(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Tim
 
 void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& effects) {
   const BrokerState before = state();
-  lifecycle_.set_loading_logs(now, known.loading_logs);
+  lifecycle().set_loading_logs(now, known.loading_logs);
   visit(overloaded{[&](Receive&& in) { receive(now, std::move(in.rpc), effects); },
                         [](RaftNews&&) { ENSURE(false, "news of Raft are for the broker's metadata loader"); },
                         [](Tick&&) {},
@@ -51,7 +52,7 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
                         },
                         [&](Returned&& in) { isrs_.look_at(in.partitions); },
                         [&](IsrsWanted&& in) { isrs_.want(std::move(in.partitions)); },
-                        [&](Shutdown&&) { lifecycle_.shut_down(now); },
+                        [&](Shutdown&&) { lifecycle().shut_down(now); },
                         [&](Placed&& in) {
                           // Of what it reads as it starts the end counts.
                           if (before != BrokerState::kStarting) directories_.place(now, in.partitions, known.image);
@@ -59,7 +60,7 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
                         [](Migrate&&) { ENSURE(false, "only a controller takes metadata over"); },
                         [&](LogDirFailed&& in) {
                           directories_.failed(in.directory);
-                          lifecycle_.failed_log_dir(now, in.directory);
+                          lifecycle().failed_log_dir(now, in.directory);
                         }},
              std::move(input));
   if (before == BrokerState::kStarting && state() != before && directories_.has_directories()) {
@@ -72,7 +73,7 @@ void Broker::step(Time now, Input&& input, const Surroundings& known, Effects& e
 
 Time Broker::next_deadline() const {
   if (state() == BrokerState::kShuttingDown) return kNever;
-  return std::min({lifecycle_.wake_at(), heartbeats_.wake_at(), forwarding_.wake_at(), altering_.wake_at(),
+  return std::min({lifecycle().wake_at(), heartbeats_.wake_at(), forwarding_.wake_at(), altering_.wake_at(),
                    state() == BrokerState::kRunning ? isrs_.wake_at() : kNever,
                    directories_.has_directories() ? std::min(assigning_.wake_at(), directories_.wake_at()) : kNever});
 }
@@ -86,7 +87,7 @@ void Broker::receive(Time now, Rpc&& rpc, Effects& effects) {
     return;
   }
   if (const auto own = heartbeats_.receive(now, rpc, effects)) {
-    lifecycle_.responded(now, *own->response);
+    lifecycle().responded(now, *own->response);
   } else if (auto forwarded = forwarding_.receive(now, rpc, effects)) {
     answer(*std::move(forwarded), effects);
   } else if (const auto altered = altering_.receive(now, rpc, effects)) {
@@ -99,7 +100,7 @@ void Broker::receive(Time now, Rpc&& rpc, Effects& effects) {
 /// Producer ids are given to brokers, on behalf of their clients.
 void Broker::sign(Body& body) const {
   if (auto* ids = get_if<metadata::AllocateProducerIdsRequest>(&body)) {
-    *ids = {.broker_id = self_, .broker_epoch = lifecycle_.broker_epoch().value_or(BrokerEpoch(-1))};
+    *ids = {.broker_id = self_, .broker_epoch = lifecycle().broker_epoch().value_or(BrokerEpoch(-1))};
   }
 }
 
@@ -114,12 +115,12 @@ void Broker::answer(ControllerChannel::Result&& result, Effects& effects) const 
 
 /// Everything that time has made due: what took too long ends, what waits is sent.
 void Broker::converse(Time now, const Surroundings& known, Effects& effects) {
-  if (const auto expired = lifecycle_.expire(now)) effects.notices.emplace_back(*expired);
+  if (const auto expired = lifecycle().expire(now)) effects.notices.emplace_back(*expired);
   if (state() == BrokerState::kShuttingDown) return;  // with the process goes whatever waits
   std::vector<ControllerChannel::Result> failed;
   heartbeats_.expire(now, effects, failed);
-  if (!failed.empty()) lifecycle_.failed(now);  // there is one request at most
-  if (auto request = lifecycle_.next_request(now, known.image.last_offset())) {
+  if (!failed.empty()) lifecycle().failed(now);  // there is one request at most
+  if (auto request = lifecycle().next_request(now, known.image.last_offset())) {
     heartbeats_.enqueue({.body = std::move(*request), .created = now, .client = std::nullopt});
   }
   heartbeats_.send(now, known.leader_id, next_correlation_id_, effects);
@@ -131,7 +132,7 @@ void Broker::converse(Time now, const Surroundings& known, Effects& effects) {
   altering_.expire(now, effects, failed);
   // Before it runs, what it has applied may name it the leader of what its last process led.
   if (state() == BrokerState::kRunning) {
-    if (auto request = isrs_.next_request(now, known.image, *lifecycle_.broker_epoch())) {
+    if (auto request = isrs_.next_request(now, known.image, *lifecycle().broker_epoch())) {
       altering_.enqueue({.body = std::move(*request), .created = now, .client = std::nullopt});
     }
   }
@@ -143,7 +144,7 @@ void Broker::tell_directories(Time now, const Surroundings& known, Effects& effe
   std::vector<ControllerChannel::Result> failed;
   assigning_.expire(now, effects, failed);
   if (!failed.empty()) directories_.responded(now, std::nullopt);  // there is one request at most
-  if (const auto epoch = lifecycle_.broker_epoch()) {
+  if (const auto epoch = lifecycle().broker_epoch()) {
     if (auto request = directories_.next_request(now, known.image, *epoch)) {
       assigning_.enqueue({.body = std::move(*request), .created = now, .client = std::nullopt});
     }

@@ -5,6 +5,7 @@
 // the metadata is applied. It must not decide anything about metadata: it asks.
 #pragma once
 
+#include <memory>
 #include <optional>
 
 #include "core/node/alter_partition_manager.hpp"
@@ -27,8 +28,9 @@ class Broker {
 
   /// Starts a new process of a broker at `now`; step `Tick` right after. `incarnation_id` is new at every start;
   /// `previous` is the epoch of the last process, if that ended cleanly and the host kept it (.kafka_cleanshutdown).
+  /// `lifecycle` replaces the built-in one. Copies of the broker share it.
   Broker(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Time now,
-         std::optional<BrokerEpoch> previous = {});
+         std::optional<BrokerEpoch> previous = {}, std::shared_ptr<Lifecycle> lifecycle = {});
 
   /// Consumes one input; `effects` must be clear. See step.hpp for what the host then owes. A request received is a
   /// client's: it is forwarded, and the controller's answer given back.
@@ -36,11 +38,11 @@ class Broker {
 
   // ---- views ----
   /// Once it is SHUTTING_DOWN, the process ends as soon as its Raft thread has.
-  [[nodiscard]] BrokerState state() const { return lifecycle_.state(); }
+  [[nodiscard]] BrokerState state() const { return lifecycle().state(); }
   /// None before the registration was accepted.
-  [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const { return lifecycle_.broker_epoch(); }
+  [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const { return lifecycle().broker_epoch(); }
   /// As the controller last said.
-  [[nodiscard]] bool is_fenced() const { return lifecycle_.is_fenced(); }
+  [[nodiscard]] bool is_fenced() const { return lifecycle().is_fenced(); }
   /// In which log directory its replica of the partition lies; `image`: what it has applied.
   [[nodiscard]] DirectoryId directory_of(const metadata::TopicPartition& id, const metadata::Image& image) const {
     return directories_.directory_of(id, image);
@@ -48,6 +50,11 @@ class Broker {
   [[nodiscard]] Time wake_at() const { return wake_at_; }
 
  private:
+  [[nodiscard]] Lifecycle& lifecycle() { return replacement_ ? *replacement_ : lifecycle_; }
+  [[nodiscard]] const Lifecycle& lifecycle() const {
+    if (replacement_) return *replacement_;
+    return lifecycle_;
+  }
   [[nodiscard]] Time next_deadline() const;
   void receive(Time now, Rpc&& rpc, Effects& effects);
   void sign(Body& body) const;
@@ -57,6 +64,7 @@ class Broker {
 
   NodeId self_;
   BrokerLifecycle lifecycle_;
+  std::shared_ptr<Lifecycle> replacement_;
   ControllerChannel heartbeats_;  // and the registration
   ControllerChannel forwarding_;  // clients' requests
   ControllerChannel altering_;

@@ -11,37 +11,28 @@
 #include <vector>
 
 #include "core/node/config.hpp"
-#include "core/node/message.hpp"
-#include "core/node/step.hpp"
+#include "core/node/lifecycle.hpp"
 
 namespace kraft::node {
 
-class BrokerLifecycle {
+class BrokerLifecycle final : public Lifecycle {
  public:
   /// `previous`: the epoch of the broker's last process, if that ended cleanly.
   BrokerLifecycle(const BrokerConfig& config, NodeId self, Uuid incarnation_id, Time now,
                   std::optional<BrokerEpoch> previous = {});
 
-  /// The request that is due now, if any. `applied` is the last offset of the broker's image.
-  [[nodiscard]] std::optional<Body> next_request(Time now, Offset applied);
-  /// The end of the request under way.
-  void responded(Time now, const Body& response);
-  void failed(Time now);
-  /// One of its log directories has failed, of which the controller is to hear at once.
-  void failed_log_dir(Time now, const DirectoryId& directory);
-  /// While its logs are being loaded, a broker that has caught up with the metadata asks to stay fenced.
-  void set_loading_logs(Time now, bool loading);
-  /// Asks for a controlled shutdown; a broker that does not run just stops.
-  void shut_down(Time now);
-  /// Gives up what has lasted too long: the first registration, the controlled shutdown, news of a failed directory.
-  std::optional<LifecycleTimedOut> expire(Time now);
+  [[nodiscard]] std::optional<Body> next_request(Time now, Offset applied) override;
+  void responded(Time now, const Body& response) override;
+  void failed(Time now) override;
+  void failed_log_dir(Time now, const DirectoryId& directory) override;
+  void set_loading_logs(Time now, bool loading) override;
+  void shut_down(Time now) override;
+  std::optional<LifecycleTimedOut> expire(Time now) override;
 
-  [[nodiscard]] BrokerState state() const { return state_; }
-  /// None before the registration was accepted.
-  [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const { return broker_epoch_; }
-  /// As the controller last said.
-  [[nodiscard]] bool is_fenced() const { return fenced_; }
-  [[nodiscard]] Time wake_at() const;
+  [[nodiscard]] BrokerState state() const override { return state_; }
+  [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const override { return broker_epoch_; }
+  [[nodiscard]] bool is_fenced() const override { return fenced_; }
+  [[nodiscard]] Time wake_at() const override;
 
  private:
   void on_response(Time now, const BrokerRegistrationResponse& response);

@@ -36,7 +36,8 @@ Duration fence_check_period(const ControllerConfig& config) {
 /// Before ZooKeeper's metadata are here nothing may be decided (ControllerOperationFlag.RUNS_IN_PREMIGRATION).
 bool waits_for_zookeeper(const metadata::Image& image) { return image.migration == metadata::MigrationPhase::kBefore; }
 
-/// The configuration decides whether a new cluster has ELR. From then on the finalized feature level does.
+}  // namespace
+
 metadata::ElectionRules rules_in_force(const ControllerConfig& config, const metadata::Image& image) {
   metadata::ElectionRules rules = config.elections;
   rules.eligible_leader_replicas = image.features.contains("eligible.leader.replicas.version");
@@ -45,8 +46,6 @@ metadata::ElectionRules rules_in_force(const ControllerConfig& config, const met
   rules.bumps_epoch_on_isr_shrink = level > 0 && level < kKeepsEpochSince;
   return rules;
 }
-
-}  // namespace
 
 void Controller::step(Time now, Input&& input, metadata::ApplyCache& cache, Effects& effects) {
   const Step step{now, heard_until(now, input), cache, effects};

@@ -22,6 +22,9 @@
 
 namespace kraft::node {
 
+/// The configuration decides whether a new cluster has ELR. From then on the finalized feature level does.
+[[nodiscard]] metadata::ElectionRules rules_in_force(const ControllerConfig& config, const metadata::Image& image);
+
 class Controller {
  public:
   /// Starts at `now` with nothing: what the disk holds it hears from Raft. `placement_rng` draws topic ids and where

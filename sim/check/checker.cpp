@@ -1,6 +1,8 @@
 // Builds the views, skips what did not change, and asks. Logs are pointed at, never copied.
 #include "sim/check/checker.hpp"
 
+#include <algorithm>
+
 #include "sim/check/host_view.hpp"
 #include "sim/kraft/kraft_payload.hpp"
 
@@ -24,6 +26,7 @@ template <class Invariant>
 
 std::vector<Card> with_metadata_promises(std::vector<Card> cards) {
   for (const Card& card : metadata_promises()) cards.push_back(card);
+  for (const Card& card : controller_invariants()) cards.push_back(card);
   return cards;
 }
 
@@ -48,6 +51,7 @@ const std::vector<Card>& invariants() {
       CheckQuorum::kCard,
       MajorityKeepsLeader::kCard,
       LeaderTellsVoters::kCard,
+      FetchTimeoutHolds::kCard,
       NoBusyLoop::kCard,
       EpochMonotonic::kCard,
       VoteNotForgotten::kCard,
@@ -121,16 +125,38 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
             .received = received == nullptr ? nullptr : get_if<Message>(received),
             .sent = cluster.sent()};
   if (node.is_external()) {
-    step.busy_loop = cluster.busy_loop();
+    step.busy_loop = cluster.busy_loop() ? &*cluster.busy_loop() : nullptr;
     step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
   }
   note_facets(step, changes);
   if (node.is_external()) observe_external(step, received);
-  if (step.facets == 0) return {};
-  const bool violated = step.fatal_fault == nullptr ? check(step) : check_halt(step);
+  // An exception makes the controller resign, so it is reported before the consequences for Raft.
+  const bool has_thrown = cluster.controller_fault().has_value();
+  bool violated = has_thrown && check_controller(cluster, arrived, step);
+  violated = violated || (step.facets != 0 && (step.fatal_fault == nullptr ? check(step) : check_halt(step)));
   if (step.is_about(about::kLog | about::kDisk | about::kSnapshots)) held_[index].update(node);
+  if (!violated && !has_thrown && !cluster.controller_steps().empty()) {
+    violated = check_controller(cluster, arrived, step);
+  }
+  if (!violated && step.is_about(about::kSnapshots) && node.is_external()) violated = check_kafka_snapshot(*host, step);
   if (violated) return violation_;
   return std::nullopt;
+}
+
+[[gnu::noinline]] bool Checker::check_controller(const kraft_host::KraftCluster& cluster, const world::Arrived* arrived,
+                                                 const Step& step) {
+  const std::vector<Finding> findings = controllers_.after_event(
+      cluster, *cluster.touched(), arrived == nullptr ? world::PayloadRef() : arrived->payload, committed());
+  return std::ranges::any_of(findings, [&](const Finding& finding) { return is_violation(finding, step); });
+}
+
+[[gnu::noinline]] bool Checker::check_kafka_snapshot(const kraft_host::Host& host, const Step& step) {
+  const NodeView& node = *step.after;
+  if (!node.voter || node.engine != cluster::Engine::kKafka || !same_process(step)) return false;
+  if (node.snapshot == nullptr || node.snapshot == step.before->snapshot) return false;
+  const auto& delta_starts = host.replica()->external_client()->state().delta_starts;
+  const std::optional<Finding> finding = kafka_snapshots_.check(node.id, *node.snapshot, delta_starts, committed());
+  return finding && is_violation(*finding, step);
 }
 
 [[gnu::noinline]] void Checker::observe_external(const Step& step, const kraft::node::Message* received) {
@@ -144,7 +170,10 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
 /// Makes the views of nodes that have not been looked at yet, and finds their disks again in a forked cluster.
 [[gnu::noinline]] void Checker::look_at_all(const kraft_host::KraftCluster& cluster) {
   const auto& hosts = cluster.hosts();
-  if (nodes_.empty()) known_bugs_ = KnownBugDetector(cluster.engine_release());
+  if (nodes_.empty()) {
+    known_bugs_ = KnownBugDetector(cluster.engine_release(), cluster.engine_changes());
+    controllers_ = ControllerAudit(cluster);
+  }
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (i < nodes_.size()) {
       nodes_[i].disk_log = &hosts[i].disk.contents().log;
@@ -171,6 +200,12 @@ void Checker::Held::update(const NodeState& node) {
 [[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Card& card, const std::string& detail, const Step& step) {
   violation_ = violation_of(card, detail);
   return !known_bugs_.tolerates(violation_, step, committed());
+}
+
+[[gnu::cold, gnu::noinline]] bool Checker::is_violation(const Finding& finding, const Step& step) {
+  violation_ = violation_of(*finding.card, finding.detail);
+  const bool is_kafka = step.after->engine == cluster::Engine::kKafka;
+  return !(is_kafka && finding.signature && known_bugs_.tolerates(*finding.signature, violation_, step.now));
 }
 
 template <class Invariant, class... Others>
@@ -201,7 +236,7 @@ bool Checker::check_messages(const Step& step) {
          violates(step, fetch_acknowledges_only_durable_, one_fetch_in_flight_, stale_response_ignored_,
                   snapshot_arrives_whole_, fetch_wakes_on_commit_) ||
          violates(step, check_quorum_, majority_keeps_leader_, leader_tells_voters_) ||
-         violates(step, joins_without_waiting_, no_busy_loop_);
+         violates(step, fetch_timeout_holds_) || violates(step, joins_without_waiting_, no_busy_loop_);
 }
 
 bool Checker::check_state(const Step& step) {
@@ -227,15 +262,26 @@ bool Checker::check_state(const Step& step) {
 [[gnu::noinline]] bool Checker::check_applied(const Step& step) {
   const auto fresh = committed().between(applied_, step.after->image_end);
   applied_ = step.after->image_end;
-  if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh);
-      broken && is_violation(FencedBrokerLeadsNothing::kCard, *broken, step)) {
-    return true;
+  if (const Broken broken = fenced_broker_leads_nothing_.check(step, fresh)) {
+    const kraft::metadata::Image& image = *step.after->image;
+    const bool were_replaced = std::ranges::all_of(image.brokers, [&](const auto& entry) {
+      return !entry.value.fenced || image.leaders_on(entry.key) == 0 || controllers_.replaced_unfenced(entry.key);
+    });
+    if (!were_replaced || !known_bugs_.applies(KnownBugId::kDeadBrokerNotFenced)) {
+      if (is_violation(FencedBrokerLeadsNothing::kCard, *broken, step)) return true;
+    } else {
+      violation_ = violation_of(FencedBrokerLeadsNothing::kCard, *broken);
+      known_bugs_.attribute(KnownBugId::kDeadBrokerNotFenced, violation_, step.now);
+      return true;
+    }
   }
   if (const Broken broken = broker_epochs_rise_.check(fresh);
       broken && is_violation(BrokerEpochsRise::kCard, *broken, step)) {
     return true;
   }
-  std::optional<Violation> violation = metadata_promises_.check(step, fresh);
+  std::optional<Violation> violation = metadata_promises_.check(step, fresh, [&](KnownBugId bug, Violation& found) {
+    return known_bugs_.is_written_by_kafka(step) && known_bugs_.tolerates(bug, found, step.now);
+  });
   if (violation) violation_ = *violation;
   return violation.has_value();
 }

@@ -9,12 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/controller/audit.hpp"
 #include "sim/check/known_bugs/detector.hpp"
 #include "sim/check/markers.hpp"
 #include "sim/check/metadata/active_controller_leads.hpp"
 #include "sim/check/metadata/broker_epochs_rise.hpp"
 #include "sim/check/metadata/fenced_broker_leads_nothing.hpp"
 #include "sim/check/metadata/images_agree.hpp"
+#include "sim/check/metadata/kafka_snapshots.hpp"
 #include "sim/check/metadata/metadata_promises.hpp"
 #include "sim/check/raft/candidacy_needs_pre_votes.hpp"
 #include "sim/check/raft/check_quorum.hpp"
@@ -27,6 +29,7 @@
 #include "sim/check/raft/epoch_monotonic.hpp"
 #include "sim/check/raft/epoch_starts_with_leader_change.hpp"
 #include "sim/check/raft/fetch_acknowledges_only_durable.hpp"
+#include "sim/check/raft/fetch_timeout_holds.hpp"
 #include "sim/check/raft/fetch_wakes_on_commit.hpp"
 #include "sim/check/raft/high_watermark_monotonic.hpp"
 #include "sim/check/raft/high_watermark_needs_own_epoch.hpp"
@@ -106,6 +109,9 @@ class Checker {
   [[nodiscard]] bool check_messages(const Step& step);
   [[nodiscard]] bool check_state(const Step& step);
   [[nodiscard]] bool check_applied(const Step& step);
+  [[nodiscard]] bool check_controller(const kraft_host::KraftCluster& cluster, const world::Arrived* arrived,
+                                      const Step& step);
+  [[nodiscard]] bool check_kafka_snapshot(const kraft_host::Host& host, const Step& step);
   /// The same for a step with a fatal fault.
   [[nodiscard]] bool check_halt(const Step& halt);
   /// Evaluates those of the invariants that look at the step. One test skips a group of which none does.
@@ -113,6 +119,7 @@ class Checker {
   [[nodiscard]] bool violates(const Step& step, Invariant& invariant, Others&... others);
   /// False if a known bug caused the violation and the run continues.
   [[nodiscard]] bool is_violation(const Card& card, const std::string& detail, const Step& step);
+  [[nodiscard]] bool is_violation(const Finding& finding, const Step& step);
 
   Violation violation_;
   Markers markers_;
@@ -138,6 +145,7 @@ class Checker {
   CheckQuorum check_quorum_;
   MajorityKeepsLeader majority_keeps_leader_;
   LeaderTellsVoters leader_tells_voters_;
+  FetchTimeoutHolds fetch_timeout_holds_;
   NoBusyLoop no_busy_loop_;
   NoFatalFault no_fatal_fault_;
   // of what it is
@@ -169,7 +177,9 @@ class Checker {
   MetadataPromises metadata_promises_;
   FencedBrokerLeadsNothing fenced_broker_leads_nothing_;
   BrokerEpochsRise broker_epochs_rise_;
+  ControllerAudit controllers_;
   // of snapshots and voters
+  KafkaSnapshots kafka_snapshots_;
   VotersMatchLog voters_match_log_;
   SnapshotAtLogStart snapshot_at_log_start_;
   SnapshotOfCommitted snapshot_of_committed_;

@@ -167,7 +167,7 @@ struct Step {
   std::span<const VoteCast> votes;   // cast in this event
   std::size_t index = 0;             // of the node among all
   bool disconnected = false;         // it lost or dropped a connection: a request may have failed
-  bool busy_loop = false;            // its external Raft client polled without waiting
+  const std::string* busy_loop = nullptr;    // its external Raft client polled without waiting, for these timers
   const std::string* fatal_fault = nullptr;  // the exception that halted its external process
   const Message* received = nullptr;         // the Raft message that the event brought to the node
   std::span<const Message* const> sent{};    // the Raft messages that left it in this event
@@ -246,7 +246,7 @@ inline constexpr Facets kTopic<kraft::raft::EndQuorumEpochRequest> = about::kEle
   if ((facets & (about::kLog | about::kProcess)) == about::kLog && node.up) facets |= note_log_change(step);
   if (step.timer || step.other_timer) facets |= about::kTimer;
   if (step.disconnected) facets |= about::kDisconnected;
-  if (step.busy_loop || step.fatal_fault != nullptr) facets |= about::kIncident;
+  if (step.busy_loop != nullptr || step.fatal_fault != nullptr) facets |= about::kIncident;
   if (!step.votes.empty()) facets |= about::kElections;
   if (step.received != nullptr) {
     facets |= facets_of(*step.received) | (is_request(*step.received) ? 0 : about::kResponseReceived);

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <set>
 
+#include "sim/check/known_bugs.hpp"
 #include "sim/cli/common.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
@@ -48,6 +49,31 @@ void expect_not_overridden(const Arguments& arguments, const std::string& option
   }
 }
 
+void check_bug_names(const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (std::ranges::count(check::known_bugs(), name, &check::KnownBug::name) > 0) continue;
+    throw UsageError(fmt::format("--fixed-bug: expected a name from 'kraftsim list kafka-bugs', got '{}'", name));
+  }
+}
+
+external::BuildChanges build_changes(const Arguments& arguments) {
+  external::BuildChanges changes{.changes_decisions =
+                                     arguments.contains("changed-decisions") && flag(arguments, "changed-decisions")};
+  if (!arguments.contains("fixed-bug")) return changes;
+  for (const std::string& name : arguments["fixed-bug"].as<std::vector<std::string>>()) changes.fixed_bugs.insert(name);
+  return changes;
+}
+
+/// Without a Kafka directory, the two options would describe a release, which has not changed.
+void declare_changes(const Arguments& arguments) {
+  const external::BuildChanges changes = build_changes(arguments);
+  if ((changes.changes_decisions || !changes.fixed_bugs.empty()) && !arguments.contains("kafka-home")) {
+    throw UsageError(fmt::format("{} describes your own build of Kafka: expected --kafka-home DIR as well",
+                                 changes.changes_decisions ? "--changed-decisions" : "--fixed-bug"));
+  }
+  external::declare_build_changes(changes);
+}
+
 scenario::Override home_override(const Arguments& arguments) {
   const std::string directory = value_of(arguments, "kafka-home");
   return scenario::kafka_home_override(external::use_kafka_home(directory), directory);
@@ -74,10 +100,16 @@ void add_engine_options(Options& options, std::span<const std::string_view> engi
                         "Kafka release, such as 4.1.1; sets the scenario's \"kafka\"");
   options.add_options()("kafka-home", po::value<std::string>()->value_name("DIR")->notifier(check_home),
                         "run the Kafka engine from this unpacked distribution or built source tree");
+  options.add_options()(
+      "fixed-bug", po::value<std::vector<std::string>>()->value_name("NAME")->notifier(engine_options::check_bug_names),
+      "the build in --kafka-home fixes this known bug, so its symptom is an unexplained violation; repeatable");
+  options.add_options()("changed-decisions", po::bool_switch(),
+                        "the build in --kafka-home changes controller decisions on purpose; skips DecisionsMatchModel");
 }
 
 std::vector<scenario::Override> engine_overrides(const Arguments& arguments) {
   using namespace engine_options;
+  declare_changes(arguments);
   std::vector<scenario::Override> result;
   if (const auto engine = scenario::parse_engine(value_of(arguments, "engine"))) {
     expect_not_overridden(arguments, "engine");
@@ -94,6 +126,7 @@ std::vector<scenario::Override> engine_overrides(const Arguments& arguments) {
 }
 
 std::string selected_release(const Arguments& arguments) {
+  engine_options::declare_changes(arguments);
   std::string named = engine_options::value_of(arguments, "kafka");
   if (!arguments.contains("kafka-home")) return named;
   const std::string jars = engine_options::home_override(arguments).value;
@@ -109,7 +142,10 @@ std::string engine_arguments(const Arguments& arguments) {
 }
 
 std::string kafka_home_argument(const Arguments& arguments) {
-  return engine_options::argument_text(arguments, "kafka-home");
+  std::string text = engine_options::argument_text(arguments, "kafka-home");
+  const external::BuildChanges changes = engine_options::build_changes(arguments);
+  for (const std::string& name : changes.fixed_bugs) text += " --fixed-bug " + name;
+  return text + (changes.changes_decisions ? " --changed-decisions" : "");
 }
 
 scenario::Diagnostic with_engine_option(scenario::Diagnostic diagnostic, const Arguments& arguments) {

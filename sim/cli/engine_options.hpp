@@ -26,7 +26,7 @@ void add_engine_options(Options& options, std::span<const std::string_view> engi
 
 /// The options as they were given, for a reproduction line: " --engine kafka --kafka 4.1.1".
 [[nodiscard]] std::string engine_arguments(const Arguments& arguments);
-/// Only " --kafka-home DIR", which a saved scenario cannot carry.
+/// Only " --kafka-home DIR" and the options that describe that build, which a saved scenario cannot carry.
 [[nodiscard]] std::string kafka_home_argument(const Arguments& arguments);
 /// The diagnostic, attributed to --engine or --kafka if it concerns a value that one of them has set.
 [[nodiscard]] scenario::Diagnostic with_engine_option(scenario::Diagnostic diagnostic, const Arguments& arguments);

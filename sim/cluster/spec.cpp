@@ -137,7 +137,8 @@ std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::i
 }
 
 bool uses_external_engine(const ClusterSpec& spec) {
-  return std::ranges::any_of(spec.coordinators, [](const NodeSpec& node) { return node.engine != Engine::kNative; });
+  const auto is_external = [](const NodeSpec& node) { return node.engine != Engine::kNative; };
+  return std::ranges::any_of(spec.coordinators, is_external) || std::ranges::any_of(spec.brokers, is_external);
 }
 
 }  // namespace kraftsim::cluster

@@ -111,7 +111,7 @@ struct NodeSpec {
   std::int32_t log_dirs = 1;  // KRaft: of a broker
   Duration clock_skew{};  // how far its clock is ahead
   std::int32_t clock_drift_ppm = 0;
-  Engine engine = Engine::kNative;  // of a KRaft controller
+  Engine engine = Engine::kNative;  // of a KRaft node
   std::int64_t disk_size = 0;       // capacity of the metadata disk in bytes; 0: unlimited
   // ---- of its files, where somebody made a mistake (KRaft) ----
   std::optional<std::vector<VoterAddress>> voters{};  // its own controller.quorum.voters
@@ -173,7 +173,7 @@ struct AdministrationLoad {
   Duration every{};
   std::int32_t throttle_bytes = 0;  // of each topic's list of throttled replicas; 0: the calls are drawn
   /// kAll: in ZooKeeper mode, configurations and ACLs.
-  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls } requests = Requests::kAll;
+  enum class Requests : std::uint8_t { kAll, kConfigs, kAcls, kFuzz } requests = Requests::kAll;
   friend bool operator==(const AdministrationLoad&, const AdministrationLoad&) = default;
 };
 /// What an administrator asks of the quorum itself (KIP-853): kafka-metadata-quorum.sh add-controller and

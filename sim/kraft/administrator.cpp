@@ -13,6 +13,7 @@
 #include "core/metadata/admin_control.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/differential/requests.hpp"
 
 namespace kraftsim::kraft_host {
 namespace {
@@ -215,6 +216,7 @@ Body draw_call(const Image& image, const cluster::AdministrationLoad& load, Rng&
   switch (load.requests) {
     case cluster::AdministrationLoad::Requests::kConfigs: return Administrator(image, rng).change_config();
     case cluster::AdministrationLoad::Requests::kAcls: return Administrator(image, rng).add_acl();
+    case cluster::AdministrationLoad::Requests::kFuzz: return kraft::differential::request_for_cluster(image, rng);
     case cluster::AdministrationLoad::Requests::kAll: break;
   }
   return Administrator(image, rng).draw();

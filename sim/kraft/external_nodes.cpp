@@ -1,10 +1,11 @@
-// The parts of KraftCluster that only controllers on an external engine need: how they start, how they learn of a lost
+// The parts of KraftCluster that only nodes on an external engine need: how they start, how they learn of a lost
 // connection, and what becomes of their timeouts, log lines and fatal faults.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/cluster/keys/keys.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 
 namespace kraftsim::kraft_host {
@@ -23,16 +24,41 @@ std::string exception_in(std::string_view fault) {
 
 std::string KraftCluster::engine_release() const { return engine_ ? external::release_of(*engine_.shared()) : ""; }
 
+external::BuildChanges KraftCluster::engine_changes() const {
+  return engine_ ? external::build_changes_of(*engine_.shared()) : external::BuildChanges();
+}
+
 std::uint64_t KraftCluster::engine_steps() const { return engine_ ? external::steps_of(*engine_.shared()) : 0; }
+
+external::NodeStart KraftCluster::external_start(const Host& host, std::uint64_t seed) const {
+  external::NodeStart start{.self = host.key(),
+                            .configured_voters = configured_voters(*host.spec),
+                            .cluster_id = host.spec->cluster_id,
+                            .seed = seed,
+                            .settings = {{"process.roles", cluster::is_broker(host.id) ? "broker" : "controller"}}};
+  for (const auto* key : {&keys::kMetadataLogSegmentBytes, &keys::kMetadataLogSegmentTime}) {
+    start.settings.emplace_back(key->name, std::to_string(key->number(host.spec->config)));
+  }
+  return start;
+}
+
+std::shared_ptr<kraft::node::Lifecycle> KraftCluster::start_external_broker(Host& host,
+                                                                            const kraft::node::BrokerConfig& config,
+                                                                            std::uint64_t seed) {
+  external::NodeStart start = external_start(host, seed);
+  start.config.raft = config.raft;
+  const Time now = world_->local_now(host.id);
+  host.process.raft.emplace(external::start_raft_client(engine_.shared(), start, host.disk.contents(), now));
+  if (host.spec->engine != cluster::Engine::kKafka) return nullptr;
+  const auto applied = [&host] { return host.image()->last_offset(); };
+  return external::attach_lifecycle(engine_.shared(), host.id, config, host.clean_shutdown, applied, now);
+}
 
 void KraftCluster::start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
                                   std::uint64_t controller_seed) {
-  const external::NodeStart start{.config = config,
-                                  .self = host.key(),
-                                  .configured_voters = configured_voters(*host.spec),
-                                  .cluster_id = host.spec->cluster_id,
-                                  .seed = raft_seed ^ controller_seed,
-                                  .runs_controller = host.spec->engine == cluster::Engine::kKafka};
+  external::NodeStart start = external_start(host, raft_seed ^ controller_seed);
+  start.config = config;
+  start.runs_controller = host.spec->engine == cluster::Engine::kKafka;
   const Time now = world_->local_now(host.id);
   const auto raft = external::start_raft_client(engine_.shared(), start, host.disk.contents(), now);
   host.process.raft.emplace(raft);
@@ -63,14 +89,16 @@ bool KraftCluster::settle_incidents(Host& host) {
     logged.at = world_->now();
     if (engine_log_level_ != external::LogLevel::kOff) engine_log_.push_back(std::move(logged));
   }
-  if (incidents.resignation_cause) emit(host.id, cluster::GaveUp{"Kafka threw " + *incidents.resignation_cause});
-  busy_loop_ = busy_loop_ || incidents.busy_loop;
+  if (incidents.controller_resigned) emit(host.id, cluster::GaveUp{"Kafka threw " + *incidents.controller_fault});
+  if (incidents.controller_fault) controller_fault_ = std::move(incidents.controller_fault);
+  if (incidents.busy_loop) busy_loop_ = std::move(incidents.busy_loop);
   if (incidents.fatal_fault) {
     world_->note(host.id, "fatal fault: " + *incidents.fatal_fault);
     report(host.id,
            cluster::Reason{.kind = cluster::Reason::Kind::kExit, .error = exception_in(*incidents.fatal_fault)});
     fatal_fault_ = std::move(incidents.fatal_fault);
-    world_->stop(host.id);
+    // Halting the JVM of a combined node ends both roles.
+    cluster::partner_of(*spec_, host.id) ? world_->crash(host.id) : world_->stop(host.id);
     return false;
   }
   for (const external::Connection& connection : incidents.timed_out) {

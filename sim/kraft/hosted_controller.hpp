@@ -25,6 +25,9 @@ class HostedController {
   [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const {
     return native_ ? native_->committed_image() : external_->state().committed_image;
   }
+  [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& latest_image() const {
+    return native_ ? native_->latest_image() : external_->state().latest_image;
+  }
   /// The end offset of the records that it has decided, committed or not.
   [[nodiscard]] kraft::Offset decided_end() const {
     return native_ ? native_->latest_image()->end_offset : external_->state().decided_end;

@@ -91,7 +91,7 @@ KraftCluster::KraftCluster(const ClusterSpec& spec, std::uint64_t seed, cluster:
       host.spec = &spec_of_node;
       host.service = ServiceTimer(spec_of_node.service, Rng::stream(seed_, host.id.value(), "service"));
       host.start_rng = Rng::stream(seed_, host.id.value(), "start");
-      host.names_log_dir = !world_.is_own() || has_kafka_controller;
+      host.names_log_dir = !world_.is_own() || has_kafka_controller || spec_of_node.engine == cluster::Engine::kKafka;
       if (nodes == &spec_->coordinators) host.disk = StoredReplica(initial_disk(*spec_, hosts_.size()));
       world_->add_node(host.id, spec_of_node.disk);
       index_of_.resize(static_cast<std::size_t>(host.id.value()) + 1, SIZE_MAX);
@@ -160,9 +160,11 @@ void KraftCluster::forget_last_event() {
   dropped_connections_ = false;
   sent_.clear();
   sent_payloads_.clear();
+  controller_steps_.clear();
   if (!engine_) return;
   fatal_fault_.reset();
-  busy_loop_ = false;
+  controller_fault_.reset();
+  busy_loop_.reset();
   update_engine_log_level();
 }
 
@@ -306,7 +308,12 @@ void KraftCluster::start_process(Host& host) {
     config.lacks_log_dirs = !host.failed_log_dirs.empty();
     host.process.lost_log_dirs = host.failed_log_dirs;
     const kraft::Uuid incarnation{other_seed, host.incarnation};
-    start_raft(config.raft);
+    std::shared_ptr<node::Lifecycle> lifecycle;
+    if (host.spec->engine == cluster::Engine::kNative) {
+      start_raft(config.raft);
+    } else {
+      lifecycle = start_external_broker(host, config, raft_seed);
+    }
     if (!host.beside_zookeeper) {
       data_->configure(host.id, host.spec->config);
       if (data_->must_load_logs(*world_, host.id, host.spec->config)) {
@@ -317,7 +324,8 @@ void KraftCluster::start_process(Host& host) {
     }
     host.process.above = BrokerThreads{.loader = node::MetadataLoader(config.snapshot, now, host.id),
                                        .broker = node::Broker(config, host.id, incarnation, now,
-                                                              std::exchange(host.clean_shutdown, std::nullopt))};
+                                                              std::exchange(host.clean_shutdown, std::nullopt),
+                                                              std::move(lifecycle))};
   } else {
     node::ControllerConfig config = controller_config(*spec_, *host.spec);
     if (!world_.is_own()) {
@@ -461,7 +469,7 @@ cluster::ClusterMetadata KraftCluster::metadata_at(NodeId broker) const {
   cluster::ClusterMetadata metadata;
   if (host.broker() == nullptr || host.broker()->state() == node::BrokerState::kStarting) return metadata;
   for (const auto& [id, registration] : host.image()->brokers) {
-    if (!registration.fenced) metadata.brokers.push_back(id);
+    if (!registration.fenced && index_of(id) != SIZE_MAX) metadata.brokers.push_back(id);
   }
   return metadata;
 }

@@ -23,6 +23,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/kraft/clients.hpp"
+#include "sim/kraft/controller_step.hpp"
 #include "sim/kraft/fence_changes.hpp"
 #include "sim/kraft/host.hpp"
 #include "sim/kraft/leaderships.hpp"
@@ -158,12 +159,17 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] const std::vector<VoteCast>& votes_cast() const { return votes_cast_; }
   /// The exception that halted an external engine's process in the last `handle`.
   [[nodiscard]] const std::optional<std::string>& fatal_fault() const { return fatal_fault_; }
-  /// True if an external Raft client polled without waiting in the last `handle`.
-  [[nodiscard]] bool busy_loop() const { return busy_loop_; }
+  /// An exception that an external controller survived in the last `handle`.
+  [[nodiscard]] const std::optional<std::string>& controller_fault() const { return controller_fault_; }
+  /// Set if an external Raft client polled without waiting in the last `handle`; see external::Incidents.
+  [[nodiscard]] const std::optional<std::string>& busy_loop() const { return busy_loop_; }
+  /// The steps in the last `handle` in which a controller was active or sent a response. None in a migration.
+  [[nodiscard]] const std::vector<ControllerStep>& controller_steps() const { return controller_steps_; }
 
   // ---- external engines ----
   /// The release that the engine reports; empty if every node is native.
   [[nodiscard]] std::string engine_release() const;
+  [[nodiscard]] external::BuildChanges engine_changes() const;
   [[nodiscard]] std::uint64_t engine_steps() const;
   /// Keeps the engine's log lines from now on. A trace has them too, at INFO or this level.
   void keep_engine_log(external::LogLevel level) { engine_log_level_ = level; }
@@ -190,6 +196,11 @@ class KraftCluster final : public cluster::ControlPlane {
   // ---- external engines (external_nodes.cpp) ----
   void start_external(Host& host, const kraft::node::ControllerConfig& config, std::uint64_t raft_seed,
                       std::uint64_t controller_seed);
+  /// Returns the engine's lifecycle manager, if the broker runs it.
+  [[nodiscard]] std::shared_ptr<kraft::node::Lifecycle> start_external_broker(Host& host,
+                                                                              const kraft::node::BrokerConfig& config,
+                                                                              std::uint64_t seed);
+  [[nodiscard]] external::NodeStart external_start(const Host& host, std::uint64_t seed) const;
   void lose_external_connection(Host& host, external::Connection connection);
   void update_engine_log_level();
   [[nodiscard]] bool settle_incidents(Host& host);
@@ -250,6 +261,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void begin_raft_step(Host& host);
   void step_raft(Host& host, kraft::raft::Input&& input);
   void step_main(Host& host, kraft::node::Input&& input);
+  void step_controller(Host& host, HostedController& controller, kraft::node::Input&& input);
   void step_loader(Host& host, const kraft::node::RaftNews& news);
   [[nodiscard]] std::vector<kraft::metadata::TopicPartition> lacking(const Host& host) const;
   [[nodiscard]] static std::int64_t begins_to_lead(kraft::NodeId broker, const kraft::node::RaftNews& news);
@@ -299,7 +311,9 @@ class KraftCluster final : public cluster::ControlPlane {
   external::LogLevel engine_log_level_ = external::LogLevel::kOff;
   std::vector<external::LogLine> engine_log_;
   std::optional<std::string> fatal_fault_;
-  bool busy_loop_ = false;
+  std::optional<std::string> controller_fault_;
+  std::optional<std::string> busy_loop_;
+  std::vector<ControllerStep> controller_steps_;
   std::vector<Host> hosts_;            // coordinators, then brokers, in order of id
   std::vector<std::size_t> index_of_;  // in `hosts_`, by id; SIZE_MAX where there is none
   kraft::metadata::ApplyCache applied_;

@@ -154,8 +154,9 @@ void KraftCluster::note_refusal(const Host& host, const kraft::node::MetadataVer
   if (refused.level < refused.finalized) {
     event.finalized = metadata::metadata_version_name(refused.finalized);
   } else {
-    event.blockers =
-        mixed_releases::described(refused.blockers, metadata::kMetadataVersionFeature, refused.level, *world_);
+    std::vector<metadata::FeatureBlocker> blockers = refused.blockers;
+    std::erase_if(blockers, [&](const auto& blocker) { return find(blocker.node) == nullptr; });  // without a process
+    event.blockers = mixed_releases::described(blockers, metadata::kMetadataVersionFeature, refused.level, *world_);
   }
   emit_upgrade(host.id, {std::move(event)});
 }

@@ -130,6 +130,7 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
           },
           // One that was deposed and does not know it yet decides what nobody will ever commit.
           [&](const node::BrokerFenced& fenced) {
+            if (find(fenced.broker_id) == nullptr) return;  // a workload has registered it
             if (active_ == host.id && fenced.by_session) {
               report(fenced.broker_id, cluster::Reason{.request = "BrokerHeartbeat",
                                                        .key = keys::kBrokerSessionTimeout.name,
@@ -137,7 +138,9 @@ void KraftCluster::observe(Host& host, const node::Notice& notice) {
             }
             decided(fenced.broker_id, true);
           },
-          [&](const node::BrokerUnfenced& unfenced) { decided(unfenced.broker_id, false); },
+          [&](const node::BrokerUnfenced& unfenced) {
+            if (find(unfenced.broker_id) != nullptr) decided(unfenced.broker_id, false);
+          },
           [&](const node::ControllerFound& found) {
             if (found.channel != node::Channel::kHeartbeat && found.channel != node::Channel::kForwarding) return;
             const bool for_clients = found.channel == node::Channel::kForwarding;

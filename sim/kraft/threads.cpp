@@ -332,7 +332,7 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   std::optional<node::RaftNews> news;
   if (const auto* heard = get_if<node::RaftNews>(&input); heard != nullptr && !world_.is_own()) news = *heard;
   if (auto* controller = get_if<HostedController>(&host.process.above)) {
-    controller->step(now, std::move(input), applied_, effects_);
+    step_controller(host, *controller, std::move(input));
     if (news) {
       for_migration_.push_back({host.id, node::MigrationNews{*std::move(news), controller->committed_image()}});
     }
@@ -362,6 +362,34 @@ void KraftCluster::step_main(Host& host, node::Input&& input) {
   // Also when it gives up by itself (initial.broker.registration.timeout.ms): Kafka ends the whole process.
   host.process.partner_follows = cluster::partner_of(*spec_, host.id).has_value();
   tell_raft(host, kMainThread, raft::Shutdown{kObserverShutdown});
+}
+
+/// Also records the step for the invariants. `settle` adds its responses.
+void KraftCluster::step_controller(Host& host, HostedController& controller, node::Input&& input) {
+  const Time now = world_->local_now(host.id);
+  if (!world_.is_own()) return controller.step(now, std::move(input), applied_, effects_);
+  const auto* received = get_if<node::Receive>(&input);
+  ControllerStep step{.node = host.id,
+                      .now = now,
+                      .arrival = received != nullptr ? std::optional(received->came) : std::nullopt,
+                      .timer_was_due = controller.wake_at() <= now,
+                      .was_active = controller.is_active()};
+  if (step.was_active) step.before = controller.latest_image();
+  controller.step(now, std::move(input), applied_, effects_);
+  step.is_active = controller.is_active();
+  if (!step.was_active && !step.is_active && effects_.answers.empty()) return;
+  for (const node::Notice& notice : effects_.notices) {
+    if (const auto* active = get_if<node::BecameActive>(&notice)) step.activated = active->epoch;
+  }
+  step.after = controller.latest_image();
+  step.committed_end = controller.committed_image()->end_offset;
+  step.wake_at = controller.wake_at();
+  for (const raft::Input& each : effects_.to_raft) {
+    if (const auto* append = get_if<raft::Append>(&each); append != nullptr && engine_) {
+      step.writes.push_back(append->records);
+    }
+  }
+  controller_steps_.push_back(std::move(step));
 }
 
 /// So many partitions, by what was committed. (What is created is led from the start, at no cost here.)
@@ -456,7 +484,9 @@ void KraftCluster::settle(Host& host, world::ThreadNumber thread) {
   for (node::Rpc& rpc : effects_.answers) {
     const NodeId to = rpc.to;
     const kraft::CorrelationId id = rpc.correlation_id;
-    answer(host, thread, to, id, kraft::share<KraftPayload>(std::move(rpc)));
+    world::PayloadRef payload = kraft::share<KraftPayload>(std::move(rpc));
+    if (host.controller() != nullptr && world_.is_own()) controller_steps_.back().responses.push_back(payload);
+    answer(host, thread, to, id, std::move(payload));
   }
   if (thread == kMainThread) world_->set_timer({host.id, kMainThread}, effects_.wake_at);
   if (effects_.to_raft.empty() && effects_.returned.empty() && effects_.placed.empty()) return;

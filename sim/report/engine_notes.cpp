@@ -54,9 +54,13 @@ std::string engine_name(const cluster::ClusterSpec& spec) {
 std::string engine_text(const cluster::ClusterSpec& spec, std::string_view release) {
   if (!uses_external_engine(spec)) return {};
   std::string text = fmt::format("{} (Apache Kafka {}", engine_name(spec), release);
-  if (!engine_notes::is_mixed(spec)) return text + ")";
   std::map<cluster::Engine, std::vector<cluster::NodeId>> nodes;
-  for (const cluster::NodeSpec& node : spec.coordinators) nodes[node.engine].push_back(node.id);
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    if (engine_notes::is_mixed(spec)) nodes[node.engine].push_back(node.id);
+  }
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    if (node.engine != cluster::Engine::kNative) nodes[node.engine].push_back(node.id);
+  }
   for (const auto& [engine, ids] : nodes)
     text += fmt::format("; {} on {}", line(engine), cluster::names(ids, spec.naming()));
   return text + ")";

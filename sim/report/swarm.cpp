@@ -180,8 +180,9 @@ void add_file_keys(const SwarmFacts& facts, const SwarmResult& result, Json& jso
 }
 
 std::string engine_summary(const SwarmFacts& facts, const SwarmResult& result) {
-  if (is_native(result)) return {};
-  std::string text = fmt::format("engine: {} (Apache Kafka {})", line(result.engine), facts.engine_release);
+  if (is_native(result) && result.known_bugs.empty()) return {};
+  std::string text = "engine: " + line(result.engine);
+  if (!is_native(result)) text += fmt::format(" (Apache Kafka {})", facts.engine_release);
   if (result.violated == 0) return text + "\n";
   return text + fmt::format("; violations: {} from known Kafka bugs{}, {} unexplained\n",
                             count_text(result.violated - result.unexplained()),
@@ -293,7 +294,11 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
                          {"page", files->page}};
       }
     }
-    if (!is_native(result)) one["known_bug"] = failure.known_bug.empty() ? Json() : Json(failure.known_bug);
+    if (!failure.known_bug.empty()) {
+      one["known_bug"] = failure.known_bug;
+    } else if (!is_native(result)) {
+      one["known_bug"] = nullptr;
+    }
     if (result.of_file) {
       one["expectation"] = failure.expectation.empty() ? Json() : Json(failure.expectation);
       one["coordination"] = line(failure.coordination);

@@ -124,10 +124,13 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   }
   const auto candidates = check::candidates(kraft(plane), judge.committed());
   std::string why = why_incompatible(kraft(plane), liveness_->core(), candidates);
-  if (why.empty()) why = liveness_->excuse(candidates, judge.known_bugs());
+  if (why.empty()) why = liveness_->excuse(candidates);
   check::Violation violation = liveness_->missing();
   if (why.empty()) {
     violation.detail += "; a healthy, connected majority was available for " + kraft::line(result_.bound);
+    if (const auto bug = liveness_->signature(candidates, judge.known_bugs())) {
+      judge.known_bugs().attribute(*bug, violation, world.now());
+    }
   } else {
     violation.broken_locally.push_back(
         {.assumption = check::Assumption::kElectableCore, .message = "unrecoverable: " + why});

@@ -58,6 +58,7 @@ class Builder {
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
     check_machines();
     check_upgrades(view_, scenario_.clusters, problems_);
+    check_fuzzing();
     check_engines(view_, scenario_, names(Coordination::kKraft), problems_);
     scenario_.faults = build_faults(view_.objects("faults"),
                                     {.duration = scenario_.duration,
@@ -350,6 +351,23 @@ class Builder {
     const Target controller{Target::Kind::kController, change.count("controller")};
     if (std::string wrong = mistake_in(controller); !wrong.empty()) {
       change.wrong(problems_, "controller", std::move(wrong));
+    }
+  }
+
+  /// Those requests change min.insync.replicas and elect unclean leaders, which would appear as lost records.
+  void check_fuzzing() {
+    const std::vector<ObjectView> loads = view_.objects("workload");
+    const bool produces =
+        std::ranges::any_of(loads, [](const ObjectView& load) { return load.object("clients").has("producers"); });
+    for (const ObjectView& load : loads) {
+      const ObjectView administration = load.object("administration");
+      if (!load.has("administration") || administration.text("requests") != "fuzz") continue;
+      if (scenario_.coordination != std::vector{Coordination::kKraft}) {
+        administration.wrong(problems_, "requests", "\"fuzz\" requires coordination \"kraft\" alone");
+      } else if (produces || view_.has("recovery")) {
+        administration.wrong(problems_, "requests",
+                             "\"fuzz\" cannot be combined with producers or \"recovery\"; use \"all\"");
+      }
     }
   }
 

@@ -253,7 +253,7 @@ void ClusterBuilder::exceptions(ClusterSpec& spec) const {
     }
     overlay(view, spec.coordination, key_role(node.id, spec.coordination), node);
     if (spec.coordination != Coordination::kKraft) continue;
-    if (view.has("engine") && !broker) node.engine = parse_engine(view.text("engine")).value_or(node.engine);
+    if (view.has("engine")) node.engine = parse_engine(view.text("engine")).value_or(node.engine);
     if (view.has("voters")) node.voters = cluster::parse_voters(view.text("voters"));
     if (view.has("cluster_id")) node.cluster_id = view.text("cluster_id");
   }
@@ -394,6 +394,7 @@ std::vector<cluster::AdministrationLoad> ClusterBuilder::administration() const 
                      .throttle_bytes = load.count("throttle_bytes"),
                      .requests = requests == "configs" ? Requests::kConfigs
                                  : requests == "acls"  ? Requests::kAcls
+                                 : requests == "fuzz"  ? Requests::kFuzz
                                                        : Requests::kAll});
   }
   return loads;

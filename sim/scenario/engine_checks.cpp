@@ -47,10 +47,12 @@ bool runs_in(const Scenario& scenario, Coordination mode) {
 void check_node_roles(const ObjectView& root, Problems& problems) {
   using enum cluster::Target::Kind;
   for (const auto& [target, view] : node_entries(root)) {
-    if (!view.has("engine") || target.kind == kController || target.kind == kCoordinator) continue;
+    if (!view.has("engine") || target.kind == kController || target.kind == kCoordinator || target.kind == kBroker) {
+      continue;
+    }
     view.wrong(
         problems, "engine",
-        fmt::format("expected a controller, got '{}'; brokers and ZooKeeper servers have no engine", line(target)));
+        fmt::format("expected a controller or a broker, got '{}'; ZooKeeper servers have no engine", line(target)));
   }
 }
 
@@ -79,7 +81,7 @@ std::optional<ObjectView::Item> stated_at(const ObjectView& root, const ClusterS
     const Value* value = config == nullptr ? nullptr : config->find(key);
     if (value != nullptr) last = {.value = value, .pointer = pointer_to(view.pointer("config"), key)};
   };
-  look_in(root.object("cluster").object("controllers"));
+  look_in(root.object("cluster").object(cluster::is_broker(node) ? "brokers" : "controllers"));
   for (const auto& [target, view] : node_entries(root)) {
     if (fixed_nodes(target, spec) == std::vector{node}) look_in(view);
   }
@@ -88,7 +90,13 @@ std::optional<ObjectView::Item> stated_at(const ObjectView& root, const ClusterS
 
 void check_keys(const ObjectView& root, const ClusterSpec& spec, Problems& problems) {
   std::set<std::string> reported;
-  for (const cluster::NodeSpec& node : spec.coordinators) {
+  std::vector<cluster::NodeSpec> nodes = spec.coordinators;
+  for (cluster::NodeSpec broker : spec.brokers) {
+    if (broker.engine == cluster::Engine::kNative) continue;
+    broker.engine = cluster::Engine::kKafkaRaft;  // a broker ignores the keys of the controller
+    nodes.push_back(std::move(broker));
+  }
+  for (const cluster::NodeSpec& node : nodes) {
     for (const auto& [key, value] : node.config) {
       const auto refusal = engine_refuses_key(node.engine, spec.release, key, value);
       const auto stated = refusal ? stated_at(root, spec, node.id, key) : std::nullopt;
@@ -143,6 +151,14 @@ void check_cluster(const ObjectView& root, const ClusterSpec& spec, Problems& pr
     return;
   }
   if (const auto refusal = engine_refuses_quorum(spec)) root.wrong(problems, "kafka", *refusal);
+  for (const auto& [target, view] : node_entries(root)) {
+    const bool runs_lifecycle =
+        target.kind == cluster::Target::Kind::kBroker && parse_engine(view.text("engine")) == cluster::Engine::kKafka;
+    if (!runs_lifecycle || external::runs_server_classes(external::full_release(spec.release))) continue;
+    view.wrong(problems, "engine",
+               fmt::format("expected Kafka {} or later for a broker on engine \"kafka\", got {}; use \"kafka-raft\"",
+                           external::kFirstWithServerClasses, external::full_release(spec.release)));
+  }
   check_keys(root, spec, problems);
   check_throttles(root, spec, problems);
   check_peers(root, spec, problems);

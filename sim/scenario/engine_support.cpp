@@ -23,20 +23,22 @@ using cluster::Engine;
 using cluster::KeyRole;
 using cluster::NodeSpec;
 
-bool can_hit(const cluster::Target& target, const NodeSpec& controller, const cluster::ClusterSpec& spec) {
-  const std::optional<kraft::NodeId> broker = partner_of(spec, controller.id);  // in the same process
+bool can_hit(const cluster::Target& target, const NodeSpec& node, const cluster::ClusterSpec& spec) {
+  const std::optional<kraft::NodeId> partner = partner_of(spec, node.id);  // in the same process
   if (const auto nodes = fixed_nodes(target, spec)) {
-    return std::ranges::any_of(*nodes, [&](kraft::NodeId node) { return node == controller.id || node == broker; });
+    return std::ranges::any_of(*nodes, [&](kraft::NodeId id) { return id == node.id || id == partner; });
   }
-  return target.kind != cluster::Target::Kind::kAnyBroker || broker.has_value();
+  return (target.kind == cluster::Target::Kind::kAnyBroker) == cluster::is_broker(node.id) || partner.has_value();
 }
 
-/// The controllers on a Kafka engine that the targets can resolve to.
+/// The nodes on a Kafka engine that the targets can resolve to.
 std::vector<const NodeSpec*> kafka_nodes_among(const cluster::Whom& whom, const cluster::ClusterSpec& spec) {
   std::vector<const NodeSpec*> nodes;
-  for (const NodeSpec& controller : spec.coordinators) {
-    const auto hits = [&](const cluster::Target& target) { return can_hit(target, controller, spec); };
-    if (controller.engine != Engine::kNative && std::ranges::any_of(whom.targets, hits)) nodes.push_back(&controller);
+  for (const auto* role : {&spec.coordinators, &spec.brokers}) {
+    for (const NodeSpec& node : *role) {
+      const auto hits = [&](const cluster::Target& target) { return can_hit(target, node, spec); };
+      if (node.engine != Engine::kNative && std::ranges::any_of(whom.targets, hits)) nodes.push_back(&node);
+    }
   }
   return nodes;
 }
@@ -81,8 +83,8 @@ std::optional<std::string> engine_refuses_key(cluster::Engine engine, std::strin
   if (engine == Engine::kNative) return std::nullopt;
   const cluster::ConfigKey* const known = find_key(key, cluster::Coordination::kKraft, KeyRole::kController);
   if (known == nullptr) return std::nullopt;
-  const bool of_raft = key.starts_with("controller.quorum.") || known->declared == &keys::kMetadataLogCleanInterval;
-  if (engine == Engine::kKafkaRaft && !of_raft) return std::nullopt;
+  if (known->declared == &keys::kMetadataLogCleanInterval) return std::nullopt;  // the host replaces Kafka's constant
+  if (engine == Engine::kKafkaRaft && !key.starts_with("controller.quorum.")) return std::nullopt;
   const std::string full = external::full_release(release);
   const std::int64_t fixed = known->declared->number(settings_of(full, cluster::Coordination::kKraft, known->role));
   if (fixed == value) return std::nullopt;

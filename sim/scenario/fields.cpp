@@ -113,7 +113,7 @@ ObjectType scenario() {
           {.name = "engine", .kind = Kind::kChoice, .choices = engines(), .fallback = "native",
            .what = "The KRaft implementation that the controllers run (kraft only). native: kraftsim's own; kafka: "
                    "Apache Kafka's Raft client and QuorumController, of the release in `kafka`; kafka-raft: Kafka's "
-                   "Raft client under kraftsim's controller. Brokers and clients are always native."},
+                   "Raft client under kraftsim's controller. Brokers are native unless `nodes` specifies an engine."},
           {.name = "profile", .fallback = "lan",
            .what = "Profile of latencies and service times: profiles/<name>.json next to the scenario, or a built-in "
                    "profile."},
@@ -296,8 +296,9 @@ ObjectType node() {
           disk(),
           service(),
           {.name = "engine", .kind = Kind::kChoice, .choices = engines(),
-           .what = "The engine of this controller, for a mixed quorum (kraft only). Overriding the scenario's `engine` "
-                   "with --engine or --set discards this value."},
+           .what = "The engine of this node (kraft only). On a broker, kafka-raft is Kafka's Raft client, and kafka "
+                   "adds its BrokerLifecycleManager. Overriding the scenario's `engine` with --engine or --set "
+                   "discards this value."},
           {.name = "clock", .kind = Kind::kObject, .of = "node_clock",
            .what = "Initial clock offset and drift."},
           {.name = "kafka", .kind = Kind::kChoice, .choices = kafka_versions(), .accepts_patch_releases = true,
@@ -548,11 +549,15 @@ std::vector<ObjectType> workload_objects() {
                "active.",
        .fields = {{.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
                    .what = "Interval between operations. The seed determines each operation."},
-                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls"}, .fallback = "all",
+                  {.name = "requests", .kind = Kind::kChoice, .choices = {"all", "configs", "acls", "fuzz"},
+                   .fallback = "all",
                    .what = "`configs`: IncrementalAlterConfigs for one of the initial topics, or for the brokers' "
                            "defaults if there is none. `acls`: CreateAcls. `all`: in ZooKeeper mode, these two; in "
                            "KRaft mode, also quotas, credentials, delegation tokens, features, and the partitions and "
-                           "replica assignments of created topics. A few of those requests are invalid, and fail."},
+                           "replica assignments of created topics. A few of those requests are invalid, and fail. "
+                           "`fuzz` (KRaft only, without producers): every controller API, often with stale or invalid "
+                           "fields, for testing the controller. It reuses the topic names a to f, and registers three "
+                           "brokers that have no process."},
                   {.name = "throttle_bytes", .kind = Kind::kInteger, .fallback = "0", .max = 1 << 20,
                    .what = "KRaft only. If not 0, each operation instead throttles a reassignment of all topics in one "
                            "request, as kafka-reassign-partitions does. The value is the size in bytes of each topic's "

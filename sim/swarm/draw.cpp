@@ -13,6 +13,7 @@
 #include "sim/external/releases.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/dice.hpp"
+#include "sim/swarm/draw_controller_load.hpp"
 #include "sim/swarm/draw_engine.hpp"
 #include "sim/swarm/draw_migration.hpp"
 #include "sim/swarm/draw_operations.hpp"
@@ -32,6 +33,12 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::size_t kMostFaults = 40;
+
+bool has_topic_data(const Document& document) {
+  const Document workload = document.value("workload", Document::array());
+  return document.contains("recovery") ||
+         std::ranges::any_of(workload, [](const Document& load) { return load.contains("clients"); });
+}
 
 class Drawing : private Dice {
  public:
@@ -57,6 +64,9 @@ class Drawing : private Dice {
     draw_quorum(seed_, tempo_, end, document);
     draw_rare(seed_, tempo_, end, document);
     draw_operations(seed_, {document, Coordination::kKraft, controllers_, brokers_, tempo_, end});
+    if (Dice dice(seed_, "swarm fuzzing"); brokers_ > 0 && !has_topic_data(document) && dice.chance(1, 8)) {
+      draw_fuzzing(dice, {document, Coordination::kKraft, controllers_, brokers_, tempo_, end});
+    }
     sort_faults(document);
     return document;
   }

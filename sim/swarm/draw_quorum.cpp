@@ -108,7 +108,7 @@ class QuorumDrawing {
       Document& config = document_["cluster"][role]["config"];
       config[keys::kMetadataLogMaxRecordBytesBetweenSnapshots.name] = every;
       config[keys::kMetadataMaxRetentionBytes.name] = retained;
-      if (options_.log_clean_interval) config[keys::kMetadataLogCleanInterval.name] = clean;
+      config[keys::kMetadataLogCleanInterval.name] = clean;
       if (options_.snapshot_chunk_size) config[keys::kQuorumFetchSnapshotMaxBytes.name] = chunk;
     }
   }

@@ -19,7 +19,6 @@ struct QuorumOptions {
   bool version_upgrade = true;          // from kraft.version 0 to 1
   bool auto_join = true;
   bool snapshot_chunk_size = true;
-  bool log_clean_interval = true;
   bool disk_damage = true;
 };
 

@@ -161,7 +161,9 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   SwarmResult total;
   total.coordination = options.coordination;
   total.engine = options.engine;
-  total.allow_known_bugs = options.allow_known_bugs;
+  // The native engine reproduces the one known bug of the protocol on purpose, so finding it again is not a failure.
+  total.allow_known_bugs =
+      options.allow_known_bugs || (options.engine == SwarmEngine::kNative && options.search == nullptr);
   if (options.engine != SwarmEngine::kNative) total.release = external::full_release(options.release);
   total.of_file = options.search != nullptr;
   if (total.of_file) describe_engine(options.search->scenario(), total);
@@ -212,7 +214,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     std::optional<SwarmFailure> failure;
     if (run.verdict == Verdict::kViolated) {
       failure = failure_of(seed, run);
-      if (options.stop_at_first && failure->is_fatal(options.allow_known_bugs)) workers.end_after(number);
+      if (options.stop_at_first && failure->is_fatal(total.allow_known_bugs)) workers.end_after(number);
     }
     waiting.emplace(number, Ended{kinds_of(document), std::move(run), loss});
     for (auto first = waiting.begin(); first != waiting.end() && first->first == next; first = waiting.begin()) {

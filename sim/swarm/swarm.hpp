@@ -77,7 +77,7 @@ struct SwarmResult {
     std::string text{};  // in the first of them
   };
   std::map<std::string, Gap> not_modelled{};  // by mechanism; only with `of_file`
-  bool allow_known_bugs = false;              // as in the options
+  bool allow_known_bugs = false;              // as in the options, or implied by a native swarm
   bool interrupted = false;
   /// The first failure of the engine, which ended the swarm. The result covers the runs that finished.
   std::optional<external::EngineError> engine_error{};
@@ -88,7 +88,9 @@ struct SwarmResult {
   /// The number of violations that fail the swarm.
   [[nodiscard]] std::uint64_t fatal() const { return allow_known_bugs ? unexplained() : violated; }
   /// Whether no run passed in a swarm where that does not already show as a violation.
-  [[nodiscard]] bool lacks_evidence() const { return (of_file || allow_known_bugs) && held == 0 && fatal() == 0; }
+  [[nodiscard]] bool lacks_evidence() const {
+    return (of_file || (allow_known_bugs && engine != SwarmEngine::kNative)) && held == 0 && fatal() == 0;
+  }
   /// Markers that no run met, of a swarm that is large enough for each: what it draws has lost something.
   [[nodiscard]] std::vector<check::Marker> unmet() const;
 };

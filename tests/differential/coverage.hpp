@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "tests/differential/step.hpp"
+#include "sim/differential/step.hpp"
 
 namespace kraft::differential {
 

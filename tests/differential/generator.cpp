@@ -1,35 +1,11 @@
 // Chooses the kind of each step, and adds the steps that keep the two controllers comparable.
 #include "tests/differential/generator.hpp"
 
-#include "tests/differential/normalise.hpp"
-#include "tests/differential/requests.hpp"
+#include "sim/differential/normalise.hpp"
+#include "sim/differential/requests.hpp"
 
 namespace kraft::differential {
 namespace {
-
-struct WeightedRequest {
-  int weight;
-  Body (*generate)(Choices&);
-};
-constexpr WeightedRequest kMix[] = {{40, heartbeat},
-                                    {40, alter_partition},
-                                    {16, register_broker},
-                                    {16, create_topics},
-                                    {16, alter_configs},
-                                    {14, reassign_partitions},
-                                    {10, assign_replicas_to_dirs},
-                                    {10, elect_leaders},
-                                    {5, create_partitions},
-                                    {4, delete_topics},
-                                    {5, alter_quotas},
-                                    {5, create_acls},
-                                    {4, delete_acls},
-                                    {5, alter_credentials},
-                                    {5, update_features},
-                                    {2, unregister_broker},
-                                    {2, allocate_producer_ids},
-                                    {2, register_controller},
-                                    {5, delegation_token}};
 
 Step request_step(Body request) { return {.kind = Step::Kind::kRequest, .request = std::move(request)}; }
 
@@ -57,11 +33,7 @@ Step Generator::mixed_step(Choices& choose) {
     silent_ = choose.percent(70) ? std::optional(choose.broker()) : std::nullopt;
     return approach_wait(choose.image());
   }
-  int total = 0;
-  for (const WeightedRequest& each : kMix) total += each.weight;
-  const WeightedRequest* chosen = std::begin(kMix);
-  for (int rest = choose.number(0, total - 1); rest >= chosen->weight; ++chosen) rest -= chosen->weight;
-  return request_step(chosen->generate(choose));
+  return request_step(any_request(choose));
 }
 
 /// Kafka fences the brokers whose sessions expire together in hash order, which decides the new leaders. So all

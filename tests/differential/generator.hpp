@@ -7,7 +7,7 @@
 #include <set>
 
 #include "core/base/rng.hpp"
-#include "tests/differential/choices.hpp"
+#include "sim/differential/choices.hpp"
 
 namespace kraft::differential {
 

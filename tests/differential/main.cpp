@@ -8,9 +8,9 @@
 #include <stdexcept>
 #include <string>
 
+#include "sim/differential/known_differences.hpp"
 #include "sim/external/error.hpp"
 #include "sim/external/releases.hpp"
-#include "tests/differential/known_differences.hpp"
 #include "tests/differential/sequence.hpp"
 
 namespace kraft::differential {

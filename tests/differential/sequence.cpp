@@ -3,13 +3,12 @@
 
 #include <fmt/format.h>
 
-#include "core/metadata/apply.hpp"
+#include "sim/differential/compare.hpp"
+#include "sim/differential/id_map.hpp"
+#include "sim/differential/normalise.hpp"
 #include "sim/kraft/config_keys.hpp"
 #include "sim/scenario/versions.hpp"
 #include "tests/differential/generator.hpp"
-#include "tests/differential/id_map.hpp"
-#include "tests/differential/known_differences.hpp"
-#include "tests/differential/normalise.hpp"
 #include "tests/differential/single_voter.hpp"
 
 namespace kraft::differential {
@@ -39,12 +38,6 @@ std::string describe(const Step& step) {
   return step.kind == Step::Kind::kWait ? "wait " + line(kWaitDuration) : "start the controller";
 }
 
-std::string describe(std::string_view side, const Outcome& outcome) {
-  std::string text = fmt::format("{}: {}\n", side, comparable_response(outcome));
-  for (const MetadataRecord& record : outcome.records) text += "  " + protocol::line(record) + "\n";
-  return text + outcome.log;
-}
-
 std::string describe(const Image& image) {
   std::string text;
   for (const auto& [id, broker] : image.brokers) {
@@ -61,39 +54,6 @@ std::string describe(const Image& image) {
     if (holds_alternative<ConfigRecord>(record)) text += "  " + protocol::line(record) + "\n";
   }
   return text;
-}
-
-bool have_same_effect(const Image& before, const MetadataRecords& native, const MetadataRecords& kafka) {
-  const Ref<Image> ours = metadata::apply(share<Image>(before), native, before.epoch);
-  const Ref<Image> theirs = metadata::apply(share<Image>(before), kafka, before.epoch);
-  const std::string elr = "eligible.leader.replicas.version";  // the only feature that changes decisions
-  return ours->brokers == theirs->brokers && ours->controllers == theirs->controllers &&
-         ours->topics == theirs->topics && ours->settings == theirs->settings &&
-         ours->features.contains(elr) == theirs->features.contains(elr);
-}
-
-enum class Agreement : std::uint8_t { kSameState, kDiverged, kUnexplained };
-
-Agreement compare(Comparison comparison, Coverage& coverage) {
-  Outcome& native = comparison.native;
-  Outcome& kafka = comparison.kafka;
-  hide_placement(comparison.step, comparison.before, native);
-  hide_placement(comparison.step, comparison.before, kafka);
-  const MetadataRecords native_records = native.records;
-  const MetadataRecords kafka_records = kafka.records;
-  const auto agree = [&] {
-    return sorted_records(comparison.step, native.records) == sorted_records(comparison.step, kafka.records) &&
-           comparable_response(native) == comparable_response(kafka);
-  };
-  if (agree()) return Agreement::kSameState;
-  for (const KnownDifference& difference : known_differences()) {
-    if (!difference.remove(comparison)) continue;
-    coverage.count_difference(difference.name);
-    if (!agree()) continue;
-    const bool same = !comparison.diverges && have_same_effect(comparison.before, native_records, kafka_records);
-    return same ? Agreement::kSameState : Agreement::kDiverged;
-  }
-  return Agreement::kUnexplained;
 }
 
 }  // namespace
@@ -130,7 +90,7 @@ std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOption
     sort_lists(comparison.kafka);
     if (options.verbose) fmt::print("{}", report());
     coverage.count(step, comparison.native);
-    const Agreement agreement = compare(comparison, coverage);
+    const Agreement agreement = compare(comparison, [&](std::string_view name) { coverage.count_difference(name); });
     if (agreement == Agreement::kUnexplained) return report() + "state before the step:\n" + describe(*before);
     if (agreement == Agreement::kDiverged) {
       coverage.count_sequence(true);

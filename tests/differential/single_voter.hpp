@@ -9,10 +9,18 @@
 #include <stdexcept>
 
 #include "core/node/controller.hpp"
+#include "sim/differential/step.hpp"
 #include "sim/external/node.hpp"
-#include "tests/differential/step.hpp"
 
 namespace kraft::differential {
+
+// Requests take no time. With these durations a session expires 2 to 4.5 s into a wait and the periodic elections run
+// after 5 s, so the order of the two does not depend on the phase of the session check.
+inline constexpr Duration kStartup = std::chrono::seconds(1);
+inline constexpr Duration kWaitDuration = std::chrono::seconds(6);
+inline constexpr Duration kSessionTimeout = std::chrono::seconds(9);
+inline constexpr Duration kPreferredElectionInterval = 3 * kWaitDuration;
+inline constexpr Duration kUncleanElectionInterval = 2 * kWaitDuration + std::chrono::milliseconds(1);
 
 /// The node halted or did not respond.
 class NodeFailure : public std::runtime_error {

@@ -4,11 +4,13 @@
 #include <algorithm>
 
 #include "core/base/variant.hpp"
+#include "sim/check/controller/faults.hpp"
 #include "sim/check/known_bugs/fatal_faults.hpp"
 #include "sim/check/metadata/fenced_broker_leads_nothing.hpp"
 #include "sim/check/raft/committed_is_durable.hpp"
 #include "sim/check/raft/no_busy_loop.hpp"
 #include "sim/check/raft/no_fatal_fault.hpp"
+#include "sim/check/raft/one_fetch_in_flight.hpp"
 #include "sim/check/raft/removed_leader_resigns.hpp"
 #include "sim/check/raft/snapshot_tells_voters.hpp"
 #include "sim/check/raft/voters_match_log.hpp"
@@ -43,18 +45,41 @@ const KnownBugDetector::Process* KnownBugDetector::process(std::size_t node) con
 
 bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const CommittedHistory& committed) {
   const std::optional<Match> found = match(violation, step, committed);
-  if (!found || !affects(known_bug(found->bug), release_)) return false;
+  if (!found || !applies(found->bug)) return false;
   if (!found->violates_safety) {
     if (found->bug == KnownBugId::kRemovedVoterCannotStart) processes_[step.index]->cannot_start = true;
     if (found->is_new) record(found->bug, violation, step.now);
     return true;
   }
-  KnownBugHit& hit = hit_of(found->bug, violation, step.now);
-  hit.affects_safety = true;
-  if (found->is_new) ++hit.count;
-  violation.detail += " (" + bug_label(hit.name) + ")";
-  violation.assumptions = assumes::kNothing;  // the bug's signature identifies the cause within one process
+  attribute(found->bug, violation, step.now);
+  if (!found->is_new) --hit_of(found->bug, violation, step.now).count;
   return false;
+}
+
+bool KnownBugDetector::applies(KnownBugId bug) const {
+  return affects(known_bug(bug), release_) && !changes_.fixed_bugs.contains(known_bug(bug).name);
+}
+
+void KnownBugDetector::attribute(KnownBugId bug, Violation& violation, Time now) {
+  if (!applies(bug)) return;
+  KnownBugHit& hit = hit_of(bug, violation, now);
+  hit.affects_safety = true;
+  ++hit.count;
+  violation.detail += " (" + bug_label(hit.name) + ")";
+  violation.assumptions = assumes::kNothing;  // the bug's signature identifies the cause
+}
+
+bool KnownBugDetector::tolerates(KnownBugId bug, Violation& violation, Time now) {
+  if (!applies(bug)) return false;
+  // After an exception of the controller, the same request or task fails again on its successors. A leader in a failed
+  // directory would violate its invariant again at each change of the partition.
+  if (known_bug(bug).affects_safety || violation.invariant == kNoControllerFault.name ||
+      bug == KnownBugId::kFailedDirectoryLeads) {
+    attribute(bug, violation, now);
+    return false;
+  }
+  record(bug, violation, now);
+  return true;
 }
 
 std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& violation, const Step& step,
@@ -70,8 +95,12 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
     bug = own->scan.explain_voters(*step.after);
   } else if (violation.invariant == SnapshotTellsVoters::kCard.name) {
     bug = own->scan.explain_snapshot(*step.after);
-  } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop) {
-    bug = match_busy_loop(*step.after, *own);
+  } else if (violation.invariant == NoBusyLoop::kCard.name && step.busy_loop != nullptr) {
+    bug = match_busy_loop(step, *own);
+  } else if (violation.invariant == OneFetchInFlight::kCard.name && own->is_voter && own->role == Role::kFollower &&
+             own->search.fetched_on_update_timer()) {
+    // When the update timer expires, pollFollowerAsVoter fetches from the leader whatever else is in flight.
+    bug = KnownBugId::kSecondFetchInFlight;
   } else if (violation.invariant == NoFatalFault::kCard.name) {
     bug = match_fatal_fault(step, own->history);
   } else if (violation.invariant == RemovedLeaderResigns::kCard.name &&
@@ -99,37 +128,46 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match_unsynced_commit(
   return std::nullopt;
 }
 
-/// In each case, a poll method takes the minimum with a timer that has expired and that nothing resets.
-std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const NodeView& node, const Process& process) {
+/// In each case, a poll method takes the minimum with a timer that has expired and that nothing resets. The engine
+/// names that timer only if the client waits when it is disregarded.
+std::optional<KnownBugId> KnownBugDetector::match_busy_loop(const Step& step, const Process& process) {
+  const NodeView& node = *step.after;
+  const std::string& timer = *step.busy_loop;
   const kraft::raft::Config& config = *node.config;
   // pollUnattachedCommon. Only QuorumState.initialize and a vote give an observer a finite election timer.
-  if (!process.is_voter && node.role == Role::kUnattached) {
+  if (!process.is_voter && timer.ends_with("State.electionTimer") && node.role == Role::kUnattached) {
     const bool has_timer = process.search.in_initial_state() || node.disk_state.voted_key;
     if (has_timer && process.search.has_waited(config.election_timeout)) return KnownBugId::kObserverBusyLoop;
   }
   if (node.role != Role::kFollower) return std::nullopt;
   // maybeSendFetchToBestNode, which an observer calls even after its fetch timer has expired.
   if (!process.is_voter) {
-    return process.search.fetch_timer_expired() ? std::optional(KnownBugId::kFetchTimeoutBusyLoop) : std::nullopt;
+    const bool is_expired = timer == "FollowerState.fetchTimer" && process.search.fetch_timer_expired();
+    return is_expired ? std::optional(KnownBugId::kFetchTimeoutBusyLoop) : std::nullopt;
   }
   // pollFollowerAsVoter resets the update timer, which lasts one fetch timeout, only once the request is sent.
   const bool sends_update =
       node.kraft_version == 0 || node.voter_set->find(node.id)->supported != config.supported_kraft_versions;
-  if (sends_update && process.search.has_waited(config.fetch_timeout)) return KnownBugId::kUpdateVoterBusyLoop;
+  if (sends_update && timer.starts_with("FollowerState.updateVoter") &&
+      process.search.has_waited(config.fetch_timeout)) {
+    return KnownBugId::kUpdateVoterBusyLoop;
+  }
   return std::nullopt;
 }
 
-/// PartitionChangeBuilder.electAnyLeader elects the last known leader uncleanly, without checking that it is active.
-/// The node that first applies the record need not be the one that wrote it.
-bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
-  const kraft::metadata::Image& image = *step.after->image;
-  bool written_by_kafka = false;
+bool KnownBugDetector::is_written_by_kafka(const Step& step) const {
   for (std::size_t i = 0; i < step.nodes.size(); ++i) {
     const bool runs_controller = step.nodes[i].engine == cluster::Engine::kKafka && process(i) != nullptr;
-    written_by_kafka = written_by_kafka || (runs_controller && process(i)->history.has_led(image.epoch));
+    if (runs_controller && process(i)->history.has_led(step.after->image->epoch)) return true;
   }
+  return false;
+}
+
+/// PartitionChangeBuilder.electAnyLeader elects the last known leader uncleanly, without checking that it is active.
+bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
+  const kraft::metadata::Image& image = *step.after->image;
   const std::int16_t* level = image.features.find(keys::kEligibleLeaderReplicasVersion.name);
-  if (!written_by_kafka || level == nullptr || *level == 0) return false;
+  if (!is_written_by_kafka(step) || level == nullptr || *level == 0) return false;
   for (const auto& [id, broker] : image.brokers) {
     if (!broker.fenced) continue;
     for (const kraft::metadata::TopicPartition& replica : image.replicas_on(id)) {
@@ -145,7 +183,7 @@ bool KnownBugDetector::matches_fenced_leader(const Step& step) const {
 void KnownBugDetector::observe_deletion(const kraft::node::DeleteTopicsRequest& request, const Step& step,
                                         const CommittedHistory& committed) {
   const NodeView& node = *step.after;
-  if (node.engine != cluster::Engine::kKafka || !node.up || node.image_end >= committed.end()) return;
+  if (node.engine != cluster::Engine::kKafka || !node.voter || !node.up || node.image_end >= committed.end()) return;
   for (const kraft::records::BatchRef& batch : committed.between(node.image_end, committed.end())) {
     const auto* records = get_if<kraft::records::MetadataRecords>(&batch->records);
     if (records == nullptr) continue;
@@ -161,7 +199,7 @@ void KnownBugDetector::observe_deletion(const kraft::node::DeleteTopicsRequest& 
 
 bool KnownBugDetector::tolerates_rejected_deletion(const std::string& topic, const Violation& violation) {
   const auto lookup = stale_lookups_.find(topic);
-  if (lookup == stale_lookups_.end() || !affects(known_bug(KnownBugId::kStaleTopicDeletion), release_)) return false;
+  if (lookup == stale_lookups_.end() || !applies(KnownBugId::kStaleTopicDeletion)) return false;
   record(KnownBugId::kStaleTopicDeletion, violation, lookup->second);
   return true;
 }
@@ -188,7 +226,12 @@ std::optional<KnownBugId> KnownBugDetector::explain_lag(std::size_t node, kraft:
       own->search.ignores_leader()) {
     bug = KnownBugId::kObserverIgnoresLeader;
   }
-  return bug && affects(known_bug(*bug), release_) ? bug : std::nullopt;
+  // handleFetchSnapshotResponse abandons a transfer only on an error of the partition, which Kafka cannot serialize.
+  if (!own->is_voter && own->role == Role::kFollower && own->leader == leader &&
+      own->search.retries_failed_snapshot()) {
+    bug = KnownBugId::kSnapshotFetchStalls;
+  }
+  return bug && applies(*bug) ? bug : std::nullopt;
 }
 
 KnownBugHit& KnownBugDetector::hit_of(KnownBugId bug, const Violation& violation, Time now) {

@@ -1,7 +1,7 @@
 // Matches violations against the signatures of the known Kafka bugs, and records the hits of a run.
 //
-// A signature describes the state in which Kafka's code goes wrong, and applies only to a node on an external engine
-// of an affected release. Any other violation is left as it is.
+// A signature describes the cause of a bug, and applies only to an affected release. Any other violation is left as it
+// is. Only the deadlock of two voters also applies to native nodes, because it is a property of the protocol.
 #pragma once
 
 #include <cstddef>
@@ -19,19 +19,31 @@
 #include "sim/check/known_bugs/leader_search.hpp"
 #include "sim/check/known_bugs/voter_scan.hpp"
 #include "sim/check/view.hpp"
+#include "sim/external/build_changes.hpp"
 
 namespace kraftsim::check {
 
 class KnownBugDetector {
  public:
   /// `release` is as the engine reports it, and empty if every node is native.
-  explicit KnownBugDetector(std::string release = {}) : release_(std::move(release)) {}
+  explicit KnownBugDetector(std::string release = {}, external::BuildChanges changes = {})
+      : release_(std::move(release)), changes_(std::move(changes)) {}
+
+  /// Whether the build under test has the bug.
+  [[nodiscard]] bool applies(KnownBugId bug) const;
+  /// Makes the bug the cause of a violation that ends the run, if it applies.
+  void attribute(KnownBugId bug, Violation& violation, Time now);
+  /// For a violation that has the bug's signature: true if the run can continue.
+  [[nodiscard]] bool tolerates(KnownBugId bug, Violation& violation, Time now);
 
   /// To be called for every step of a node on an external engine, before the invariants are checked.
   void observe(const Step& step);
   /// True if a known bug caused the violation and the run can continue. If a known bug caused it and safety is
   /// affected, adds the name of the bug to the violation.
   [[nodiscard]] bool tolerates(Violation& violation, const Step& step, const CommittedHistory& committed);
+
+  /// Whether Kafka's controller wrote the last record of the node's image. The node need not be that controller.
+  [[nodiscard]] bool is_written_by_kafka(const Step& step) const;
 
   /// To be called when the node's controller has handled this request.
   void observe_deletion(const kraft::node::DeleteTopicsRequest& request, const Step& step,
@@ -74,11 +86,12 @@ class KnownBugDetector {
   [[nodiscard]] std::optional<Match> match(const Violation& violation, const Step& step,
                                            const CommittedHistory& committed) const;
   [[nodiscard]] std::optional<Match> match_unsynced_commit(const Step& step, const CommittedHistory& committed) const;
-  [[nodiscard]] static std::optional<KnownBugId> match_busy_loop(const NodeView& node, const Process& process);
+  [[nodiscard]] static std::optional<KnownBugId> match_busy_loop(const Step& step, const Process& process);
   [[nodiscard]] bool matches_fenced_leader(const Step& step) const;
   KnownBugHit& hit_of(KnownBugId bug, const Violation& violation, Time now);
 
   std::string release_;
+  external::BuildChanges changes_;
   std::vector<std::optional<Process>> processes_;  // by the index of the node; empty for a native node
   std::map<std::string, Time> stale_lookups_;      // the topics that a lagging controller did not find, and when
   std::vector<KnownBugHit> hits_;

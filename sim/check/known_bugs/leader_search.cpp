@@ -42,17 +42,21 @@ void LeaderSearch::observe(const Step& step) {
   if (step.is_about(about::kProcess | about::kStanding)) {
     clock_ = role_since_ = fetch_timer_since_ = step.local;
     awaits_leader_ = leader_resigned_ = false;
-    fetches_past_leader_ = 0;
+    fetches_past_leader_ = failed_snapshot_fetches_ = 0;
   }
   const bool from_leader = step.received != nullptr && step.received->from == node.leader_id;
   if (from_leader && leader_search::is_successful_fetch(*step.received)) {
     had_opportunity_ = asked_bootstrap_server_ = awaits_leader_ = false;
+    failed_snapshot_fetches_ = 0;
     // A response that comes too late is ignored. Any other leads to a write or to the next request.
     if (step.received->correlation_id == last_fetch_ && (node.writing || !step.sent.empty())) {
       fetch_timer_since_ = clock_;
       leader_resigned_ = false;
       fetches_past_leader_ = 0;
     }
+  }
+  if (const auto* chunk = from_leader ? get_if<kraft::raft::FetchSnapshotResponse>(&step.received->body) : nullptr) {
+    if (chunk->error == kraft::Error::kUnknownServerError && !retries_failed_snapshot()) ++failed_snapshot_fetches_;
   }
   if (from_leader && holds_alternative<kraft::raft::EndQuorumEpochRequest>(step.received->body)) {
     leader_resigned_ = true;
@@ -69,6 +73,8 @@ void LeaderSearch::note_fetch(const Message& fetch, const NodeView& node) {
   const bool to_leader = !fetch.as_bootstrap && fetch.to == node.leader_id;
   had_opportunity_ = had_opportunity_ || (to_leader && awaits_leader_);
   asked_bootstrap_server_ = asked_bootstrap_server_ || !to_leader;
+  fetched_on_update_timer_ = to_leader && asked_other_last_ && has_waited(node.config->fetch_timeout);
+  asked_other_last_ = !to_leader;
   awaits_leader_ = to_leader;
   last_fetch_ = fetch.correlation_id;
   const bool past_leader = fetch_timer_expired_ && fetch.to != node.leader_id;

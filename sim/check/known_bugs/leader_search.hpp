@@ -21,6 +21,10 @@ class LeaderSearch {
   [[nodiscard]] bool ignores_bootstrap_servers() const { return had_opportunity_ && !asked_bootstrap_server_; }
   /// Since its fetch timer expired, it has repeatedly asked bootstrap servers and not its leader.
   [[nodiscard]] bool ignores_leader() const { return fetches_past_leader_ >= kRepeatedly; }
+  /// Its FetchSnapshot requests have repeatedly failed with UNKNOWN_SERVER_ERROR, and no fetch has succeeded since.
+  [[nodiscard]] bool retries_failed_snapshot() const { return failed_snapshot_fetches_ >= kRepeatedly; }
+  /// Its last Fetch went to the leader while the one before awaited a bootstrap server, and the update timer was due.
+  [[nodiscard]] bool fetched_on_update_timer() const { return fetched_on_update_timer_; }
 
  private:
   static constexpr int kRepeatedly = 3;
@@ -37,8 +41,11 @@ class LeaderSearch {
   bool in_initial_state_ = true;
   bool had_opportunity_ = false;
   bool asked_bootstrap_server_ = false;
+  bool fetched_on_update_timer_ = false;
+  bool asked_other_last_ = false;
   bool awaits_leader_ = false;  // its last Fetch went to its leader and has had no response
   int fetches_past_leader_ = 0;
+  int failed_snapshot_fetches_ = 0;
 };
 
 }  // namespace kraftsim::check

@@ -10,12 +10,18 @@ void VoterScan::reload(const NodeView& node) {
   predicted_ = kraft::raft::VoterHistory(*node.configured_voters, node.snapshot, *node.log);
   next_offset_ = node.log->end_offset();
   cause_.reset();
+  pruned_up_to_.reset();
 }
 
 void VoterScan::observe(const Step& step) {
   const NodeView& node = *step.after;
   const kraft::raft::Log& log = *node.log;
   if (!same_process(step) || next_offset_ < log.start_offset()) return reload(node);
+  // truncateOldEntries keeps only the last entry at or before a new snapshot's end offset, which the snapshot excludes.
+  if (node.snapshot != nullptr && node.snapshot != step.before->snapshot) {
+    const Offset end = node.snapshot->header.end_offset;
+    if (node.voter_history->at(end + 1).voters != node.voter_history->at(end).voters) pruned_up_to_ = end;
+  }
   if (!step.is_about(about::kLog)) return;
   const bool replaced_by_snapshot = node.snapshot != step.before->snapshot && log.batches().empty();
   if (replaced_by_snapshot) {
@@ -33,6 +39,8 @@ void VoterScan::observe(const Step& step) {
 }
 
 std::optional<KnownBugId> VoterScan::explain_voters(const NodeView& node) const {
+  const bool has_no_history = node.voter_set->size() == 0 || *node.voter_set == *node.configured_voters;
+  if (has_no_history && pruned_up_to_ == node.log->end_offset()) return KnownBugId::kVoterSetPruned;
   const bool stale = acts_on(node, predicted_.latest()) && !acts_on(node, node.voter_history->latest());
   return stale ? cause_ : std::nullopt;
 }

@@ -24,7 +24,8 @@ class VoterScan {
 
   kraft::raft::VoterHistory predicted_{{}};
   Offset next_offset_{0};
-  std::optional<KnownBugId> cause_;  // what last left `next_offset_` beyond records that were not read
+  std::optional<Offset> pruned_up_to_;  // the offset of a voter set that has displaced all earlier ones
+  std::optional<KnownBugId> cause_;     // what last left `next_offset_` beyond records that were not read
 };
 
 }  // namespace kraftsim::check

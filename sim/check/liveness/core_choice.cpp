@@ -31,6 +31,17 @@ Coordinators::iterator find_leader(Coordinators& among) {
   return std::ranges::find_if(among, [&](const Candidate* each) { return can_lead(*each, among); });
 }
 
+/// Whether `sound` has every voter that the latest log and each complete log name. No disk then explains a deadlock.
+bool has_all_voters(const std::vector<Candidate>& all, const Coordinators& sound) {
+  const auto is_sound = [&](const kraft::raft::Voter& voter) {
+    return std::ranges::any_of(sound, [&](const Candidate* each) { return matches(voter, each->key); });
+  };
+  const Candidate& last = *std::ranges::max_element(all, [](const auto& a, const auto& b) { return is_ahead(b, a); });
+  return last.voters.size() > 0 && std::ranges::all_of(all, [&](const Candidate& each) {
+           return (&each != &last && !each.holds_committed) || std::ranges::all_of(each.voters.voters(), is_sound);
+         });
+}
+
 std::string why_nobody(const std::vector<Candidate>& all, const Coordinators& sound) {
   if (sound.empty()) return "no controller has an intact disk";
   const Candidate& last = *std::ranges::max_element(all, [](const auto& a, const auto& b) { return is_ahead(b, a); });
@@ -57,6 +68,12 @@ Core choose_core(CorePolicy policy, const std::vector<Candidate>& coordinators,
   rng.shuffle(sound);
   const auto leader = find_leader(sound);
   Core core;
+  if (leader == sound.end() && has_all_voters(coordinators, sound)) {
+    core.nodes = brokers;
+    for (const Candidate* each : sound) core.nodes.push_back(each->key.id);
+    std::ranges::sort(core.nodes);
+    return core;
+  }
   if (leader == sound.end()) {
     core.unrecoverable = why_nobody(coordinators, sound);
     return core;
@@ -92,7 +109,18 @@ std::string why_stuck(const std::vector<kraft::NodeId>& core, const std::vector<
   for (const Candidate& each : coordinators) {
     if (each.sound && std::ranges::binary_search(core, each.key.id)) sound.push_back(&each);
   }
-  return find_leader(sound) == sound.end() ? why_nobody(coordinators, sound) : std::string();
+  const bool must_recover = find_leader(sound) != sound.end() || has_all_voters(coordinators, sound);
+  return must_recover ? std::string() : why_nobody(coordinators, sound);
+}
+
+bool is_two_voter_deadlock(const std::vector<Candidate>& coordinators) {
+  return std::ranges::any_of(coordinators, [&](const Candidate& removed) {
+    return removed.voters.size() == 1 && std::ranges::any_of(coordinators, [&](const Candidate& remaining) {
+             return removed.voters.contains(remaining.key) && is_ahead(removed, remaining) &&
+                    remaining.voters.size() == 2 && remaining.voters.contains(removed.key) &&
+                    remaining.voters.contains(remaining.key);
+           });
+  });
 }
 
 }  // namespace kraftsim::check

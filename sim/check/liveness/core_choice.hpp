@@ -5,8 +5,8 @@
 // among the voters that its log tells a majority in the core with sound disks and no longer logs than its own (Raft
 // §5.4.1). Then, by Raft's own promises, everything follows (TigerBeetle's `cluster_recoverable`).
 // Each log is asked by itself, because a voter set is in force where it is in the log, committed or not (KIP-853):
-// while a change is in flight there are several. If there is no such core, being stuck is what the protocol promises,
-// and nobody is judged.
+// while a change is in flight there are several. If there is no such core because a disk has lost data, liveness is not
+// checked. If every voter's disk is intact, all nodes are healed and must recover.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +41,9 @@ struct Core {
 /// `coordinators` and `brokers` are the whole cluster, ascending. A core has a broker if the cluster has.
 [[nodiscard]] Core choose_core(CorePolicy policy, const std::vector<Candidate>& coordinators,
                                const std::vector<kraft::NodeId>& brokers, kraft::Rng& rng);
-/// Why these among the coordinators, ascending, could elect nobody; empty if they could.
+/// Why these among the coordinators, ascending, could elect nobody; empty if they could, or include all voters.
 [[nodiscard]] std::string why_stuck(const std::vector<kraft::NodeId>& core, const std::vector<Candidate>& coordinators);
+/// True if one of two voters has the record of its own removal, and the other lacks it and so still needs its vote.
+[[nodiscard]] bool is_two_voter_deadlock(const std::vector<Candidate>& coordinators);
 
 }  // namespace kraftsim::check

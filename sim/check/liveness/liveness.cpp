@@ -2,6 +2,7 @@
 #include "sim/check/liveness/liveness.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/raft/voter_history.hpp"
@@ -81,13 +82,14 @@ bool has_bootstrap_server_in(const std::vector<NodeId>& core, const kraft_host::
 
 /// A Kafka observer asks only its last leader and its bootstrap servers, and never the voters of its log
 /// (KafkaRaftClient.maybeSendFetchToAnyBootstrap). True if none of them is in the core and knows the present leader.
-/// Those that should know it are checked in their own right.
+/// Those that should know it are checked in their own right. A native observer may depend on such Kafka observers.
 bool is_uninformed_observer(const KraftCluster& cluster, const std::vector<NodeId>& core,
                             const kraft_host::HostedReplica& replica, const kraft_host::HostedReplica& leader) {
-  if (replica.external_client() == nullptr || replica.is_voter() || leader.voters().contains(replica.self().id)) {
-    return false;
-  }
+  if (replica.is_voter() || leader.voters().contains(replica.self().id)) return false;
+  const bool is_native = replica.external_client() == nullptr;
+  if (is_native && leader.external_client() == nullptr) return false;
   std::vector<NodeId> asked = bootstrap_servers_of(replica);
+  if (is_native) std::ranges::copy(replica.voters().ids(), std::back_inserter(asked));
   if (replica.leader_id()) asked.push_back(*replica.leader_id());
   return std::ranges::none_of(cluster.hosts(), [&](const Host& host) {
     const bool is_reachable = host.id == leader.self().id || std::ranges::binary_search(core, host.id);
@@ -189,19 +191,17 @@ bool Liveness::lacks(const Card& card, std::string detail) {
   return false;
 }
 
-std::string Liveness::excuse(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
+std::string Liveness::excuse(const std::vector<Candidate>& now) const {
   const bool same = std::ranges::equal(then_, now, {}, &Candidate::voters, &Candidate::voters);
-  if (const std::string why = why_stuck(core_, now); !same && !why.empty()) {
-    return "the voter set changed after the faults ended, and " + why;
-  }
-  std::string halted;
-  for (std::size_t i = 0; i < now.size(); ++i) {
-    if (!known_bugs.cannot_start(i)) continue;
-    now[i].sound = false;
-    halted = "n" + line(now[i].key.id);
-  }
-  if (halted.empty() || why_stuck(core_, now).empty()) return {};
-  return "no leader can be elected without " + halted + ", which a known bug keeps from starting";
+  const std::string why = same ? std::string() : why_stuck(core_, now);
+  return why.empty() ? why : "the voter set changed after the faults ended, and " + why;
+}
+
+std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const KnownBugDetector& known_bugs) const {
+  if (missing_.invariant != kLeaderElected.name) return std::nullopt;
+  if (is_two_voter_deadlock(now)) return KnownBugId::kTwoVoterDeadlock;
+  for (std::size_t i = 0; i < now.size(); ++i) now[i].sound = now[i].sound && !known_bugs.cannot_start(i);
+  return why_stuck(core_, now).empty() ? std::nullopt : std::optional(KnownBugId::kRemovedVoterCannotStart);
 }
 
 Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const {
@@ -242,13 +242,15 @@ bool Liveness::look(const KraftCluster& cluster, KnownBugDetector& known_bugs) {
       const auto bug = known_bugs.explain_lag(index, {.leader_id = leader->id, .epoch = epoch_}, knows_nobody);
       if (!bug) return lacks(kConverges, std::move(*lag));
       exempt.emplace_back(*bug, violation_of(kConverges, std::move(*lag)));
+      continue;  // a broker cannot run without the metadata
     }
     if (const auto* broker = host.broker();
         broker != nullptr && (broker->state() != kraft::node::BrokerState::kRunning || broker->is_fenced())) {
       // A metadata.version that its release lacks can commit after the core was chosen.
       if (!broker->broker_epoch() && cluster.refuses_to_start(host)) continue;
       if (was_unregistered(cluster, host, *leader)) continue;
-      return lacks(kBrokersServed, line(*broker) + (broker->is_fenced() ? " fenced" : ""));
+      const std::string name = cluster::name(host.id, cluster.spec().naming());
+      return lacks(kBrokersServed, name + " is " + line(*broker) + (broker->is_fenced() ? " and fenced" : ""));
     }
   }
   for (const auto& [bug, violation] : exempt) known_bugs.record(bug, violation, cluster.world().now());

@@ -12,6 +12,7 @@
 
 #include "core/metadata/apply.hpp"
 #include "sim/check/committed_history.hpp"
+#include "sim/check/metadata/image_difference.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -62,7 +63,8 @@ class ImagesAgree {
     if (loaded || !seen.proven) {
       const kraft::metadata::Image* known = find(now.image_end);
       if (known != nullptr && !(*known == *now.image)) {
-        return failure("n", now.id, "'s image at ", now.image_end, " differs from other nodes' images at that offset");
+        return failure("n", now.id, "'s image at ", now.image_end, " differs from other nodes' images at that offset: ",
+                       image_difference(*now.image, *known));
       }
       seen.proven = known != nullptr;
     }

@@ -206,6 +206,45 @@ bool each_has_a_place(const Changed& p) {
   return !p.after.directories || p.after.directories->size() == p.after.replicas.size();
 }
 
+constexpr const char* kNobodyFencedJoins = "NobodyFencedJoins";
+constexpr const char* kLeaderHasItsLog = "LeaderHasItsLog";
+constexpr const char* kUncleanElectionClearsElr = "UncleanElectionClearsElr";
+
+/// Whether two adjacent records of one heartbeat change the broker's state and then its log directories.
+bool changes_state_and_directories(const Written& written, NodeId broker) {
+  for (const auto& records : written) {
+    bool changes_state = false;
+    for (const MetadataRecord& record : records) {
+      if (holds_alternative<PartitionChangeRecord>(record)) continue;
+      const auto* change = get_if<BrokerRegistrationChangeRecord>(&record);
+      const bool is_own = change != nullptr && change->broker_id == broker;
+      if (is_own && changes_state && !change->log_dirs.empty()) return true;
+      changes_state = is_own && change->log_dirs.empty();
+    }
+  }
+  return false;
+}
+
+std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
+  // ReplicationControlManager.processBrokerHeartbeat derives the records for both from the state before the heartbeat.
+  if (violated.name == kLeaderHasItsLog && changes_state_and_directories(p.written, p.after.leader)) {
+    return KnownBugId::kFailedDirectoryLeads;
+  }
+  if (p.after.isr.size() != 1) return std::nullopt;
+  // If only added replicas are in sync, PartitionReassignmentRevert makes the first original replica the ISR.
+  if ((violated.name == kNobodyFencedJoins || violated.name == kUncleanElectionClearsElr) && p.before.reassignment &&
+      !p.after.reassignment && subset(p.before.isr, p.before.reassignment->adding) &&
+      p.after.isr.front() == p.after.replicas.front()) {
+    return KnownBugId::kUncleanCancellation;
+  }
+  // PartitionChangeBuilder.electAnyLeader elects the last known leader without checking that it is acceptable.
+  if ((violated.name == kNobodyFencedJoins || violated.name == kLeaderHasItsLog) && p.after.is_recovering &&
+      p.after.leader == p.before.last_known_leader && p.after.leader != kNoLeader) {
+    return KnownBugId::kFencedLeaderElected;
+  }
+  return std::nullopt;
+}
+
 struct PartitionPromise {
   Card card;
   bool (*holds)(const Changed& partition);
@@ -221,7 +260,7 @@ constexpr PartitionPromise kOfPartitions[] = {
       "one.",
       "KIP-497; PartitionRegistration.merge", kDelta, assumes::kConsensus},
      epochs_rise},
-    {{"NobodyFencedJoins", "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841",
+    {{kNobodyFencedJoins, "A broker that joins an ISR is neither fenced nor in controlled shutdown.", "KIP-841",
       kDelta, assumes::kConsensus},
      nobody_fenced_joins},
     {{"LeaderHasEverything",
@@ -231,7 +270,7 @@ constexpr PartitionPromise kOfPartitions[] = {
     {{"EligibleWereInSync", "An eligible leader replica was previously in the ISR or ELR.", "KIP-966", kDelta,
       assumes::kConsensus},
      eligible_were_in_sync},
-    {{"UncleanElectionClearsElr", "An unclean leader election leaves the partition without eligible leader replicas.",
+    {{kUncleanElectionClearsElr, "An unclean leader election leaves the partition without eligible leader replicas.",
       "KIP-966; PartitionChangeBuilder.maybeUpdateRecordElr", kDelta, assumes::kConsensus},
      unclean_election_clears_elr},
     {{"ReassignmentSound",
@@ -249,7 +288,7 @@ constexpr PartitionPromise kOfPartitions[] = {
     {{"PartitionsNumbered", "The partitions of a topic are numbered from 0 without gaps.",
       "ReplicationControlManager.createPartitions", kDelta, assumes::kConsensus},
      numbers_have_no_gaps},
-    {{"LeaderHasItsLog", "A replica in a failed log directory does not become the partition leader.",
+    {{kLeaderHasItsLog, "A replica in a failed log directory does not become the partition leader.",
       "KIP-858; ReplicationControlManager.LeaderAcceptor", kBasic, assumes::kConsensus},
      can_read},
     {{"EachReplicaHasAPlace", "A partition that lists log directories lists one for each replica.",
@@ -274,8 +313,8 @@ bool nobody_waits_in_vain(const BrokerRegistrationChangeRecord& record, const Im
     const Partition& partition = *after.partition(entry.key);
     const Partition* const waited = before.partition(entry.key);
     const auto could_lead = [&](NodeId id) {
-      return id == record.broker_id && after.can_serve(partition, id) && waited != nullptr &&
-             after.is_online(*waited, id);
+      return id == record.broker_id && contains(partition.replicas, id) && after.can_serve(partition, id) &&
+             waited != nullptr && after.is_online(*waited, id);
     };
     return std::ranges::any_of(partition.isr, could_lead) ||
            (partition.isr.empty() && std::ranges::any_of(partition.eligible_leader_replicas, could_lead));
@@ -421,7 +460,7 @@ std::vector<Card> metadata_promises() {
 }
 
 std::optional<Violation> judge_metadata(const Image& before, const Written& written, const Image& after,
-                                        Awaited awaited) {
+                                        Awaited awaited, const Tolerates& tolerates) {
   const Partition none;
   PartitionFinder in_before(before);
   PartitionFinder in_after(after);
@@ -442,21 +481,25 @@ std::optional<Violation> judge_metadata(const Image& before, const Written& writ
           *id,    then == nullptr ? none : *then, *now, *in_after.topic(), after, written, changes, active_brokers,
           awaited};
       if (const Card* const violated = first_violated<kOfPartitions>(changed)) {
-        return violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));
+        Violation violation =
+            violation_of(*violated, line(*id) + " changed from " + line(changed.before) + " to " + line(*now));
+        const std::optional<KnownBugId> bug = signature(*violated, changed);
+        if (!bug || !tolerates || !tolerates(*bug, violation)) return violation;
       }
     }
   }
   return std::nullopt;
 }
 
-std::optional<Violation> MetadataPromises::check(const Step& step, std::span<const BatchRef> fresh) {
+std::optional<Violation> MetadataPromises::check(const Step& step, std::span<const BatchRef> fresh,
+                                                 const Tolerates& tolerates) {
   if (judged_ == nullptr) judged_ = kraft::share<Image>();
   const kraft::Ref<Image> before = std::exchange(judged_, kraft::Ref<Image>(step.after->image));
   Written written;
   for (const BatchRef& batch : fresh) {
     if (const auto* records = get_if<MetadataRecords>(&batch->records)) written.emplace_back(*records);
   }
-  return judge_metadata(*before, written, *judged_, awaited_);
+  return judge_metadata(*before, written, *judged_, awaited_, tolerates);
 }
 
 }  // namespace kraftsim::check

@@ -6,12 +6,14 @@
 
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <vector>
 
 #include "core/metadata/image.hpp"
 #include "core/records/record.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/check/view.hpp"
 
 namespace kraftsim::check {
@@ -23,11 +25,14 @@ namespace kraftsim::check {
 using Written = boost::container::small_vector<std::span<const kraft::records::MetadataRecord>, 4>;
 /// The replicas that must be in sync before a reassignment completes: all of them until Kafka 4.2.
 enum class Awaited : std::uint8_t { kAllReplicas, kAddedReplicas };
+/// Decides whether checking continues after a violation that has the signature of a known bug.
+using Tolerates = std::function<bool(KnownBugId, Violation&)>;
 /// The first promise that is broken by what `written` made of `before`. Where several records changed the same thing,
 /// only what holds of their sum is asked.
 [[nodiscard]] std::optional<Violation> judge_metadata(const kraft::metadata::Image& before, const Written& written,
                                                       const kraft::metadata::Image& after,
-                                                      Awaited awaited = Awaited::kAddedReplicas);
+                                                      Awaited awaited = Awaited::kAddedReplicas,
+                                                      const Tolerates& tolerates = {});
 
 /// Of a cluster: to be asked whenever a node has applied more of the history than any before it.
 class MetadataPromises {
@@ -36,7 +41,8 @@ class MetadataPromises {
   void observe(const NodeView& node) {
     if (node.awaits_added_only) awaited_ = Awaited::kAddedReplicas;
   }
-  [[nodiscard]] std::optional<Violation> check(const Step& step, std::span<const kraft::records::BatchRef> fresh);
+  [[nodiscard]] std::optional<Violation> check(const Step& step, std::span<const kraft::records::BatchRef> fresh,
+                                               const Tolerates& tolerates);
 
  private:
   kraft::Ref<kraft::metadata::Image> judged_{};  // what there was then

@@ -18,7 +18,10 @@ class NoBusyLoop {
   static constexpr kraft::Duration kWindow = std::chrono::milliseconds(1);
 
   [[nodiscard, gnu::always_inline]] Broken check(const Step& step) {
-    if (step.busy_loop) return failure("n", step.after->id, " polls without waiting as ", step.after->role);
+    if (step.busy_loop != nullptr) {
+      return failure("n", step.after->id, " polls without waiting as ", step.after->role,
+                     step.busy_loop->empty() ? "" : ", because of the expired ", *step.busy_loop);
+    }
     if (!step.timer && !step.other_timer) return {};
     Run& run = runs_[step.index];
     if (step.now - run.since > kWindow) run = Run{step.now, 0};

@@ -24,8 +24,9 @@ class StaleResponseIgnored {
     Broken broken;
     const Message* answer = step.received;
     if (answer != nullptr && !kraft::raft::is_request(*answer)) {
-      const auto open = std::ranges::find(questions, answer->from, &Question::peer);
-      const bool expected = open != questions.end() && open->id == answer->correlation_id;
+      const auto open = std::ranges::find_if(
+          questions, [&](const auto& each) { return each.peer == answer->from && each.id == answer->correlation_id; });
+      const bool expected = open != questions.end();
       // Kafka's controller appends to the accumulator itself, so any poll may write records that are on their way.
       const bool had_work = before.wake_at <= step.local ||
                             (before.engine == cluster::Engine::kKafka && !before.settled);
@@ -39,9 +40,12 @@ class StaleResponseIgnored {
     if (step.is_about(about::kProcess | about::kStanding)) questions.clear();
     for (const Message* message : step.sent) {
       if (!kraft::raft::is_request(*message)) continue;
-      const auto open = std::ranges::find(questions, message->to, &Question::peer);
+      // Kafka's client has a second connection to a peer that is also a bootstrap server.
+      const bool as_bootstrap = message->as_bootstrap && now.is_external();
+      const auto open = std::ranges::find_if(
+          questions, [&](const auto& each) { return each.peer == message->to && each.as_bootstrap == as_bootstrap; });
       if (open == questions.end()) {
-        questions.push_back({message->to, message->correlation_id});
+        questions.push_back({message->to, message->correlation_id, as_bootstrap});
       } else {
         open->id = message->correlation_id;
       }
@@ -53,6 +57,7 @@ class StaleResponseIgnored {
   struct Question {
     NodeId peer;
     kraft::CorrelationId id;
+    bool as_bootstrap = false;
   };
   using Questions = std::vector<Question>;
   static bool same(const NodeState& before, const NodeView& now) {

@@ -9,6 +9,7 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
+#include "sim/cli/kafka_log.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/saved_digest.hpp"
 #include "sim/report/text/run_diff.hpp"
@@ -22,6 +23,7 @@ using scenario::Scenario;
 
 void replay_options(Options& options) {
   add_engine_options(options);
+  add_kafka_log_options(options);
   add_html_option(options);
   options.add_options()("quiet,q", boost::program_options::bool_switch(), "do not list files that pass");
 }
@@ -29,6 +31,9 @@ void replay_options(Options& options) {
 int replay_main(const Arguments& arguments) {
   if (arguments.count("html") > 0 && operands(arguments).size() > 1) {
     throw UsageError("--html: expected one file, got several; an HTML report shows one run");
+  }
+  if (arguments.contains("kafka-log") && operands(arguments).size() > 1) {
+    throw UsageError("--kafka-log: expected one file, got several; a log shows one run");
   }
   watch_for_interrupt();
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
@@ -47,13 +52,16 @@ int replay_main(const Arguments& arguments) {
     }
     Scenario& scenario = *read;
     const std::optional<OutputFile> page = html(arguments);
+    const KafkaLog log(arguments, scenario);
     prepare_engines(arguments, {&scenario});
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
     scenario::RunOptions run_options;
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
+    run_options.engine_log = kafka_log_level(arguments);
     run_options.keep_going = [](std::uint64_t, kraft::Time) { return !interrupted(); };
     runs.push_back(scenario::run(scenario, scenario.coordination.front(), scenario.replay.seed, run_options));
     if (interrupted()) return kInterrupted;
+    log.write(runs);
     if (page) page->write(replay_page(scenario, engine_arguments(arguments)));
     const RunResult& last = runs.back();
     if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
@@ -91,6 +99,7 @@ Command replay_command() {
           "a run is inconclusive.\n\n"
           "  kraftsim replay failing.shrunk.json\n"
           "  kraftsim replay playground.json --html run.html   # HTML report with every event and its cause\n"
+          "  kraftsim replay failing.shrunk.json --kafka-log kafka.log   # on the Kafka engine\n"
           "  kraftsim replay my_regressions/*.json --quiet",
       .options = replay_options,
       .run = replay_main,

@@ -181,7 +181,8 @@ inline constexpr Declaration kMetadataLogSegmentTime{
     .min = 1,
     .max = kLongLimit,
     .uses = {Use{Component::kRaft,
-                 "Age at which a metadata log segment is rolled. Only affects the space used on a disk with a size."}},
+                 "Age at which a metadata log segment is rolled. On the native engine, it only affects the space "
+                 "used on a disk with a size."}},
 };
 
 inline constexpr Declaration kMetadataLogCleanInterval{

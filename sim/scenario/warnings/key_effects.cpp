@@ -52,7 +52,8 @@ std::string why_disabled(const Configured& node, std::string_view key) {
   }
   const auto has_size = [](const cluster::NodeSpec& each) { return each.disk_size > 0; };
   if (is_any_key(key, {keys::kMetadataLogSegmentBytes.name, keys::kMetadataLogSegmentTime.name}) &&
-      std::ranges::none_of(node.spec->coordinators, has_size) && std::ranges::none_of(node.spec->brokers, has_size)) {
+      !uses_external_engine(*node.spec) && std::ranges::none_of(node.spec->coordinators, has_size) &&
+      std::ranges::none_of(node.spec->brokers, has_size)) {
     return "the space on a metadata disk is simulated only with disk.size";
   }
   if (key == keys::kZookeeperMaxInFlightRequests.name && is(keys::kControllerSequential.name, true)) {

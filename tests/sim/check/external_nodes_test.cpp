@@ -16,7 +16,7 @@ using raft::Role;
 
 TEST_CASE("NoFatalFault reports the exception") {
   History<NoFatalFault> h;
-  CHECK_FALSE(h.broken(1, {.busy_loop = true}));
+  CHECK_FALSE(h.broken(1, {.busy_loop = ""}));
   CHECK(h.look(1, {.fatal_fault = "java.lang.IllegalStateException"}) == "n1 halted: java.lang.IllegalStateException");
 }
 

@@ -36,7 +36,7 @@ template <class Invariant> class History {
     std::optional<Message> received{};
     std::vector<Message> sent{};
     bool disconnected = false;
-    bool busy_loop = false;
+    std::optional<std::string> busy_loop{};  // the expired timers
     std::optional<std::string> fatal_fault{};
   };
 
@@ -84,7 +84,7 @@ template <class Invariant> class History {
     step.received = event.received ? &*event.received : nullptr;
     step.sent = sent;
     step.disconnected = event.disconnected;
-    step.busy_loop = event.busy_loop;
+    step.busy_loop = event.busy_loop ? &*event.busy_loop : nullptr;
     step.fatal_fault = event.fatal_fault ? &*event.fatal_fault : nullptr;
     note_facets(step, differences(*step.before, *step.after));
     static_cast<void>(votes_.check(step));

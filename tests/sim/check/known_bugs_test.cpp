@@ -24,6 +24,10 @@ namespace records = kraft::records;
 using cluster::Engine;
 using raft::Role;
 
+constexpr const char* kElectionTimer = "UnattachedState.electionTimer";
+constexpr const char* kFetchTimer = "FollowerState.fetchTimer";
+constexpr const char* kUpdateTimer = "FollowerState.updateVoterSetPeriodTimer";
+
 /// The invariants that detect known bugs, combined with the detector as in Checker.
 struct Detecting {
   static constexpr Facets kLooksAt = ~Facets{0};
@@ -128,7 +132,7 @@ struct Cluster : History<Detecting> {
     CHECK(unexplained == hits().empty());
     return hits();
   }
-  bool spins_unexplained() { return broken(1, {.busy_loop = true}); }
+  bool spins_unexplained(const char* expired_timer) { return broken(1, {.busy_loop = expired_timer}); }
 
   records::SnapshotRef snapshot;
 };
@@ -156,8 +160,7 @@ Broken commit_before_sync(Cluster& cluster, const std::vector<int>& voter_ids, b
 TEST_CASE("a safety finding is called a bug of Kafka's only if more than simulation shows it") {
   CHECK(bug_label("stale_voter_set") == "known Kafka bug stale_voter_set");
   CHECK(bug_label("KAFKA-19522") == "known Kafka bug KAFKA-19522");
-  CHECK(bug_label("commit_before_fsync") == "suspected Kafka bug commit_before_fsync");
-  CHECK(bug_label("stale_voter_set_after_snapshot") == "suspected Kafka bug stale_voter_set_after_snapshot");
+  CHECK(bug_label("voter_set_pruned") == "suspected Kafka bug voter_set_pruned");
 }
 
 TEST_CASE("the table of known bugs is in the order of its IDs and names supported releases and invariants") {
@@ -226,7 +229,7 @@ TEST_CASE("stale_voter_set_after_snapshot needs a snapshot that does not end bey
     cluster.node().log.reset_to({Offset(end), Epoch(2)});
     const Broken broken = cluster.look_with({1, 2, 3});
     REQUIRE(broken);
-    CHECK(broken->ends_with("(suspected Kafka bug stale_voter_set_after_snapshot)") == (end <= 5));
+    CHECK(broken->ends_with("(known Kafka bug stale_voter_set_after_snapshot)") == (end <= 5));
     CHECK(cluster.hits() == (end <= 5 ? "stale_voter_set_after_snapshot" : ""));
   }
 }
@@ -268,17 +271,18 @@ TEST_CASE("commit_before_fsync does not explain several voters, a missing fsync 
 TEST_CASE("observer_busy_loop needs an observer whose election timer has expired") {
   Cluster cluster("4.4.0");
   REQUIRE_FALSE(cluster.start(Role::kUnattached, {2, 3}));
-  CHECK(cluster.spins_unexplained());
+  CHECK(cluster.spins_unexplained(kElectionTimer));
   cluster.pass(1s);
-  CHECK_FALSE(cluster.spins_unexplained());
+  CHECK(cluster.spins_unexplained(""));  // the client would spin without that timer too
+  CHECK_FALSE(cluster.spins_unexplained(kElectionTimer));
   CHECK(cluster.hits() == "observer_busy_loop");
   cluster.be(1, Role::kUnattached, 2);  // without a timer
   REQUIRE_FALSE(cluster.broken(1));
   cluster.pass(2s);
-  CHECK(cluster.spins_unexplained());
+  CHECK(cluster.spins_unexplained(kElectionTimer));
   REQUIRE_FALSE(cluster.start(Role::kUnattached, {1, 2, 3}));
   cluster.pass(2s);
-  CHECK(cluster.spins_unexplained());
+  CHECK(cluster.spins_unexplained(kElectionTimer));
 }
 
 TEST_CASE("a known busy loop does not hide another violation in the same step") {
@@ -287,7 +291,7 @@ TEST_CASE("a known busy loop does not hide another violation in the same step") 
   cluster.pass(1s);
   cluster.node().log.append(batch(0, 1));
   cluster.node().engine_voters = voter_set({2});
-  CHECK(cluster.look(1, {.busy_loop = true}).value_or("").starts_with("n1 has the voters [2]"));
+  CHECK(cluster.look(1, {.busy_loop = kElectionTimer}).value_or("").starts_with("n1 has the voters [2]"));
   CHECK(cluster.hits() == "observer_busy_loop");
 }
 
@@ -297,7 +301,7 @@ TEST_CASE("the busy loops of a follower depend on the release, the voter set and
     Cluster cluster(release, engine);
     REQUIRE_FALSE(cluster.start(Role::kFollower, voter_ids));
     cluster.pass(wait);
-    const bool unexplained = cluster.spins_unexplained();
+    const bool unexplained = cluster.spins_unexplained(voter_ids.front() == 1 ? kUpdateTimer : kFetchTimer);
     CHECK(unexplained == cluster.hits().empty());
     return cluster.hits();
   };
@@ -456,13 +460,13 @@ TEST_CASE("fetch_timeout_busy_loop also follows the resignation of the leader") 
   Cluster cluster("4.4.0");
   REQUIRE_FALSE(cluster.start(Role::kFollower, {2, 3}));
   const Message end{NodeId(2), NodeId(1), {}, raft::EndQuorumEpochRequest{}};
-  CHECK_FALSE(cluster.broken(1, {.received = end, .busy_loop = true}));
+  CHECK_FALSE(cluster.broken(1, {.received = end, .busy_loop = kFetchTimer}));
   cluster.send_fetch(2, false);
   cluster.node().view.writing = true;
   for (const int id : {7, 1}) {  // only a response to the last request resets the timer
     const Message response{NodeId(2), NodeId(1), kraft::CorrelationId(id), raft::FetchResponse{}};
     REQUIRE_FALSE(cluster.broken(1, {.received = response}));
-    CHECK(cluster.spins_unexplained() == (id == 1));
+    CHECK(cluster.spins_unexplained(kFetchTimer) == (id == 1));
   }
 }
 
@@ -499,6 +503,31 @@ TEST_CASE("KAFKA-19354 needs an observer that asks only bootstrap servers, none 
   CHECK_FALSE(explains("4.1.2", 2, 4));
   CHECK_FALSE(explains("4.1.2", 3, 2));
   CHECK_FALSE(explains("4.1.2", 3, 4, Engine::kNative));
+}
+
+TEST_CASE("snapshot_fetch_stalls needs an observer whose FetchSnapshot requests keep failing with a generic error") {
+  const auto explains = [](const std::vector<int>& voter_ids, kraft::Error last_error) {
+    Cluster cluster("4.4.0");
+    REQUIRE_FALSE(cluster.start(Role::kFollower, voter_ids));
+    for (const kraft::Error error :
+         {kraft::Error::kUnknownServerError, kraft::Error::kUnknownServerError, last_error}) {
+      const Message response{NodeId(2), NodeId(1), {}, raft::FetchSnapshotResponse{.error = error}};
+      REQUIRE_FALSE(cluster.look(1, {.received = response}));
+    }
+    return cluster.detector().explain_lag(0, {NodeId(2), Epoch(1)}, false) == KnownBugId::kSnapshotFetchStalls;
+  };
+  CHECK(explains({2, 3}, kraft::Error::kUnknownServerError));
+  CHECK_FALSE(explains({2, 3}, kraft::Error::kNone));
+  CHECK_FALSE(explains({1, 2, 3}, kraft::Error::kUnknownServerError));
+}
+
+TEST_CASE("a bug that the build is declared to fix explains nothing") {
+  Cluster cluster("4.4.0");
+  cluster.detector() = KnownBugDetector("4.4.0", {.fixed_bugs = {"observer_busy_loop"}});
+  REQUIRE_FALSE(cluster.start(Role::kUnattached, {2, 3}));
+  cluster.pass(1s);
+  CHECK(cluster.spins_unexplained(kElectionTimer));
+  CHECK(cluster.detector().applies(KnownBugId::kStaleVoterSet));
 }
 
 }  // namespace kraftsim::check::known_bugs_test

@@ -53,7 +53,7 @@ public final class LogComparison {
     Effects effects = new Effects();
     NodeConfig config = new NodeConfig(1, seed, "", Uuid.ONE_UUID, false, Map.of(), List.of(), List.of());
     engine = new MemoryLog(config, new NodeClock(), new Disk(effects, new StateReporter(effects)),
-        new FieldReader(ByteBuffer.allocate(EMPTY_DISK_BYTES)));
+        StoredLog.read(new FieldReader(ByteBuffer.allocate(EMPTY_DISK_BYTES))));
   }
 
   public static void main(String[] args) throws IOException {

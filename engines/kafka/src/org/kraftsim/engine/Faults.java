@@ -1,6 +1,7 @@
 // Collects the failure of Kafka's code, if any, that ends the current response with a Fault effect.
 package org.kraftsim.engine;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,14 +43,16 @@ public final class Faults {
     return description;
   }
 
-  /** Removes the part of a lambda's class name that differs between processes. */
-  static String withoutAddresses(String text) {
+  /** Removes the parts of lambda class names and file paths that differ between processes. */
+  static String withoutAddresses(String original) {
+    String text = Scratch.withoutRoot(original);
     return text.contains("$$Lambda") ? LAMBDA_ADDRESS.matcher(text).replaceAll("\\$\\$Lambda") : text;
   }
 
   /** The engine's log throws what Kafka's log would, so only the types that signal a programming error count. */
   private static boolean isEngineFailure(Throwable error) {
     if (error instanceof LinkageError || error instanceof OutOfMemoryError) return true;
+    if (error instanceof IOException) return true; // the simulator injects disk errors outside the engine
     if (!(error instanceof NullPointerException || error instanceof IndexOutOfBoundsException
             || error instanceof ClassCastException)) {
       return false;

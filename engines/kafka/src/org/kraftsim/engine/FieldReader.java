@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -68,6 +70,12 @@ final class FieldReader {
     List<T> elements = new ArrayList<>(count);
     while (elements.size() < count) elements.add(element.get());
     return elements;
+  }
+
+  Map<String, String> settings() {
+    Map<String, String> settings = new TreeMap<>();
+    for (int count = count(); count > 0; count--) settings.put(string(), string());
+    return settings;
   }
 
   void expectEnd() {

@@ -4,7 +4,9 @@ package org.kraftsim.engine;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.requests.UpdateFeaturesRequest.FeatureUpdateItem;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.QuorumState;
 import org.apache.kafka.raft.RaftAccess;
+import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.server.common.KRaftVersion;
 
@@ -73,11 +76,27 @@ final class KRaftVersionUpgrades {
     if (update.upgradeType() != UpgradeType.UPGRADE) throw invalid(level, "A downgrade cannot raise the version.");
     if (level > SupportedVersions.kraftVersions().max()) throw invalid(level, "The controller does not support it.");
     if (UPGRADE == null) throw invalid(level, "This release cannot upgrade the feature.");
+    Object leader = RaftAccess.quorum(client).leaderStateOrThrow();
+    boolean mustUpgrade = !validateOnly && allVotersSupport(leader, level);
     try {
       Reflection.invoke(UPGRADE, client, epoch, KRaftVersion.fromFeatureLevel(level), validateOnly);
     } catch (IllegalArgumentException e) {
       throw invalid(level, e.getMessage());
+    } finally {
+      if (mustUpgrade && ((Optional<?>) Reflection.call(leader, "requestedKRaftVersion")).isEmpty()) {
+        Faults.report("the leader did not upgrade kraft.version, although every voter supports it", null);
+      }
     }
+  }
+
+  /** Whether every voter has reported its directory ID and that level in an UpdateRaftVoter request. */
+  private static boolean allVotersSupport(Object leader, short level) {
+    Optional<?> reported = (Optional<?>) Reflection.call(leader, "volatileVoters");
+    if (reported.isEmpty()) return false;
+    VoterSet voters = (VoterSet) Reflection.call(reported.get(), "voters");
+    return voters.toVotersRecord((short) 0).voters().stream().allMatch(voter
+        -> !voter.voterDirectoryId().equals(Uuid.ZERO_UUID)
+            && voter.kRaftVersionFeature().maxSupportedVersion() >= level);
   }
 
   private boolean tryComplete(Pending upgrade) {

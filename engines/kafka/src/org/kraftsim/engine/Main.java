@@ -28,8 +28,9 @@ public final class Main {
       if (cause != null) cause.printStackTrace();
       status = 1;
     }
-    // Threads that Kafka has started must not keep the process alive.
-    Runtime.getRuntime().halt(status);
+    Scratch.delete();
+    // Threads that Kafka has started must not keep the process alive. Agents write their results in shutdown hooks.
+    System.exit(status);
   }
 
   private static void serve(InputStream input, OutputStream output) throws IOException {

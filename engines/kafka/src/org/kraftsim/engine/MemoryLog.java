@@ -1,4 +1,4 @@
-// The metadata log of a node, with the behaviour of Kafka's KafkaRaftLog (KafkaMetadataLog before 4.3).
+// A model of Kafka's metadata log, for the jars with which FileLog is not available.
 package org.kraftsim.engine;
 
 import java.util.ArrayList;
@@ -13,7 +13,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.raft.Isolation;
@@ -40,20 +39,19 @@ final class MemoryLog implements KafkaLog {
   private long highWatermark;
   private long flushedOffset;
 
-  /** Recovers the log from the last three fields of the operation Start. */
-  MemoryLog(NodeConfig config, NodeClock clock, Disk disk, FieldReader in) {
+  MemoryLog(NodeConfig config, NodeClock clock, Disk disk, StoredLog stored) {
     this.disk = disk;
     this.clock = clock;
     retentionBytes = config.longSetting("metadata.max.retention.bytes", -1);
     retentionMs = config.longSetting("metadata.max.retention.ms", -1);
-    resetTo(in.position().offset());
-    for (StoredSnapshot snapshot : in.list(() -> new StoredSnapshot(in.position(), in.bytes()))) {
+    resetTo(stored.startOffset());
+    for (StoredSnapshot snapshot : stored.snapshots()) {
       if (snapshot.snapshotId().offset() >= startOffset()) snapshots.put(snapshot.snapshotId(), snapshot);
     }
     if (startOffset() > 0 && snapshots.isEmpty()) {
       throw new IllegalStateException("The log starts at offset " + startOffset() + ", but no snapshot covers it");
     }
-    for (RecordBatch batch : MemoryRecords.readableRecords(in.bytes()).batches()) {
+    for (RecordBatch batch : stored.batches()) {
       epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
       batches.append(batch);
     }

@@ -1,8 +1,10 @@
-// One incarnation of a node: Kafka's Raft client, the parts that surround it, and optionally Kafka's controller.
+// One incarnation of a node: Kafka's Raft client, the parts that surround it, and optionally Kafka's controller or
+// a broker's lifecycle manager.
 package org.kraftsim.engine;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -12,7 +14,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.raft.Endpoints;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.QuorumConfig;
 import org.apache.kafka.raft.QuorumState;
@@ -39,6 +43,9 @@ class Node<T> {
   private KafkaRaftClient<T> client;
   private KRaftVersionUpgrades upgrades;
   private RaftApis apis;
+  private QuorumDescription description;
+  private KafkaLog log;
+  private BrokerLifecycle lifecycle;
 
   private Node(NodeConfig config, RecordSerde<T> serde, long now, Effects effects) {
     this.config = config;
@@ -62,14 +69,20 @@ class Node<T> {
   /** Creates the Raft client from the fields of Start that describe the disk. */
   final void start(FieldReader in) {
     Determinism.useEntropy(entropy);
-    QuorumStateFile quorumState = new QuorumStateFile(disk, in);
-    MemoryLog log = new MemoryLog(config, clock, disk, in);
+    Path directory = Scratch.emptyDirectory(config.id());
+    QuorumStateFile quorumState = new QuorumStateFile(disk, in, directory);
+    StoredLog stored = StoredLog.read(in);
+    log = FileLog.isAvailable() ? FileLog.open(config, clock, disk, stored, directory, new Random(config.seed()))
+                                : new MemoryLog(config, clock, disk, stored);
+    Endpoints listeners = config.isBroker() ? Endpoints.empty() : Addresses.listenersOf(config.id());
     client = RaftAccess.newClient(config, serde, Messaging.channel(outbound), Messaging.queue(loop), log,
         new GrowingBufferPool(), clock, expirations, config.bootstrapServers().stream().map(Addresses::of).toList(),
-        Addresses.listenersOf(config.id()), SupportedVersions.kraftVersions(), raftRandom, quorumConfig());
+        listeners, SupportedVersions.kraftVersions(), raftRandom, quorumConfig());
+    setCleanInterval();
     reporter.observe(client);
     upgrades = new KRaftVersionUpgrades(client, effects, reporter);
     apis = new RaftApis(client, clock, effects, reporter, upgrades);
+    description = new QuorumDescription(client, reporter, clock);
     ClientInitializer.initialize(client, staticVoters(), quorumState, new Metrics(clock));
     onInitialized(config, clock, effects, client);
     loop.reportState(client, effects);
@@ -81,11 +94,20 @@ class Node<T> {
     switch (operation) {
       case CONTROLLER_REQUEST -> controller().request(in.i64(), in.i64(), in.bytes());
       case CONTROLLER_POLL -> controller().poll(in.i64(), in.i32(), in.i64());
+      case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, in);
+      case BROKER_EVENT -> lifecycle.handle(in);
       default -> handleRaftOperation(operation, in);
     }
   }
 
-  void close() {}
+  /** Releases the log's files. Event queues have no threads, and the controller's metrics are in no registry. */
+  final void close() {
+    try {
+      if (log != null) log.close();
+    } catch (Exception e) {
+      throw new HostException("cannot close the log of node " + config.id(), e);
+    }
+  }
 
   void onInitialized(NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<T> client) {}
 
@@ -93,8 +115,15 @@ class Node<T> {
     throw new HostException("node " + config.id() + " does not run a controller");
   }
 
-  List<List<T>> snapshotBatches(long endOffset, List<List<T>> proposed) {
-    return proposed;
+  void afterPoll() {}
+
+  /** Kafka's interval of one minute is a constant. */
+  private void setCleanInterval() {
+    long intervalMs = config.longSetting("metadata.log.clean.interval.ms", 0);
+    if (intervalMs == 0) return;
+    Object cleaner = Reflection.get(client, "snapshotCleaner");
+    Reflection.set(cleaner, "delayMs", intervalMs);
+    ((Timer) Reflection.get(cleaner, "timer")).reset(intervalMs);
   }
 
   private void handleRaftOperation(Operation operation, FieldReader in) {
@@ -118,6 +147,8 @@ class Node<T> {
     if (poll) {
       loop.run(client);
       upgrades.completePending();
+      description.afterPoll();
+      afterPoll();
     }
     loop.reportState(client, effects);
   }
@@ -138,10 +169,11 @@ class Node<T> {
     client.schedulePreparedAppend();
   }
 
-  private void createSnapshot(OffsetAndEpoch id, long lastTimestampMs, List<List<T>> proposed) {
+  private void createSnapshot(OffsetAndEpoch id, long lastTimestampMs, List<List<T>> batches) {
+    if (config.runsController()) return; // its SnapshotGenerator decides
     client.createSnapshot(id, lastTimestampMs).ifPresent(created -> {
       try (SnapshotWriter<T> writer = created) {
-        for (List<T> batch : snapshotBatches(id.offset(), proposed)) {
+        for (List<T> batch : batches) {
           if (!batch.isEmpty()) writer.append(batch);
         }
         writer.freeze();
@@ -194,13 +226,8 @@ class Node<T> {
     }
 
     @Override
-    List<List<ApiMessageAndVersion>> snapshotBatches(long endOffset, List<List<ApiMessageAndVersion>> proposed) {
-      return controller.snapshotBatches(endOffset, proposed);
-    }
-
-    @Override
-    void close() {
-      if (controller != null) controller.close();
+    void afterPoll() {
+      controller.afterRaftPoll();
     }
   }
 }

@@ -1,8 +1,12 @@
 // The clock of one node. It moves only when a request of the simulator sets it.
 package org.kraftsim.engine;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.ObservedTimer;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Timer;
 
 /** Wall-clock and monotonic time are the same: nanoseconds since 1970. */
 public final class NodeClock implements Time {
@@ -12,6 +16,7 @@ public final class NodeClock implements Time {
   private long nanos;
   private long setBackNanos;
   private long lagNanos;
+  private List<Timer> disregarded; // null unless expired timers are being disregarded
 
   void set(long nanos) {
     if (nanos < this.nanos) setBackNanos += this.nanos - nanos;
@@ -30,6 +35,23 @@ public final class NodeClock implements Time {
   /** The sum of all backward steps. Adding it to the clock gives a time that never decreases. */
   long setBackNanos() {
     return setBackNanos;
+  }
+
+  /** Runs {@code action} while expired timers claim to have time left, and returns those that it consulted. */
+  List<Timer> disregardingExpiredTimers(Runnable action) {
+    List<Timer> consulted = new ArrayList<>();
+    disregarded = consulted;
+    try {
+      action.run();
+    } finally {
+      disregarded = null;
+    }
+    return consulted;
+  }
+
+  @Override
+  public Timer timer(long timeoutMs) {
+    return new ObservedTimer(this, timeoutMs, timer -> disregarded != null && disregarded.add(timer));
   }
 
   @Override

@@ -3,7 +3,6 @@ package org.kraftsim.engine;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 public record NodeConfig(int id, long seed, String clusterId, Uuid directoryId, boolean runsController,
@@ -13,10 +12,13 @@ public record NodeConfig(int id, long seed, String clusterId, Uuid directoryId, 
     String clusterId = in.string();
     Uuid directoryId = in.uuid();
     boolean runsController = in.bool();
-    Map<String, String> settings = new TreeMap<>();
-    for (int count = in.count(); count > 0; count--) settings.put(in.string(), in.string());
+    Map<String, String> settings = in.settings();
     return new NodeConfig(
         id, seed, clusterId, directoryId, runsController, settings, in.list(in::i32), in.list(in::i32));
+  }
+
+  public boolean isBroker() {
+    return "broker".equals(settings.get("process.roles"));
   }
 
   public long longSetting(String key, long fallback) {

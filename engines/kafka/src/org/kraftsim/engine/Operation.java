@@ -14,7 +14,9 @@ enum Operation {
   SHUTDOWN,
   CREATE_SNAPSHOT,
   CONTROLLER_REQUEST,
-  CONTROLLER_POLL;
+  CONTROLLER_POLL,
+  BROKER_START,
+  BROKER_EVENT;
 
   private static final Operation[] ALL = values();
 

@@ -1,6 +1,8 @@
 // Runs KafkaRaftClient.poll in place of Kafka's Raft I/O thread, without ever blocking.
 package org.kraftsim.engine;
 
+import java.util.List;
+import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.raft.KafkaRaftClient;
 
 /**
@@ -27,6 +29,7 @@ final class PollLoop {
   private long waitsSince;
   private long waitsUntil;
   private boolean messageEndsWait;
+  private String expiredTimers = "";
 
   PollLoop(NodeClock clock, Expirations expirations, StateReporter reporter, Disk disk) {
     this.clock = clock;
@@ -82,6 +85,16 @@ final class PollLoop {
       clock.catchUp();
       reporter.reportChanges();
     }
+    if (idlePolls >= BUSY_LOOP_POLLS) findCauseOfBusyLoop(client);
+  }
+
+  /**
+   * Polls once more without the expired timers. If the client then waits, they are the cause, and nothing can happen
+   * until that wait ends or a message arrives.
+   */
+  private void findCauseOfBusyLoop(KafkaRaftClient<?> client) {
+    List<Timer> timers = clock.disregardingExpiredTimers(client::poll);
+    expiredTimers = waiting ? reporter.namesOf(timers) : "";
   }
 
   /** Emits RaftState, which ends the response to a Raft operation. */
@@ -89,6 +102,7 @@ final class PollLoop {
     reporter.reportChanges();
     boolean busy = idlePolls >= BUSY_LOOP_POLLS;
     idlePolls = 0;
+    if (busy && !expiredTimers.isEmpty()) effects.begin(Effect.EXPIRED_TIMERS).string(expiredTimers).end();
     boolean stopped = !client.isRunning();
     long highWatermark = reporter.highWatermark();
     long wakeUp = stopped ? NodeClock.NEVER : Math.min(nextPoll(busy), expirations.nextDeadline());
@@ -96,7 +110,7 @@ final class PollLoop {
   }
 
   private long nextPoll(boolean busy) {
-    if (busy) return clock.afterMs(BUSY_LOOP_PAUSE_MS);
+    if (busy && !waiting) return clock.afterMs(BUSY_LOOP_PAUSE_MS);
     return waiting ? waitsUntil : clock.nanoseconds();
   }
 }

@@ -9,6 +9,18 @@ import java.lang.reflect.Method;
 public final class Reflection {
   private Reflection() {}
 
+  /** Returns the first of these classes that the jars contain, or null. */
+  public static Class<?> findClass(String... names) {
+    for (String name : names) {
+      try {
+        return Class.forName(name, false, Reflection.class.getClassLoader());
+      } catch (ClassNotFoundException e) {
+        continue;
+      }
+    }
+    return null;
+  }
+
   public static Field field(Class<?> type, String name) {
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
       for (Field field : owner.getDeclaredFields()) {
@@ -55,6 +67,13 @@ public final class Reflection {
       }
     }
     return null;
+  }
+
+  /** Calls the method of {@code owner} that {@link #findMethod} finds. */
+  public static Object call(Object owner, String name, Object... arguments) {
+    Method method = findMethod(owner.getClass(), name);
+    if (method == null) throw new HostException("expected the method " + name + " in " + owner.getClass().getName());
+    return invoke(method, owner, arguments);
   }
 
   /** Calls a method and lets its unchecked exceptions through. */

@@ -5,7 +5,9 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.VotersRecord;
+import org.apache.kafka.common.utils.Timer;
 import org.apache.kafka.raft.EpochState;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.QuorumState;
@@ -65,6 +67,20 @@ final class StateReporter {
   /** ResignedState has no high watermark, but a leader can commit and resign in one step, as when it is removed. */
   long highWatermark() {
     return role == Role.RESIGNED ? highWatermarkAtResignation : client.highWatermark().orElse(UNKNOWN_OFFSET);
+  }
+
+  /** "FollowerState.fetchTimer". A timer that is not a field of the client's current state is "another timer". */
+  String namesOf(List<Timer> timers) {
+    return timers.stream().map(this::nameOf).distinct().sorted().collect(Collectors.joining(", "));
+  }
+
+  private String nameOf(Timer timer) {
+    for (Field field : state.getClass().getDeclaredFields()) {
+      if (field.getType() == Timer.class && Reflection.get(state, field.getName()) == timer) {
+        return state.getClass().getSimpleName() + "." + field.getName();
+      }
+    }
+    return "another timer";
   }
 
   private void reportVoters() {

@@ -21,15 +21,15 @@ public final class RaftAccess {
 
   private RaftAccess() {}
 
-  /** Calls the constructor that accepts a message queue and a random number generator, as for a controller. */
+  /** Calls the constructor that accepts a message queue and a random number generator. A broker does not sync. */
   public static <T> KafkaRaftClient<T> newClient(NodeConfig node, RecordSerde<T> serde, NetworkChannel channel,
       RaftMessageQueue queue, KafkaLog log, MemoryPool pool, Time time, ExpirationService expiration,
       List<InetSocketAddress> bootstrapServers, Endpoints listeners, SupportedVersionRange kraftVersions, Random random,
       QuorumConfig config) {
     LogContext logContext = new LogContext("[RaftManager id=" + node.id() + "] ");
     return new KafkaRaftClient<>(OptionalInt.of(node.id()), node.directoryId(), serde, channel, queue, log, pool, time,
-        expiration, MAX_FETCH_WAIT_MS, true, node.clusterId(), bootstrapServers, listeners, kraftVersions, logContext,
-        random, config);
+        expiration, MAX_FETCH_WAIT_MS, !node.isBroker(), node.clusterId(), bootstrapServers, listeners, kraftVersions,
+        logContext, random, config);
   }
 
   /** Returns null until {@code initialize} has created the quorum state. */

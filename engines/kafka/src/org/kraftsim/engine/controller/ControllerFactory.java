@@ -19,6 +19,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.kraftsim.engine.HostException;
+import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.NodeConfig;
 import org.kraftsim.engine.Reflection;
 

@@ -2,36 +2,34 @@
 package org.kraftsim.engine.controller;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.controller.QuorumController;
-import org.apache.kafka.queue.KafkaEventQueue;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
 import org.kraftsim.engine.InboundRequest;
 import org.kraftsim.engine.NodeContext;
 import org.kraftsim.engine.NodeController;
-import org.kraftsim.engine.Reflection;
+import org.kraftsim.engine.SteppedEventQueue;
 
 public final class KafkaController implements NodeController {
   private final Effects effects;
   private final ControllerClock clock;
-  private final CommittedImage image = new CommittedImage();
   private final ControllerFaults faults = new ControllerFaults();
   private final RaftLink raft;
   private final QuorumController controller;
   private final SteppedEventQueue queue;
   private final RequestDispatcher requests;
+  private final ImageLoader loader;
 
   public KafkaController(NodeContext node) {
     effects = node.effects();
     clock = new ControllerClock(node.clock());
     DelegationTokens tokens = new DelegationTokens();
-    raft = new RaftLink(node.raft(), effects, image, tokens);
+    raft = new RaftLink(node.raft(), effects, tokens);
     ControllerFactory factory = new ControllerFactory(node.config());
     controller = factory.build(clock, raft.client(), tokens, faults);
-    queue = new SteppedEventQueue((KafkaEventQueue) Reflection.get(controller, "queue"), clock);
+    queue = new SteppedEventQueue(controller, "queue", clock);
     requests = new RequestDispatcher(controller, clock, effects, factory.heartbeatTimeoutMs());
+    loader = new ImageLoader(node, faults);
   }
 
   @Override
@@ -48,15 +46,11 @@ public final class KafkaController implements NodeController {
     runQueue();
   }
 
-  /** The proposed records are ignored: the simulator's image lacks fields that only Kafka uses. */
   @Override
-  public List<List<ApiMessageAndVersion>> snapshotBatches(long endOffset, List<List<ApiMessageAndVersion>> proposed) {
-    return image.snapshotBatches(endOffset);
+  public void afterRaftPoll() {
+    raft.catchUp();
+    loader.run();
   }
-
-  /** There is nothing to release: the queue's thread has ended, and the metrics are in no registry. */
-  @Override
-  public void close() {}
 
   private void runQueue() {
     long wakeAt = queue.run();

@@ -17,9 +17,10 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotReader;
 import org.kraftsim.engine.Effect;
 import org.kraftsim.engine.Effects;
+import org.kraftsim.engine.Interceptor;
+import org.kraftsim.engine.Interceptor.Call;
 import org.kraftsim.engine.MetadataRecords;
 import org.kraftsim.engine.Reflection;
-import org.kraftsim.engine.controller.Interceptor.Call;
 
 /**
  * Reports the controller's appends to the simulator. Holds the Raft client's listener calls back until the simulator
@@ -31,14 +32,13 @@ final class RaftLink {
 
   private final RaftClient<ApiMessageAndVersion> raft;
   private final Effects effects;
-  private final CommittedImage image;
   private final DelegationTokens tokens;
   private final Queue<Notification> pending = new ArrayDeque<>();
+  private long receivedEnd;
 
-  RaftLink(RaftClient<ApiMessageAndVersion> raft, Effects effects, CommittedImage image, DelegationTokens tokens) {
+  RaftLink(RaftClient<ApiMessageAndVersion> raft, Effects effects, DelegationTokens tokens) {
     this.raft = raft;
     this.effects = effects;
-    this.image = image;
     this.tokens = tokens;
   }
 
@@ -53,6 +53,18 @@ final class RaftLink {
       Notification next = pending.peek();
       if (next.epoch() > epoch || (next.epoch() == epoch && next.committedEnd() > committedEnd)) return;
       pending.remove().delivery().run();
+    }
+  }
+
+  /**
+   * The Raft client passes one segment to a listener in each poll, but the simulator reports a commit to the controller
+   * thread only once. So all committed batches must be pending when a Raft operation ends.
+   */
+  void catchUp() {
+    long highWatermark = raft.highWatermark().orElse(0);
+    for (long before = -1; receivedEnd < highWatermark && receivedEnd > before;) {
+      before = receivedEnd;
+      Reflection.call(raft, "pollListeners");
     }
   }
 
@@ -73,6 +85,7 @@ final class RaftLink {
   }
 
   private void hold(long committedEnd, Runnable delivery) {
+    receivedEnd = Math.max(receivedEnd, committedEnd);
     pending.add(new Notification(raft.leaderAndEpoch().epoch(), committedEnd, delivery));
   }
 
@@ -104,7 +117,6 @@ final class RaftLink {
       List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
       reader.close();
       if (batches.isEmpty()) return;
-      image.commit(batches);
       hold(batches.get(batches.size() - 1).lastOffset() + 1, () -> {
         tokens.commit(batches);
         controller.handleCommit(MemoryBatchReader.of(batches, closed -> {}));
@@ -115,7 +127,6 @@ final class RaftLink {
     public void handleLoadSnapshot(SnapshotReader<ApiMessageAndVersion> reader) {
       List<Batch<ApiMessageAndVersion>> batches = readAll(reader);
       long endOffset = reader.lastContainedLogOffset() + 1;
-      image.load(endOffset, batches);
       hold(endOffset, () -> {
         tokens.load(batches);
         controller.handleLoadSnapshot(rewound(reader, batches.iterator()));

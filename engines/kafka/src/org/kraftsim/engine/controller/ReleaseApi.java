@@ -5,9 +5,6 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.controller.Controller;
-import org.apache.kafka.image.MetadataDelta;
-import org.apache.kafka.image.MetadataImage;
-import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.Reflection;
 
 final class ReleaseApi {
@@ -20,20 +17,5 @@ final class ReleaseApi {
     Object[] all = Arrays.copyOf(arguments, method.getParameterCount());
     if (all.length > arguments.length) all[arguments.length] = true;
     return (CompletableFuture<T>) Reflection.invoke(method, controller, all);
-  }
-
-  /** Newer releases have a builder in place of the public constructor. */
-  static MetadataDelta newDelta(MetadataImage image) {
-    try {
-      for (Class<?> nested : MetadataDelta.class.getClasses()) {
-        if (!nested.getSimpleName().equals("Builder")) continue;
-        Object builder = nested.getConstructor().newInstance();
-        nested.getMethod("setImage", MetadataImage.class).invoke(builder, image);
-        return (MetadataDelta) nested.getMethod("build").invoke(builder);
-      }
-      return MetadataDelta.class.getConstructor(MetadataImage.class).newInstance(image);
-    } catch (ReflectiveOperationException e) {
-      throw new HostException("cannot create a MetadataDelta", e);
-    }
   }
 }

@@ -1,0 +1,229 @@
+// A response is checked when it is sent, against the metadata that were kept from the step of its request.
+#include "sim/check/controller/audit.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/protocol/text.hpp"
+#include "sim/check/controller/faults.hpp"
+#include "sim/check/controller/responses.hpp"
+#include "sim/cluster/versions.hpp"
+#include "sim/external/controller_codec.hpp"
+#include "sim/external/releases.hpp"
+#include "sim/kraft/kraft_payload.hpp"
+
+namespace kraftsim::check {
+namespace controller_audit {
+namespace {
+
+using kraft::node::Body;
+using kraft::node::Rpc;
+using kraft_host::ControllerStep;
+
+constexpr Card kResponsesFollowCommits{
+    .name = "ResponsesFollowCommits",
+    .promise = "The controller sends a successful response only after all records that it had written are committed.",
+    .source = "KIP-631; Raft §8",
+    .kind = kDelta,
+    .assumptions = assumes::kConsensus};
+constexpr Card kDecisionsMatchModel{
+    .name = "DecisionsMatchModel",
+    .promise =
+        "Kafka's controller writes the same records and responses as kraftsim's, apart from their known "
+        "differences. Applies from Kafka 4.1 on, if every controller is Kafka's.",
+    .source = "docs/differences.md",
+    .kind = kDelta,
+    .assumptions = assumes::kIntactFiles};
+
+const Rpc& rpc_in(const world::PayloadRef& payload) {
+  return get<Rpc>(static_cast<const kraft_host::KraftPayload&>(*payload).message());
+}
+
+bool responds_to(const Rpc& response, const Rpc& request) {
+  return response.to == request.from && response.correlation_id == request.correlation_id;
+}
+
+const Body* immediate_response(const ControllerStep& step, const Rpc& request) {
+  for (const world::PayloadRef& response : step.responses) {
+    if (responds_to(rpc_in(response), request)) return &rpc_in(response).body;
+  }
+  return nullptr;
+}
+
+std::string fields_of(const Body& body) { return kraft::protocol::line(kraft::protocol::any(body)); }
+
+bool concerns_token(const Body& request) {
+  return holds_alternative<kraft::metadata::CreateDelegationTokenRequest>(request) ||
+         holds_alternative<kraft::metadata::RenewDelegationTokenRequest>(request) ||
+         holds_alternative<kraft::metadata::ExpireDelegationTokenRequest>(request);
+}
+
+/// Whether the records before `end` are committed, and are still those of the controller of `epoch`.
+bool is_committed(const ControllerStep& step, Offset end, Epoch epoch, const CommittedHistory& committed) {
+  if (step.committed_end < end) return false;
+  const auto& batches = committed.batches();
+  const auto last = std::ranges::lower_bound(batches, end, {}, [](const auto& batch) { return batch->end_offset(); });
+  return last == batches.end() || (*last)->epoch <= epoch;
+}
+
+void add(std::optional<Finding> finding, std::vector<Finding>& findings) {
+  if (finding) findings.push_back(*std::move(finding));
+}
+
+}  // namespace
+}  // namespace controller_audit
+
+std::vector<Card> controller_invariants() {
+  return {controller_audit::kResponsesFollowCommits,
+          kResponsesMatchLog,
+          kStaleRequestsRejected,
+          BrokerSessions::kExpire,
+          BrokerSessions::kHonoured,
+          PeriodicElections::kCard,
+          kNoControllerFault,
+          controller_audit::kDecisionsMatchModel};
+}
+
+ControllerAudit::ControllerAudit(const kraft_host::KraftCluster& cluster) {
+  const auto& controllers = cluster.spec().coordinators;
+  const bool all_run_kafka =
+      std::ranges::count(controllers, cluster::Engine::kKafka, &cluster::NodeSpec::engine) == std::ssize(controllers);
+  if (!all_run_kafka || cluster.engine_changes().changes_decisions) return;
+  const std::int32_t series = cluster::version_number(external::full_release(cluster.spec().release));
+  if (series >= cluster::version_number("4.1")) model_series_ = series;
+}
+
+bool ControllerAudit::replaced_unfenced(NodeId broker) const {
+  return kraft::metadata::contains(replaced_unfenced_, broker);
+}
+
+std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                                  const world::PayloadRef& request, const CommittedHistory& committed) {
+  using namespace controller_audit;
+  std::vector<Finding> findings;
+  if (const auto& fault = cluster.controller_fault()) {
+    const ControllerStep* step = cluster.controller_steps().empty() ? nullptr : &cluster.controller_steps().front();
+    const Body* body = step != nullptr && step->arrival ? &rpc_in(request).body : nullptr;
+    add(check_controller_fault(host.id, *fault, step == nullptr ? nullptr : step->before.get(), body, stale_),
+        findings);
+  }
+  Process& process = processes_[host.id];
+  if (process.incarnation != host.incarnation) process = {.incarnation = host.incarnation};
+  if (host.controller() == nullptr) return findings;  // the process has ended in this event
+  for (const ControllerStep& step : cluster.controller_steps()) {
+    follow(step, host, request, process, findings);
+    for (const world::PayloadRef& payload : step.responses) {
+      const Rpc& response = rpc_in(payload);
+      const auto open = std::ranges::find_if(
+          process.open, [&](const Open& each) { return responds_to(response, rpc_in(each.request)); });
+      if (open == process.open.end()) continue;
+      add(check_response(step, process, *open, response.body, committed), findings);
+      process.open.erase(open);
+    }
+    if (!step.is_active) process.term.reset();
+  }
+  return findings;
+}
+
+void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host,
+                             const world::PayloadRef& request, Process& process, std::vector<Finding>& findings) {
+  using namespace controller_audit;
+  const kraft::node::ControllerConfig& config = host.controller()->config();
+  if (step.activated) {
+    process.term = {.epoch = *step.activated,
+                    .clock = step.now,
+                    .sessions = BrokerSessions(config, step),
+                    .elections = PeriodicElections(config),
+                    .model = std::nullopt};
+    if (model_series_ > 0) process.term->model.emplace(config, host.id, model_series_, *step.after, step.now);
+    return;
+  }
+  if (!process.term || !step.was_active || !step.is_active) return;
+  Term& term = *process.term;
+  if (step.now < std::exchange(term.clock, step.now)) {
+    term.sessions.reset();
+    term.elections.reset();
+  }
+  const Body* body = step.arrival && is_request(rpc_in(request)) ? &rpc_in(request).body : nullptr;
+  const Body* response = body == nullptr ? nullptr : immediate_response(step, rpc_in(request));
+  if (body != nullptr) {
+    process.open.push_back({.request = request, .epoch = term.epoch, .before = step.before});
+    if (!step.timer_was_due) process.open.back().after = step.after;
+  }
+  if (term.sessions) add(term.sessions->check(step, body, response), findings);
+  if (term.elections) add(term.elections->check(step), findings);
+  if (term.model) predict(step, body, response, process, findings);
+  for (const kraft::records::MetadataRecords& records : step.writes) {
+    stale_.update(*step.before, records);
+    if (term.model) term.model->observe(*step.before, records);
+    const auto* registration = get_if<kraft::records::RegisterBrokerRecord>(&records.back());
+    if (registration == nullptr || host.spec->engine != cluster::Engine::kKafka) continue;
+    const kraft::metadata::Broker* previous = step.before->brokers.find(registration->broker_id);
+    if (previous != nullptr && !previous->fenced && registration->fenced) {
+      replaced_unfenced_.push_back(registration->broker_id);
+    }
+  }
+}
+
+/// Checks the records of a periodic task at once, and keeps the prediction for a request until its response.
+void ControllerAudit::predict(const kraft_host::ControllerStep& step, const kraft::node::Body* request,
+                              const kraft::node::Body* response, Process& process,
+                              std::vector<Finding>& findings) const {
+  using namespace controller_audit;
+  kraft::differential::ReferenceModel& model = *process.term->model;
+  if (request == nullptr) {
+    if (step.writes.size() != 1) return;
+    if (const auto difference = model.task_difference(*step.before, stale_, step.writes.front())) {
+      findings.push_back(
+          {.card = &kDecisionsMatchModel, .detail = *failure("a periodic task of n", step.node, "\n", *difference)});
+    }
+    return;
+  }
+  kraft::differential::Outcome kafka;
+  if (response != nullptr) kafka.response = *response;
+  for (const auto& records : step.writes) kafka.records.insert(kafka.records.end(), records.begin(), records.end());
+  auto predicted = model.predict(external::as_sent_to_kafka(*request), *step.before, kafka, step.now);
+  if (step.timer_was_due && !step.writes.empty()) {
+    if (holds_alternative<kraft::node::BrokerHeartbeatRequest>(*request)) model.lose_track_of_heartbeats();
+    return;
+  }
+  if (concerns_token(*request) && step.arrival != step.now) return;  // its timestamps depend on the backlog
+  // Kafka looks up tokens, and the topics of a deletion, in the committed metadata.
+  const bool reads_committed =
+      concerns_token(*request) || holds_alternative<kraft::node::DeleteTopicsRequest>(*request);
+  if (reads_committed && step.committed_end < step.before->end_offset) return;
+  process.open.back().predicted = std::move(predicted);
+  process.open.back().records = std::move(kafka.records);
+}
+
+std::optional<Finding> ControllerAudit::check_response(const kraft_host::ControllerStep& step, const Process& process,
+                                                       const Open& open, const kraft::node::Body& response,
+                                                       const CommittedHistory& committed) const {
+  using namespace controller_audit;
+  const Body& request = rpc_in(open.request).body;
+  const auto finding = [&](const Card& card, const std::string& reason) {
+    return Finding{.card = &card,
+                   .detail = *failure("n", step.node, " responded to ", fields_of(request), " with ",
+                                      fields_of(response), ", but ", reason)};
+  };
+  const Offset written = (open.after != nullptr ? open.after : open.before)->end_offset;
+  if (kraft::node::error_of(response) == kraft::Error::kNone && !is_committed(step, written, open.epoch, committed)) {
+    return finding(kResponsesFollowCommits, *failure("its records up to ", written, " are not committed"));
+  }
+  if (open.after != nullptr) {
+    if (const Broken reason = wrongly_accepted(request, response, *open.before)) {
+      return finding(kStaleRequestsRejected, *reason);
+    }
+    if (const Broken reason = contradiction(request, response, *open.before, *open.after)) {
+      return finding(kResponsesMatchLog, *reason);
+    }
+  }
+  if (!open.predicted || !step.is_active || !process.term || process.term->epoch != open.epoch) return std::nullopt;
+  const auto difference = process.term->model->difference(request, *open.before, stale_, *open.predicted,
+                                                          {.response = response, .records = open.records});
+  if (!difference) return std::nullopt;
+  return Finding{.card = &kDecisionsMatchModel,
+                 .detail = *failure("n", step.node, " handled ", fields_of(request), "\n", *difference)};
+}
+
+}  // namespace kraftsim::check

@@ -1,0 +1,71 @@
+// Follows the steps of all controllers, pairs their requests with their responses, and applies the invariants of this
+// directory to them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "sim/check/committed_history.hpp"
+#include "sim/check/controller/periodic_elections.hpp"
+#include "sim/check/controller/sessions.hpp"
+#include "sim/check/finding.hpp"
+#include "sim/differential/reference_model.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+
+namespace kraftsim::check {
+
+[[nodiscard]] std::vector<Card> controller_invariants();
+
+class ControllerAudit {
+ public:
+  ControllerAudit() = default;
+  explicit ControllerAudit(const kraft_host::KraftCluster& cluster);
+
+  /// To be called after each event with controller steps or a controller fault. `request` is the payload that the
+  /// event delivered to `host`, if any.
+  [[nodiscard]] std::vector<Finding> after_event(const kraft_host::KraftCluster& cluster, const kraft_host::Host& host,
+                                                 const world::PayloadRef& request, const CommittedHistory& committed);
+  /// Whether Kafka's controller has registered a new incarnation of this broker while the previous one was unfenced.
+  [[nodiscard]] bool replaced_unfenced(NodeId broker) const;
+
+ private:
+  /// A request that an active controller has handled and not yet responded to.
+  struct Open {
+    world::PayloadRef request{};
+    Epoch epoch{};
+    kraft::Ref<kraft::metadata::Image> before{};
+    kraft::Ref<kraft::metadata::Image> after{};  // null if a periodic task may have written in the same step
+    std::optional<kraft::differential::Outcome> predicted{};
+    kraft::records::MetadataRecords records{};  // only with `predicted`
+  };
+  /// From a controller's activation until it resigns.
+  struct Term {
+    Epoch epoch;
+    Time clock;
+    std::optional<BrokerSessions> sessions;  // both are dropped when the clock is set back
+    std::optional<PeriodicElections> elections;
+    std::optional<kraft::differential::ReferenceModel> model;
+  };
+  struct Process {
+    std::uint64_t incarnation = 0;
+    std::optional<Term> term{};
+    std::vector<Open> open{};
+  };
+
+  void follow(const kraft_host::ControllerStep& step, const kraft_host::Host& host, const world::PayloadRef& request,
+              Process& process, std::vector<Finding>& findings);
+  void predict(const kraft_host::ControllerStep& step, const kraft::node::Body* request,
+               const kraft::node::Body* response, Process& process, std::vector<Finding>& findings) const;
+  [[nodiscard]] std::optional<Finding> check_response(const kraft_host::ControllerStep& step, const Process& process,
+                                                      const Open& open, const kraft::node::Body& response,
+                                                      const CommittedHistory& committed) const;
+
+  std::int32_t model_series_ = 0;  // of the release whose decisions are compared with the model; 0 for none
+  std::map<NodeId, Process> processes_;
+  kraft::differential::StaleIndexes stale_;
+  std::vector<NodeId> replaced_unfenced_;
+};
+
+}  // namespace kraftsim::check

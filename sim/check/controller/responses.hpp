@@ -1,0 +1,33 @@
+// Checks one response of a controller against the metadata before and after its request.
+// These rules come from the KIPs and use none of the decision functions, so they apply to both engines.
+#pragma once
+
+#include "core/metadata/image.hpp"
+#include "core/node/message.hpp"
+#include "sim/check/card.hpp"
+
+namespace kraftsim::check {
+
+inline constexpr Card kStaleRequestsRejected{
+    .name = "StaleRequestsRejected",
+    .promise =
+        "The controller rejects a stale broker, leader or partition epoch and an ineligible ISR member, and does "
+        "not unfence a broker that has not caught up.",
+    .source = "KIP-631; KIP-497; KIP-841; KIP-903",
+    .kind = kDelta,
+    .assumptions = assumes::kIntactFiles};
+inline constexpr Card kResponsesMatchLog{
+    .name = "ResponsesMatchLog",
+    .promise = "A successful response of the controller agrees with the records that it wrote for the request.",
+    .source = "KIP-631",
+    .kind = kDelta,
+    .assumptions = assumes::kIntactFiles};
+
+/// Why the request should have been rejected, if it was accepted.
+[[nodiscard]] Broken wrongly_accepted(const kraft::node::Body& request, const kraft::node::Body& response,
+                                      const kraft::metadata::Image& before);
+/// How the response contradicts the metadata after the request.
+[[nodiscard]] Broken contradiction(const kraft::node::Body& request, const kraft::node::Body& response,
+                                   const kraft::metadata::Image& before, const kraft::metadata::Image& after);
+
+}  // namespace kraftsim::check
