@@ -1,0 +1,1 @@
+"""Coverage and mutation of Kafka's classes under the swarm of the Kafka engine."""
