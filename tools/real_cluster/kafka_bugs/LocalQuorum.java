@@ -115,6 +115,12 @@ final class LocalQuorum {
     Experiment.await("the shutdown of node " + node, () -> !isAlive(node));
   }
 
+  /** Sends a signal such as STOP or CONT. */
+  void signal(int node, String name) throws IOException, InterruptedException {
+    var kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + running.get(node).pid()).inheritIO().start();
+    Experiment.require(kill.waitFor() == 0, "cannot signal node " + node);
+  }
+
   boolean isAlive(int node) {
     return running.get(node).isAlive();
   }

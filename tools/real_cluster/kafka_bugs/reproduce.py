@@ -40,6 +40,9 @@ BUGS = {
     "removed_voter_cannot_start": Bug("RemovedVoterCannotStart", needs_strace=True),
     "deleted_topic_keeps_config": Bug("DeletedTopicKeepsConfig"),
     "two_voter_deadlock": Bug("TwoVoterDeadlock"),
+    "padded_min_isr": Bug("PaddedMinIsr"),
+    "lost_scram_credentials": Bug("LostScramCredentials"),
+    "snapshot_fetch_stalls": Bug("SnapshotFetchStalls"),
     "KAFKA-18106": Bug("DeadBrokerNotFenced", default_release="3.9.0"),
 }
 
