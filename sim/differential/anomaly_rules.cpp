@@ -200,8 +200,8 @@ bool placement_during_shutdown(Comparison& c) {
 std::vector<KnownDifference> anomalies() {
   return {
       {"colliding-names", colliding_names},
-      {"removed-replica-in-elr", removed_replica_in_elr},
       {"unclean-cancellation", unclean_cancellation},
+      {"removed-replica-in-elr", removed_replica_in_elr},
       {"directory-failure-with-state-change", directory_failure_with_state_change},
       {"directory-assignment-clears-elr", directory_assignment_clears_elr},
       {"stale-elr-index", stale_elr_index},

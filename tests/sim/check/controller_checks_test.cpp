@@ -169,11 +169,11 @@ TEST_CASE("unclean_cancellation explains a fenced ISR member only at the cancell
         fixtures::fenced(fixtures::with_partition(fixtures::cluster(2), {kFirst, kSecond}, {kSecond}, kSecond), kFirst);
     records::PartitionChangeRecord change{.partition_id = fixtures::kOnly.partition_id,
                                           .topic_id = fixtures::kOnly.topic_id};
-    change.adding_replicas = kraft::Array<NodeId>{kSecond};
+    change.adding_replicas = kraft::protocol::Array<NodeId>{kSecond};
     if (was_reassigning) before = fixtures::after(before, {change});
-    change.adding_replicas = kraft::Array<NodeId>{};
-    change.replicas = kraft::Array<NodeId>{kFirst};
-    change.isr = kraft::Array<NodeId>{kFirst};
+    change.adding_replicas = kraft::protocol::Array<NodeId>{};
+    change.replicas = kraft::protocol::Array<NodeId>{kFirst};
+    change.isr = kraft::protocol::Array<NodeId>{kFirst};
     change.leader = records::kNoLeader;
     const records::MetadataRecords written{change};
     std::optional<KnownBugId> found;

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import re
+from pathlib import Path
 from xml.etree import ElementTree
 
 import jsonschema
@@ -75,3 +77,22 @@ def test_a_swarm_can_allow_known_bugs(kafka_engine, tmp_path):
     [failure] = result["failures"]
     assert swarm(failure["seed"], "--allow-known-bugs")[::2] == (4, (0, 1))
     assert swarm(failure["seed"])[::2] == (1, (1, 0))
+
+
+@pytest.mark.engine
+def test_a_bug_that_is_declared_fixed_is_unexplained_and_replays_with_the_log(kafka_engine, tmp_path):
+    kafka_engine("4.4.0")
+    jars = Path(os.environ["KRAFTSIM_ENGINE_DIR"], "engine-4.4.0", "jars")
+    scenario, log = "scenarios/kafka_bug_observer_busy_loop.json", tmp_path / "kafka.log"
+    options = ("--engine", "kafka", "--kafka-home", jars, "--fixed-bug", "observer_busy_loop")
+    done = kraftsim("replay", scenario, *options, "--kafka-log", log)
+    assert done.returncode == 1 and "violates NoBusyLoop" in done.stdout, done.stderr
+    assert "Kafka bug observer_busy_loop" not in done.stdout
+    assert "[RaftManager id=4]" in log.read_text()
+
+
+def test_a_fixed_bug_needs_a_known_name_and_a_build():
+    without_build = kraftsim("swarm", "--engine", "kafka", "--fixed-bug", "stale_voter_set")
+    assert without_build.returncode == 2 and "expected --kafka-home" in without_build.stderr
+    misspelt = kraftsim("swarm", "--engine", "kafka", "--fixed-bug", "stale")
+    assert misspelt.returncode == 2 and "got 'stale'" in misspelt.stderr
