@@ -19,6 +19,7 @@ enum class KnownBugId : std::uint8_t {
   kFetchTimeoutBusyLoop,
   kWipedLeaderHalts,
   kUnknownLeaderEndpointHalts,
+  kUnattachedFetchHalts,
   kRemovedVoterAckHalts,
   kRemovedVoterCannotStart,
   kRemovedLeaderKeepsLeading,

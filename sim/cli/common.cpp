@@ -198,6 +198,7 @@ scenario::Scenario load_text(const Arguments& arguments, const std::string& text
   options.overrides = overrides(arguments);
   options.only = only(arguments);
   scenario::Scenario scenario = scenario::read_text(text, path, options);
+  scenario.arguments += build_change_arguments(arguments);
   if (flag(arguments, "shuffle-ties")) scenario.arguments += " --shuffle-ties";
   const Format wanted = arguments.count("format") > 0 ? format(arguments) : Format::kText;
   if (wants_jmx_table(arguments) || wanted == Format::kOpenMetrics || wanted == Format::kPerfetto) {

@@ -142,7 +142,11 @@ std::string engine_arguments(const Arguments& arguments) {
 }
 
 std::string kafka_home_argument(const Arguments& arguments) {
-  std::string text = engine_options::argument_text(arguments, "kafka-home");
+  return engine_options::argument_text(arguments, "kafka-home") + build_change_arguments(arguments);
+}
+
+std::string build_change_arguments(const Arguments& arguments) {
+  std::string text;
   const external::BuildChanges changes = engine_options::build_changes(arguments);
   for (const std::string& name : changes.fixed_bugs) text += " --fixed-bug " + name;
   return text + (changes.changes_decisions ? " --changed-decisions" : "");

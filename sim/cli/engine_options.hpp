@@ -28,6 +28,8 @@ void add_engine_options(Options& options, std::span<const std::string_view> engi
 [[nodiscard]] std::string engine_arguments(const Arguments& arguments);
 /// Only " --kafka-home DIR" and the options that describe that build, which a saved scenario cannot carry.
 [[nodiscard]] std::string kafka_home_argument(const Arguments& arguments);
+/// " --fixed-bug NAME" and " --changed-decisions", as they were given.
+[[nodiscard]] std::string build_change_arguments(const Arguments& arguments);
 /// The diagnostic, attributed to --engine or --kafka if it concerns a value that one of them has set.
 [[nodiscard]] scenario::Diagnostic with_engine_option(scenario::Diagnostic diagnostic, const Arguments& arguments);
 

@@ -102,11 +102,12 @@ def java(*arguments):
 
 def mvn(*arguments):
     project = Path(arguments[arguments.index("--file") + 1])
-    release = re.search(r"kafka-metadata</artifactId>\s*<version>(.*?)<", project.read_text())[1]
+    pattern = r"(kafka-metadata|kafka_2.13)</artifactId>\s*<version>(.*?)<"
+    requested, release = re.search(pattern, project.read_text()).groups()
     note("fetch", release=release)
     jars = project.parent / "jars"
     jars.mkdir()
-    for module in (*MODULES, "slf4j-api"):
+    for module in (*MODULES, requested, "slf4j-api"):
         (jars / f"{module}-{release}.jar").write_text(release)
     fault = misbehave("fetch")
     if fault == "checksum" and "--strict-checksums" in arguments:

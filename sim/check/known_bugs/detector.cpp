@@ -103,6 +103,10 @@ std::optional<KnownBugDetector::Match> KnownBugDetector::match(const Violation& 
     bug = KnownBugId::kSecondFetchInFlight;
   } else if (violation.invariant == NoFatalFault::kCard.name) {
     bug = match_fatal_fault(step, own->history);
+    // Kafka 3.9 halts on a voter set that follows one that it has skipped.
+    if (!bug && step.fatal_fault->find("(at VoterSetHistory.addAt,") != std::string::npos) {
+      bug = own->scan.explain_skipping(*step.after);
+    }
   } else if (violation.invariant == RemovedLeaderResigns::kCard.name &&
              own->history.own_removal_timed_out(step.after->epoch)) {
     // RemoveVoterHandler.highWatermarkUpdated resigns only on behalf of a request that is still pending.
@@ -227,7 +231,7 @@ std::optional<KnownBugId> KnownBugDetector::explain_lag(std::size_t node, kraft:
     bug = KnownBugId::kObserverIgnoresLeader;
   }
   // handleFetchSnapshotResponse abandons a transfer only on an error of the partition, which Kafka cannot serialize.
-  if (!own->is_voter && own->role == Role::kFollower && own->leader == leader &&
+  if (!own->is_voter && own->role == Role::kFollower && own->leader.leader_id == leader.leader_id &&
       own->search.retries_failed_snapshot()) {
     bug = KnownBugId::kSnapshotFetchStalls;
   }

@@ -56,6 +56,13 @@ std::optional<KnownBugId> match_fatal_fault(const Step& step, const LeaderHistor
       return KnownBugId::kUnknownLeaderEndpointHalts;
     }
   }
+  // maybeHandleCommonResponse does not make a follower of a replica that started as unattached with a known leader.
+  if (is_thrown(step, "java.lang.IllegalStateException",
+                "QuorumState.followerStateOrThrow, KafkaRaftClient.handleFetchResponse") &&
+      node.role == kraft::raft::Role::kUnattached && node.leader_id == message.from &&
+      !node.voter_set->contains(message.from)) {
+    return KnownBugId::kUnattachedFetchHalts;
+  }
   // handleBeginQuorumEpochResponse assumes that the recipient of the request is still a voter.
   if (is_thrown(step, "java.lang.IllegalArgumentException",
                 "LeaderState.ensureValidVoter, LeaderState.addAcknowledgementFrom") &&

@@ -18,6 +18,10 @@ class VoterScan {
   [[nodiscard]] std::optional<KnownBugId> explain_voters(const NodeView& node) const;
   /// The same for the voter set in the node's latest snapshot.
   [[nodiscard]] std::optional<KnownBugId> explain_snapshot(const NodeView& node) const;
+  /// The bug because of which the client does not scan the next records that it appends.
+  [[nodiscard]] std::optional<KnownBugId> explain_skipping(const NodeView& node) const {
+    return node.log->end_offset() < next_offset_ ? cause_ : std::nullopt;
+  }
 
  private:
   void reload(const NodeView& node);

@@ -54,6 +54,7 @@ int replay_main(const Arguments& arguments) {
     const std::optional<OutputFile> page = html(arguments);
     const KafkaLog log(arguments, scenario);
     prepare_engines(arguments, {&scenario});
+    scenario.arguments += build_change_arguments(arguments);
     if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
     scenario::RunOptions run_options;
     run_options.shuffle_ties = scenario.replay.shuffle_ties;
@@ -70,6 +71,10 @@ int replay_main(const Arguments& arguments) {
     if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
       const std::string given = engine_arguments(arguments);
       print(fmt::format("  {}{}\n", change, given.empty() ? "" : " or changed by" + given));
+    }
+    const std::string& saved = scenario.replay.invariant;
+    if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved) {
+      print("  the file does not record --kafka-home, --fixed-bug or --changed-decisions; pass them again\n");
     }
     print(report::engine_lines(scenario, last));
     if (last.verdict == scenario::Verdict::kViolated) {

@@ -135,6 +135,9 @@ TEST_CASE("nobody is blamed when a majority of disks is lost, or the committed r
         "only 1 of 3 voters have an intact disk, and 2 are needed");
   auto empty = voters(3);
   for (Candidate& each : empty) each.holds_committed = false;
+  CHECK(choose_core(CorePolicy::kAuto, empty, {}, rng).unrecoverable.empty());  // intact voters must recover
+  empty[0].holds_committed = true;
+  empty[0].sound = false;
   CHECK(choose_core(CorePolicy::kAuto, empty, {}, rng).unrecoverable ==
         "no voter with an intact disk has every committed record");
 }

@@ -33,7 +33,11 @@ REFUSED = [
     (KAFKA | {"coordination": "migration"}, "/coordination", 'got "migration"'),
     (KAFKA | {"coordination": ["kraft", "migration"]}, "/coordination/1", 'got "migration"'),
     (MIXED | {"raft_paper": {"timeout": ["150ms", "300ms"]}}, "/raft_paper", "own election algorithm"),
-    (with_cluster(KAFKA, nodes={"broker:1": {"engine": "kafka"}}), "/cluster/nodes/broker:1/engine", "a controller"),
+    (
+        with_cluster(KAFKA, nodes={"broker:1": {"engine": "kafka"}}) | {"kafka": "4.0"},
+        "/cluster/nodes/broker:1/engine",
+        "4.1.0 or later",
+    ),
     (with_cluster(KAFKA, nodes={"controller:1": {"engine": "native"}}) | {"kafka": "4.0"}, "/kafka", "4.1 or later"),
     *(
         (with_cluster(KAFKA, nodes={"controller:2": {key: value}}), f"/cluster/nodes/controller:2/{key}", expected)

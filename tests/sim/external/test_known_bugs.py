@@ -19,7 +19,6 @@ class Case:
     setup: tuple[str, ...]  # patterns for entries of the timeline, in order, which show that the trigger occurred
     unaffected: tuple[str, ...] = ()
     ends_run: bool = False
-    options: str = ""  # of a run on Kafka, for a scenario that a swarm has found
 
 
 ALL = ("4.4.0", "4.1.1", "3.9.0")
@@ -39,6 +38,7 @@ CASES = {
     ),
     "removed_leader_keeps_leading": Case(ALL, ("controllers 2 and 3 are paused",)),
     "stale_topic_deletion": Case(("4.4.0", "4.1.1"), ("the active controller, is killed",)),
+    "unattached_fetch_halts": Case(("4.4.0",), ()),
     "KAFKA-17030": Case(
         ("3.9.0",),
         (
@@ -56,38 +56,31 @@ CASES = {
     ),
     "KAFKA-19522": Case(("4.0.1",), ("broker 1 is killed", "broker 1 .*fenced"), unaffected=("4.1.1",), ends_run=True),
     "KAFKA-19605": Case(("4.1.1",), (), unaffected=("4.2.0",)),  # every election in a static quorum triggers it
-    "stale_elr_index": Case(
-        ("4.4.0",), (), ends_run=True, options="--seed 200114 --shuffle-ties --set /cluster/nodes/broker:1/engine=kafka"
-    ),
-    "stale_directory_index": Case(
-        ("4.4.0",), (), ends_run=True, options="--seed 200752 --shuffle-ties --set /cluster/nodes/broker:2/engine=kafka"
-    ),
-    "removed_replica_in_elr": Case(("4.4.0",), (), ends_run=True, options="--seed 200751"),
-    "padded_min_isr": Case(("4.4.0",), (), ends_run=True, options="--seed 200612"),
-    "lost_scram_credentials": Case(
-        ("4.4.0",),
-        (),
-        ends_run=True,
-        options="--seed 200664 --set /cluster/nodes/broker:3/engine=kafka --set /cluster/nodes/broker:4/engine=kafka",
-    ),
-    "failed_directory_leads": Case(
-        ("4.4.0",), (), ends_run=True, options="--seed 200007 --set /cluster/nodes/broker:2/engine=kafka"
-    ),
-    "voter_set_pruned": Case(
-        ("4.4.0",), (), ends_run=True, options="--seed 200506 --set /cluster/nodes/broker:2/engine=kafka"
-    ),
-    "KAFKA-19383": Case(("4.0.0",), (), unaffected=("4.0.1",), ends_run=True, options="--seed 300109"),
-    "unclean_cancellation": Case(("4.4.0",), (), options="--seed 200027 --set /cluster/nodes/broker:3/engine=kafka"),
-    "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",), options="--seed 1027"),
+    "stale_elr_index": Case(("4.4.0",), (), ends_run=True),
+    "stale_directory_index": Case(("4.4.0",), (), ends_run=True),
+    "removed_replica_in_elr": Case(("4.4.0",), (), ends_run=True),
+    "padded_min_isr": Case(("4.4.0",), (), ends_run=True),
+    "lost_scram_credentials": Case(("4.4.0",), (), ends_run=True),
+    "failed_directory_leads": Case(("4.4.0",), (), ends_run=True),
+    "voter_set_pruned": Case(("4.4.0",), (), ends_run=True),
+    "KAFKA-19383": Case(("4.0.0",), (), unaffected=("4.0.1",), ends_run=True),
+    "unclean_cancellation": Case(("4.4.0",), ()),
+    "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",)),
     "snapshot_fetch_stalls": Case(("4.4.0",), ()),
     "two_voter_deadlock": Case(("4.4.0",), (), ends_run=True),
-    "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True, options="--seed 80000028"),
-    "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True, options="--seed 3"),
+    "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
+    "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
 }
 
 
 def scenario_of(bug: str) -> str:
     return "kafka_bug_" + bug.removeprefix("KAFKA-")
+
+
+def documented_options(bug: str) -> list[str]:
+    """The seed and the settings in the manual's command for the bug."""
+    page = (ROOT / "docs/kafka_bugs.md").read_text()
+    return re.search(rf"kraftsim run {scenario_of(bug)} --engine kafka([^#\n]*)", page)[1].split()
 
 
 def run(bug: str, *options: str) -> tuple[int, Json]:
@@ -117,7 +110,8 @@ def test_every_known_bug_has_a_case_and_documentation() -> None:
 @pytest.mark.parametrize("bug", CASES)
 def test_the_native_engine_has_only_the_bug_of_the_protocol(bug: str) -> None:
     status, result = run(bug)
-    assert (status, list(hits(result))) == ((1, [bug]) if bug == "two_voter_deadlock" else (0, []))
+    assert (status, hits(result)) == (int(bug == "two_voter_deadlock"), {})
+    assert status == 0 or result["detail"].endswith(f"(known Kafka bug {bug})")
 
 
 @pytest.mark.engine
@@ -135,7 +129,7 @@ def test_the_stale_voter_set_occurs_for_every_seed(kafka_engine: Any) -> None:
 @pytest.mark.parametrize(("bug", "release"), [(bug, r) for bug, case in CASES.items() for r in case.affected])
 def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release: str) -> None:
     kafka_engine(release)
-    status, result = run(bug, "--engine", "kafka", "--kafka", release, *CASES[bug].options.split())
+    status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
     assert bug in hits(result), result["detail"]
     assert (status, hits(result)[bug]["affects_safety"]) == (int(CASES[bug].ends_run), CASES[bug].ends_run)
 
@@ -145,7 +139,7 @@ def test_an_affected_release_shows_the_bug(kafka_engine: Any, bug: str, release:
 def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str) -> None:
     """On such a release no signature applies, so the same behaviour would be a violation."""
     kafka_engine(release)
-    status, result = run(bug, "--engine", "kafka", "--kafka", release, *CASES[bug].options.split())
+    status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
     assert status == 0 and bug not in hits(result), result["detail"]
 
 
