@@ -62,7 +62,7 @@ class Generator {
     draw_quorum(seed_, timeout_, length, document, quorum_options());
     if (for_controller_) {
       draw_controller_load(dice_, {.document = document,
-                                   .coordination = Coordination::kKraft,
+                                   .coordination = cluster::Coordination::kKraft,
                                    .coordinators = voters_,
                                    .brokers = brokers_,
                                    .timeout = timeout_,
