@@ -41,7 +41,7 @@ struct Core {
 /// `coordinators` and `brokers` are the whole cluster, ascending. A core has a broker if the cluster has.
 [[nodiscard]] Core choose_core(CorePolicy policy, const std::vector<Candidate>& coordinators,
                                const std::vector<kraft::NodeId>& brokers, kraft::Rng& rng);
-/// Why these among the coordinators, ascending, could elect nobody; empty if they could, or include all voters.
+/// Why these controllers, in ascending order, cannot elect a leader; empty if they can, or include all voters.
 [[nodiscard]] std::string why_stuck(const std::vector<kraft::NodeId>& core, const std::vector<Candidate>& coordinators);
 /// True if one of two voters has the record of its own removal, and the other lacks it and so still needs its vote.
 [[nodiscard]] bool is_two_voter_deadlock(const std::vector<Candidate>& coordinators);

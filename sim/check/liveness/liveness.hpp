@@ -53,7 +53,7 @@ class Liveness {
   [[nodiscard]] const Violation& missing() const { return missing_; }
   [[nodiscard]] const std::vector<NodeId>& core() const { return core_; }
   /// Why the core cannot be blamed any more: somebody has joined or left the voters since (controllers may do so by
-  /// themselves, and a change may have been on its way), and without others the core could elect nobody now.
+  /// themselves, and a change may have been on its way), and the healed nodes alone cannot elect a leader.
   [[nodiscard]] std::string excuse(const std::vector<Candidate>& now) const;
   /// The known bug that keeps the core from electing a leader, if there is no excuse.
   [[nodiscard]] std::optional<KnownBugId> signature(std::vector<Candidate> now,
