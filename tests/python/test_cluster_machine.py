@@ -33,6 +33,6 @@ def test_it_finds_a_planted_bug(repository):
         pytest.skip(f"no module with a planted bug here; 'tools/validation/mutants {BUG} --module' builds one")
     done = run_example(repository, module)
     assert done.returncode == 1, done.stdout
-    assert "AcknowledgedIsCommitted" in done.stdout
+    assert "ResponsesFollowCommits" in done.stdout
     assert "state.start(seed=" in done.stdout  # the steps, as Hypothesis prints them
     assert "kraftsim run " in done.stdout
