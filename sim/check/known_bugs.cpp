@@ -32,7 +32,7 @@ std::span<const KnownBug> known_bugs() {
        .invariant = "VotersMatchLog",
        .releases = {{.first = "3.9.0"}},
        .affects_safety = true,
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_voter_set_pruned"},
       {.id = KnownBugId::kCommitBeforeFsync,
        .name = "commit_before_fsync",
@@ -61,7 +61,7 @@ std::span<const KnownBug> known_bugs() {
        .summary = "A leader that restarts on a new disk halts if another node still names it as the leader.",
        .invariant = "NoFatalFault",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_wiped_leader_halts"},
       {.id = KnownBugId::kUnknownLeaderEndpointHalts,
        .name = "unknown_leader_endpoint_halts",
@@ -75,14 +75,14 @@ std::span<const KnownBug> known_bugs() {
        .summary = "A replica that starts with a leader outside its voter set halts on that leader's Fetch response.",
        .invariant = "NoFatalFault",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_unattached_fetch_halts"},
       {.id = KnownBugId::kRemovedVoterAckHalts,
        .name = "removed_voter_ack_halts",
        .summary = "A leader halts on a BeginQuorumEpoch response from a voter that it has removed since the request.",
        .invariant = "NoFatalFault",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_removed_voter_ack_halts"},
       {.id = KnownBugId::kRemovedVoterCannotStart,
        .name = "removed_voter_cannot_start",
@@ -96,7 +96,7 @@ std::span<const KnownBug> known_bugs() {
        .summary = "A leader does not resign if the request to remove it times out before the removal is committed.",
        .invariant = "RemovedLeaderResigns",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_removed_leader_keeps_leading"},
       {.id = KnownBugId::kStaleTopicDeletion,
        .name = "stale_topic_deletion",
@@ -125,21 +125,21 @@ std::span<const KnownBug> known_bugs() {
        .summary = "The controller resigns if it registers or unregisters a former ELR member of a deleted topic.",
        .invariant = "NoControllerFault",
        .releases = {{.first = "4.0.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_stale_elr_index"},
       {.id = KnownBugId::kStaleDirectoryIndex,
        .name = "stale_directory_index",
        .summary = "The controller resigns if a log directory fails that held a deleted partition with an empty ISR.",
        .invariant = "NoControllerFault",
        .releases = {{.first = "4.0.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_stale_directory_index"},
       {.id = KnownBugId::kRemovedReplicaInElr,
        .name = "removed_replica_in_elr",
        .summary = "An election fails with an exception if a reassignment has removed the last known leader.",
        .invariant = "NoControllerFault",
        .releases = {{.first = "4.0.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_removed_replica_in_elr"},
       {.id = KnownBugId::kPaddedMinIsr,
        .name = "padded_min_isr",
@@ -169,14 +169,14 @@ std::span<const KnownBug> known_bugs() {
        .summary = "Cancelling a reassignment with an unclean election can replace the ISR with a fenced broker.",
        .invariant = "NobodyFencedJoins",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_unclean_cancellation"},
       {.id = KnownBugId::kFailedDirectoryLeads,
        .name = "failed_directory_leads",
        .summary = "If one heartbeat unfences a broker and reports a failed directory, replicas in it become leaders.",
        .invariant = "LeaderHasItsLog",
        .releases = {{.first = "3.9.0"}},
-       .evidence = BugEvidence::kSimulationOnly,
+       .evidence = BugEvidence::kOrdinaryProcesses,
        .scenario = "kafka_bug_failed_directory_leads"},
       {.id = KnownBugId::kSecondFetchInFlight,
        .name = "second_fetch_in_flight",
@@ -244,12 +244,7 @@ bool affects(const KnownBug& bug, std::string_view release) {
   });
 }
 
-std::string bug_label(std::string_view name) {
-  const bool is_unconfirmed = std::ranges::any_of(known_bugs(), [&](const KnownBug& bug) {
-    return bug.name == name && bug.affects_safety && bug.evidence == BugEvidence::kSimulationOnly;
-  });
-  return (is_unconfirmed ? "suspected Kafka bug " : "known Kafka bug ") + std::string(name);
-}
+std::string bug_label(std::string_view name) { return "known Kafka bug " + std::string(name); }
 
 std::string affected_releases(const KnownBug& bug) {
   std::string text;

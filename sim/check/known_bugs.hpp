@@ -73,7 +73,7 @@ struct KnownBug {
 
 /// `release` is as the engine reports it. A snapshot build or an unknown release has only the bugs without a fix.
 [[nodiscard]] bool affects(const KnownBug& bug, std::string_view release);
-/// "known Kafka bug NAME". A safety finding that only simulation has shown is a "suspected Kafka bug NAME".
+/// "known Kafka bug NAME".
 [[nodiscard]] std::string bug_label(std::string_view name);
 /// "3.9.0", "4.1.0 to 4.1.2" or "3.9.0 and later".
 [[nodiscard]] std::string affected_releases(const KnownBug& bug);

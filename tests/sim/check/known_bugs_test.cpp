@@ -157,10 +157,11 @@ Broken commit_before_sync(Cluster& cluster, const std::vector<int>& voter_ids, b
 
 }  // namespace
 
-TEST_CASE("a safety finding is called a bug of Kafka's only if more than simulation shows it") {
-  CHECK(bug_label("stale_voter_set") == "known Kafka bug stale_voter_set");
-  CHECK(bug_label("KAFKA-19522") == "known Kafka bug KAFKA-19522");
-  CHECK(bug_label("voter_set_pruned") == "suspected Kafka bug voter_set_pruned");
+TEST_CASE("a safety finding is listed as a bug of Kafka's only if more than simulation shows it") {
+  for (const KnownBug& bug : known_bugs()) {
+    INFO(bug.name);
+    CHECK((!bug.affects_safety || bug.evidence != BugEvidence::kSimulationOnly));
+  }
 }
 
 TEST_CASE("the table of known bugs is in the order of its IDs and names supported releases and invariants") {

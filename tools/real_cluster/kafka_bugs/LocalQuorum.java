@@ -32,6 +32,7 @@ final class LocalQuorum {
   static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
   static final Duration DEFAULT_NO_OP_INTERVAL = Duration.ofMillis(500);
   private static final String ELECTION_TIMEOUT = "controller.quorum.election.timeout.ms";
+  private static final String NO_VOTERS = "--no-initial-controllers";
 
   enum Role { CONTROLLER, BROKER, COMBINED }
 
@@ -44,6 +45,7 @@ final class LocalQuorum {
 
   private final Path directory;
   private final List<Integer> initialVoters;
+  private final String clusterId = Uuid.randomUuid().toString();
   private final Set<Integer> usedPorts = new HashSet<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
@@ -59,7 +61,7 @@ final class LocalQuorum {
     this.initialVoters = initialVoters;
     Runtime.getRuntime().addShutdownHook(new Thread(() -> running.values().forEach(Process::destroyForcibly)));
     for (Role role : roles) nodes.put(nodes.size() + 1, new Node(role, choosePort(), choosePort(), new TreeMap<>()));
-    format();
+    formatAll();
   }
 
   int port(int node) {
@@ -77,6 +79,20 @@ final class LocalQuorum {
   /** Overrides a setting from the next start of the nodes on. */
   void configure(String key, Object value, int... ids) {
     for (int node : ids) nodes.get(node).overrides().put(key, value);
+  }
+
+  /** Gives a stopped broker a second log directory. The metadata log stays in the first. */
+  Path addLogDirectory(int node) throws IOException {
+    Path second = directory.resolve("data-" + node + "-second");
+    configure("log.dirs", logDirectory(node) + "," + second, node);
+    format(node, NO_VOTERS);
+    return second;
+  }
+
+  /** Gives a stopped node an empty log directory with a new directory ID. */
+  void replaceDisk(int node) throws IOException {
+    Files.move(logDirectory(node), directory.resolve("data-" + node + "-replaced"));
+    format(node, NO_VOTERS);
   }
 
   /** Keeps a voter that has not yet followed a leader from starting an election. It still grants votes. */
@@ -131,6 +147,20 @@ final class LocalQuorum {
     try (var lines = Files.lines(serverLog(node), StandardCharsets.ISO_8859_1)) {
       return lines.filter(line -> line.contains(text)).toList();
     }
+  }
+
+  /** Waits until the node logs the text for the first time, and prints that line. */
+  boolean logsWithin(Duration limit, int node, String text) throws Exception {
+    if (!Experiment.holdsWithin(limit, () -> !logLines(node, text).isEmpty())) return false;
+    Experiment.observe("%d logs: %s", node, logLines(node, text).get(0));
+    return true;
+  }
+
+  /** The outcome of an experiment whose last step should make the node halt with this message. */
+  Experiment.Outcome haltsWithin(Duration limit, int node, String message) throws Exception {
+    if (!Experiment.holdsWithin(limit, () -> !isAlive(node))) return Experiment.notReproduced("the node keeps running");
+    Experiment.require(logsWithin(Duration.ZERO, node, message), "node " + node + " exited for another reason");
+    return Experiment.reproduced("node " + node + " halts");
   }
 
   <T> T call(int node, Call<T> call) throws InterruptedException, TimeoutException {
@@ -192,17 +222,19 @@ final class LocalQuorum {
     }
   }
 
-  private void format() throws IOException {
-    String clusterId = Uuid.randomUuid().toString();
+  private void formatAll() throws IOException {
     String voters = initialVoters.stream()
                         .map(node -> node + "@" + address(node) + ":" + Uuid.randomUuid())
                         .collect(Collectors.joining(","));
     for (int node : nodes.keySet()) {
-      String membership = initialVoters.contains(node) ? "--initial-controllers=" + voters : "--no-initial-controllers";
-      String[] arguments = {"format", "-t", clusterId, "-c", writeConfiguration(node), membership};
-      if (StorageTool.execute(arguments, new PrintStream(OutputStream.nullOutputStream())) != 0) {
-        throw new IOException("cannot format the log directory of node " + node);
-      }
+      format(node, initialVoters.contains(node) ? "--initial-controllers=" + voters : NO_VOTERS);
+    }
+  }
+
+  private void format(int node, String membership) throws IOException {
+    String[] arguments = {"format", "--ignore-formatted", "-t", clusterId, "-c", writeConfiguration(node), membership};
+    if (StorageTool.execute(arguments, new PrintStream(OutputStream.nullOutputStream())) != 0) {
+      throw new IOException("cannot format the log directory of node " + node);
     }
   }
 

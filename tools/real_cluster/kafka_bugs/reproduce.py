@@ -43,6 +43,16 @@ BUGS = {
     "padded_min_isr": Bug("PaddedMinIsr"),
     "lost_scram_credentials": Bug("LostScramCredentials"),
     "snapshot_fetch_stalls": Bug("SnapshotFetchStalls"),
+    "voter_set_pruned": Bug("VoterSetPruned"),
+    "stale_elr_index": Bug("StaleElrIndex"),
+    "stale_directory_index": Bug("StaleDirectoryIndex"),
+    "removed_replica_in_elr": Bug("RemovedReplicaInElr"),
+    "unclean_cancellation": Bug("UncleanCancellation"),
+    "failed_directory_leads": Bug("FailedDirectoryLeads"),
+    "removed_voter_ack_halts": Bug("RemovedVoterAckHalts"),
+    "removed_leader_keeps_leading": Bug("RemovedLeaderKeepsLeading"),
+    "unattached_fetch_halts": Bug("UnattachedFetchHalts"),
+    "wiped_leader_halts": Bug("WipedLeaderHalts"),
     "KAFKA-18106": Bug("DeadBrokerNotFenced", default_release="3.9.0"),
 }
 
