@@ -139,8 +139,11 @@ void Healing::look(cluster::ControlPlane& plane, Judge& judge) {
   judge.end();
 }
 
-void Healing::ended(cluster::NodeId node, world::World& world) const {
-  if (liveness_ && std::ranges::binary_search(liveness_->core(), node)) world.start(node);
+void Healing::ended(cluster::NodeId node, world::World& world) {
+  if (!liveness_ || !std::ranges::binary_search(liveness_->core(), node)) return;
+  const auto [last, is_first] = last_exit_.try_emplace(node, world.now());
+  if (is_first || world.now() - last->second > kLookEvery) world.start(node);
+  last->second = world.now();
 }
 
 std::optional<LivenessResult> Healing::result() const {

@@ -2,6 +2,7 @@
 // could serve is healed for good, and must come back. Who they are and what is demanded is sim/check's.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -26,8 +27,9 @@ class Healing {
   void look(cluster::ControlPlane& plane, Judge& judge);
   /// It lives: nothing more is to be seen.
   [[nodiscard]] bool lives() const { return result_.took.has_value(); }
-  /// Of the core, a process that ends is started again, as a service manager would.
-  void ended(cluster::NodeId node, world::World& world) const;
+  /// Of the core, a process that ends is started again, as a service manager would. One that keeps exiting
+  /// waits for the next look, or simulated time would never advance.
+  void ended(cluster::NodeId node, world::World& world);
 
   /// How it went, if it was tried.
   [[nodiscard]] std::optional<LivenessResult> result() const;
@@ -35,6 +37,7 @@ class Healing {
  private:
   kraft::Boxed<check::Liveness> liveness_;  // once the core is healed
   LivenessResult result_;
+  std::map<cluster::NodeId, Time> last_exit_;
 };
 
 }  // namespace kraftsim::scenario
