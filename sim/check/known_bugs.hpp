@@ -26,6 +26,7 @@ enum class KnownBugId : std::uint8_t {
   kStaleTopicDeletion,
   kDeletedTopicKeepsConfig,
   kTwoVoterDeadlock,
+  kNewVoterRejectsPreVotes,
   kStaleElrIndex,
   kStaleDirectoryIndex,
   kRemovedReplicaInElr,

@@ -212,6 +212,11 @@ bool KnownBugDetector::cannot_start(std::size_t node) const {
   return process(node) != nullptr && process(node)->cannot_start;
 }
 
+bool KnownBugDetector::rejects_pre_votes(std::size_t node) const {
+  const Process* own = process(node);
+  return own != nullptr && !own->is_voter && own->role == Role::kFollower && own->search.fetch_timer_expired();
+}
+
 bool KnownBugDetector::ignores_bootstrap_servers(std::size_t node) const {
   const Process* own = process(node);
   return own != nullptr && own->is_voter && own->role != Role::kUnattached && own->role != Role::kFollower &&

@@ -53,6 +53,8 @@ class KnownBugDetector {
 
   /// True if a known bug halted the node's last process at its start, and will halt every later one.
   [[nodiscard]] bool cannot_start(std::size_t node) const;
+  /// True if the node is an observer that still follows a leader after its fetch timeout.
+  [[nodiscard]] bool rejects_pre_votes(std::size_t node) const;
   /// True if the node has stopped searching for a leader without asking its bootstrap servers.
   [[nodiscard]] bool ignores_bootstrap_servers(std::size_t node) const;
   /// The bug that keeps this node from catching up with `leader`. `knows_no_voter`: no voter of its log is reachable.

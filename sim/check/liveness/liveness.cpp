@@ -201,7 +201,9 @@ std::optional<KnownBugId> Liveness::signature(std::vector<Candidate> now, const 
   if (missing_.invariant != kLeaderElected.name) return std::nullopt;
   if (is_two_voter_deadlock(now)) return KnownBugId::kTwoVoterDeadlock;
   for (std::size_t i = 0; i < now.size(); ++i) now[i].sound = now[i].sound && !known_bugs.cannot_start(i);
-  return why_stuck(core_, now).empty() ? std::nullopt : std::optional(KnownBugId::kRemovedVoterCannotStart);
+  if (!why_stuck(core_, now).empty()) return KnownBugId::kRemovedVoterCannotStart;
+  for (std::size_t i = 0; i < now.size(); ++i) now[i].sound = now[i].sound && !known_bugs.rejects_pre_votes(i);
+  return why_stuck(core_, now).empty() ? std::nullopt : std::optional(KnownBugId::kNewVoterRejectsPreVotes);
 }
 
 Broken Liveness::lag_of(const kraft_host::HostedReplica& replica, NodeId leader) const {

@@ -68,6 +68,7 @@ CASES = {
     "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",)),
     "snapshot_fetch_stalls": Case(("4.4.0",), ()),
     "two_voter_deadlock": Case(("4.4.0",), (), ends_run=True),
+    "new_voter_rejects_pre_votes": Case(("4.4.0", "4.1.1"), (), unaffected=("3.9.0",), ends_run=True),
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
 }
@@ -141,6 +142,13 @@ def test_an_unaffected_release_passes(kafka_engine: Any, bug: str, release: str)
     kafka_engine(release)
     status, result = run(bug, "--engine", "kafka", "--kafka", release, *documented_options(bug))
     assert status == 0 and bug not in hits(result), result["detail"]
+
+
+@pytest.mark.engine
+def test_the_liveness_check_ends_although_a_node_halts_at_every_start(kafka_engine: Any) -> None:
+    kafka_engine("4.4.0")
+    status, result = run("removed_voter_cannot_start", "--engine", "kafka", "--set", '/liveness={"core": "all"}')
+    assert status == 0 and hits(result)["removed_voter_cannot_start"]["count"] > 1
 
 
 @pytest.mark.nightly

@@ -40,6 +40,7 @@ BUGS = {
     "removed_voter_cannot_start": Bug("RemovedVoterCannotStart", needs_strace=True),
     "deleted_topic_keeps_config": Bug("DeletedTopicKeepsConfig"),
     "two_voter_deadlock": Bug("TwoVoterDeadlock"),
+    "new_voter_rejects_pre_votes": Bug("NewVoterRejectsPreVotes", needs_strace=True),
     "padded_min_isr": Bug("PaddedMinIsr"),
     "lost_scram_credentials": Bug("LostScramCredentials"),
     "snapshot_fetch_stalls": Bug("SnapshotFetchStalls"),
