@@ -242,7 +242,10 @@ void StaleIndexes::update(const Image& before, const MetadataRecords& records) {
       const bool removes = removal != nullptr && removal->topic_id == topic_id;
       for (const auto& [id, partition] : topic.partitions) {
         for (const NodeId broker : partition.eligible_leader_replicas) {
-          if (clears) elr_members.insert({broker, {topic_id, id}});
+          if (!clears) continue;
+          elr_members.insert({broker, {topic_id, id}});
+          // If the broker joins that ELR again and leaves it, BrokersToElrs.remove replaces both entries with a 0.
+          elr_members.insert({broker, {topic_id, PartitionId(0)}});
         }
         for (const NodeId broker : partition.replicas) {
           if (removes && partition.isr.empty()) directories.insert(partition.directory_of(broker));

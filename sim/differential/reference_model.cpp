@@ -29,7 +29,10 @@ bool failed_with(const Outcome& outcome, Error error) {
 std::string describe_difference(const Comparison& comparison) {
   std::set<TopicPartition> partitions;
   const auto own_part = [&](std::string_view name, Outcome side, const Outcome& other) {
-    std::erase_if(side.records, [&](const MetadataRecord& record) { return contains(other.records, record); });
+    for (const MetadataRecord& shared : other.records) {
+      const auto found = std::ranges::find(side.records, shared);
+      if (found != side.records.end()) side.records.erase(found);
+    }
     for (const PartitionChangeRecord* change : records_of<PartitionChangeRecord>(side))
       partitions.insert(id_of(*change));
     return describe(name, side);

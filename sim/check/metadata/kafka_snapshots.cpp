@@ -73,6 +73,7 @@ class DeltaBugs {
   }
 
   /// ScramDelta.apply drops a mechanism's map when a removal empties it, and then adds credentials to the dropped map.
+  /// The delta of a fetched snapshot is not reported apart from the one before, which may have removed a credential.
   void end_delta() {
     for (const CredentialKey& key : written_) {
       const auto is_removed = [&](const CredentialKey& other) {
@@ -81,7 +82,7 @@ class DeltaBugs {
       const bool was_emptied =
           std::ranges::any_of(removed_, is_removed) &&
           std::ranges::all_of(at_delta_start_.credentials, [&](const auto& entry) {
-            return entry.key.second != key.second || is_removed(entry.key) || lost_.contains(entry.key);
+            return entry.key.second != key.second || removed_.contains(entry.key) || lost_.contains(entry.key);
           });
       if (!was_emptied) continue;
       lost_.insert(key);

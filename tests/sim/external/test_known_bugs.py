@@ -188,3 +188,14 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
     shrunk = json.loads(small.read_text())
     assert (shrunk["engine"], shrunk["kafka"]) == ("kafka-raft", "4.4.0")
     assert {"engine": "native"} in shrunk["cluster"]["nodes"].values()
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("seed", "bug"),
+    [(701770, "new_voter_rejects_pre_votes"), (702252, "stale_elr_index"), (702932, "lost_scram_credentials")],
+)
+def test_a_rare_form_of_a_bug_is_recognised(kafka_engine: Any, tmp_path: Any, seed: int, bug: str) -> None:
+    kafka_engine("4.4.0")
+    options = ("--engine", "kafka", "--seeds", str(seed), "--no-shrink", "--out", tmp_path, "--format", "json")
+    assert [failure["known_bug"] for failure in json.loads(kraftsim("swarm", *options).stdout)["failures"]] == [bug]
