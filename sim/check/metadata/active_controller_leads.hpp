@@ -28,6 +28,7 @@ class ActiveControllerLeads {
       return is_active(", which starts at ", now.epoch_start, ", but its image ends at ", now.image_end);
     }
     if (now.ahead_end == now.next_append || awaits_control_records(step)) return {};
+    if (lacks_only_control_records(now)) return {};
     return is_active(" with state as of offset ", now.ahead_end, ", but its next record is at ", now.next_append);
   }
 
@@ -37,6 +38,16 @@ class ActiveControllerLeads {
   static bool awaits_control_records(const Step& step) {
     const NodeView& now = *step.after;
     return now.engine == cluster::Engine::kKafka && now.ahead_end > now.next_append && now.wake_at <= step.local;
+  }
+
+  /// Kafka's Raft client does not tell the controller of a control record until it is committed.
+  static bool lacks_only_control_records(const NodeView& now) {
+    if (now.engine != cluster::Engine::kKafka || now.ahead_end > now.next_append) return false;
+    for (Offset offset = now.ahead_end; offset < now.next_append; offset = offset + 1) {
+      const kraft::records::RecordBatch* batch = now.log->find(offset);
+      if (batch == nullptr || holds_alternative<kraft::records::MetadataRecords>(batch->records)) return false;
+    }
+    return true;
   }
 };
 

@@ -193,9 +193,15 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     ("seed", "bug"),
-    [(701770, "new_voter_rejects_pre_votes"), (702252, "stale_elr_index"), (702932, "lost_scram_credentials")],
+    [
+        (701770, "new_voter_rejects_pre_votes"),
+        (702252, "stale_elr_index"),
+        (702932, "lost_scram_credentials"),
+        (705204, None),  # the Raft client appends a voter change that the controller does not know of yet
+    ],
 )
-def test_a_rare_form_of_a_bug_is_recognised(kafka_engine: Any, tmp_path: Any, seed: int, bug: str) -> None:
+def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, bug: str | None) -> None:
     kafka_engine("4.4.0")
     options = ("--engine", "kafka", "--seeds", str(seed), "--no-shrink", "--out", tmp_path, "--format", "json")
-    assert [failure["known_bug"] for failure in json.loads(kraftsim("swarm", *options).stdout)["failures"]] == [bug]
+    failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
+    assert [failure["known_bug"] for failure in failures] == ([bug] if bug else [])
