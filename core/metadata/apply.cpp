@@ -81,8 +81,10 @@ void apply_one(Image& image, const TopicRecord& record) {
 }
 
 /// LastKnownElr has one member or none.
-NodeId only(const Rare<Array<NodeId>>& last_known_elr) {
-  return !last_known_elr || last_known_elr->empty() ? kNoLeader : last_known_elr->front();
+void set_last_known_elr(Partition& partition, const Rare<Array<NodeId>>& last_known_elr) {
+  const bool is_empty = !last_known_elr || last_known_elr->empty();
+  partition.last_known_leader = is_empty ? kNoLeader : last_known_elr->front();
+  partition.last_known_elr_is_no_leader = !is_empty && partition.last_known_leader == kNoLeader;
 }
 
 std::vector<NodeId> all(const Rare<Array<NodeId>>& ids) {
@@ -113,7 +115,7 @@ void apply_one(Image& image, const PartitionRecord& record) {
   partition.leader = record.leader;
   partition.leader_epoch = record.leader_epoch;
   partition.partition_epoch = record.partition_epoch;
-  partition.last_known_leader = only(record.last_known_elr);
+  set_last_known_elr(partition, record.last_known_elr);
   partition.eligible_leader_replicas = list(record.eligible_leader_replicas);
   partition.directories = unless_unknown(record.directories);
   partition.reassignment = unless_done({{record.adding_replicas.begin(), record.adding_replicas.end()},
@@ -151,14 +153,14 @@ void apply_one(Image& image, const ClearElrRecord& record) {
   for (const auto& [topic_id, topic] : image.topics) {
     if (!record.topic_name.empty() && topic.name != record.topic_name) continue;
     for (const auto& [partition_id, partition] : topic.partitions) {
-      const bool any = !partition.eligible_leader_replicas.empty() || partition.last_known_leader != kNoLeader;
+      const bool any = !partition.eligible_leader_replicas.empty() || partition.has_last_known_elr();
       if (any) eligible.push_back({topic_id, partition_id});
     }
   }
   for (const TopicPartition& id : eligible) {
     Partition& partition = *image.topics.find_mutable(id.topic_id)->partitions.find_mutable(id.partition_id);
     partition.eligible_leader_replicas.clear();
-    partition.last_known_leader = kNoLeader;
+    set_last_known_elr(partition, {});
     partition.partition_epoch += 1;
   }
 }
@@ -230,7 +232,7 @@ void change(Partition& partition, const PartitionChangeRecord& record) {
   }
   if (record.isr) assign_ids(partition.isr, *record.isr);
   if (record.eligible_leader_replicas) partition.eligible_leader_replicas = list(record.eligible_leader_replicas);
-  if (record.last_known_elr) partition.last_known_leader = only(record.last_known_elr);
+  if (record.last_known_elr) set_last_known_elr(partition, record.last_known_elr);
   if (record.leader_recovery_state != kSameRecovery) {
     partition.is_recovering = record.leader_recovery_state == kRecovering;
   }

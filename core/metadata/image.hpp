@@ -96,9 +96,13 @@ struct Partition {
   records::Rare<Directories> directories{};    // none: all are kMigrating, as on brokers with one log directory each
   records::Rare<Reassignment> reassignment{};  // none: it stays where it is
   bool is_recovering = false;                  // its leader may lack what was committed (LeaderRecoveryState)
+  bool last_known_elr_is_no_leader = false;    // Kafka can record [-1], which ClearElrRecord treats as a member
   [[nodiscard]] DirectoryId directory_of(NodeId replica) const;
   [[nodiscard]] bool is_under_replicated() const { return isr.size() < replicas.size(); }
   friend bool operator==(const Partition&, const Partition&) = default;
+  [[nodiscard]] bool has_last_known_elr() const {
+    return last_known_leader != records::kNoLeader || last_known_elr_is_no_leader;
+  }
 };
 
 struct Topic {

@@ -60,7 +60,7 @@ void write_image(const Image& image, const records::RecordSink& sink) {
     add(records::TopicRecord{.name = topic.name, .topic_id = topic_id});
     for (const auto& [partition_id, partition] : topic.partitions) {
       std::vector<NodeId> last_known;
-      if (partition.last_known_leader != records::kNoLeader) last_known.push_back(partition.last_known_leader);
+      if (partition.has_last_known_elr()) last_known.push_back(partition.last_known_leader);
       const Reassignment moving = partition.reassignment ? *partition.reassignment : Reassignment{};
       add(records::PartitionRecord{
           .partition_id = partition_id,

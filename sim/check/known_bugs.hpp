@@ -33,6 +33,7 @@ enum class KnownBugId : std::uint8_t {
   kPaddedMinIsr,
   kLostScramCredentials,
   kSnapshotFetchStalls,
+  kAutoJoinStalls,
   kUncleanCancellation,
   kFailedDirectoryLeads,
   kSecondFetchInFlight,

@@ -240,6 +240,11 @@ std::optional<KnownBugId> KnownBugDetector::explain_lag(std::size_t node, kraft:
       own->search.retries_failed_snapshot()) {
     bug = KnownBugId::kSnapshotFetchStalls;
   }
+  // pollFollowerAsObserver repeats a timed-out AddRaftVoter before maybeSendFetchToBestNode can notice the timeout.
+  if (!own->is_voter && own->role == Role::kFollower && own->leader.leader_id != leader.leader_id &&
+      own->search.retries_voter_change()) {
+    bug = KnownBugId::kAutoJoinStalls;
+  }
   return bug && applies(*bug) ? bug : std::nullopt;
 }
 

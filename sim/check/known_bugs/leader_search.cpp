@@ -15,6 +15,11 @@ bool is_fetch(const Message& message) {
          holds_alternative<kraft::raft::FetchSnapshotRequest>(message.body);
 }
 
+bool is_voter_change(const Message& message) {
+  return holds_alternative<kraft::raft::AddRaftVoterRequest>(message.body) ||
+         holds_alternative<kraft::raft::RemoveRaftVoterRequest>(message.body);
+}
+
 bool is_successful_fetch(const Message& message) {
   if (const auto* fetch = get_if<kraft::raft::FetchResponse>(&message.body)) return fetch->error == kraft::Error::kNone;
   const auto* chunk = get_if<kraft::raft::FetchSnapshotResponse>(&message.body);
@@ -42,7 +47,7 @@ void LeaderSearch::observe(const Step& step) {
   if (step.is_about(about::kProcess | about::kStanding)) {
     clock_ = role_since_ = fetch_timer_since_ = step.local;
     awaits_leader_ = leader_resigned_ = false;
-    fetches_past_leader_ = failed_snapshot_fetches_ = 0;
+    fetches_past_leader_ = failed_snapshot_fetches_ = voter_changes_since_fetch_ = 0;
   }
   const bool from_leader = step.received != nullptr && step.received->from == node.leader_id;
   if (from_leader && leader_search::is_successful_fetch(*step.received)) {
@@ -65,6 +70,7 @@ void LeaderSearch::observe(const Step& step) {
       node.role == Role::kFollower && (leader_resigned_ || has_elapsed(fetch_timer_since_, node.config->fetch_timeout));
   for (const Message* message : step.sent) {
     if (leader_search::is_fetch(*message)) note_fetch(*message, node);
+    if (leader_search::is_voter_change(*message) && !retries_voter_change()) ++voter_changes_since_fetch_;
   }
 }
 
@@ -77,6 +83,7 @@ void LeaderSearch::note_fetch(const Message& fetch, const NodeView& node) {
   asked_other_last_ = !to_leader;
   awaits_leader_ = to_leader;
   last_fetch_ = fetch.correlation_id;
+  voter_changes_since_fetch_ = 0;
   const bool past_leader = fetch_timer_expired_ && fetch.to != node.leader_id;
   fetches_past_leader_ = past_leader ? std::min(fetches_past_leader_ + 1, kRepeatedly) : 0;
 }

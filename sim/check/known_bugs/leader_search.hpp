@@ -23,6 +23,8 @@ class LeaderSearch {
   [[nodiscard]] bool ignores_leader() const { return fetches_past_leader_ >= kRepeatedly; }
   /// Its FetchSnapshot requests have repeatedly failed with UNKNOWN_SERVER_ERROR, and no fetch has succeeded since.
   [[nodiscard]] bool retries_failed_snapshot() const { return failed_snapshot_fetches_ >= kRepeatedly; }
+  /// Since its last Fetch, it has repeatedly asked its leader to change the voter set.
+  [[nodiscard]] bool retries_voter_change() const { return voter_changes_since_fetch_ >= kRepeatedly; }
   /// Its last Fetch went to the leader while the one before awaited a bootstrap server, and the update timer was due.
   [[nodiscard]] bool fetched_on_update_timer() const { return fetched_on_update_timer_; }
 
@@ -46,6 +48,7 @@ class LeaderSearch {
   bool awaits_leader_ = false;  // its last Fetch went to its leader and has had no response
   int fetches_past_leader_ = 0;
   int failed_snapshot_fetches_ = 0;
+  int voter_changes_since_fetch_ = 0;
 };
 
 }  // namespace kraftsim::check

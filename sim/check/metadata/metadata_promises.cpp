@@ -206,6 +206,7 @@ bool each_has_a_place(const Changed& p) {
   return !p.after.directories || p.after.directories->size() == p.after.replicas.size();
 }
 
+constexpr const char* kPartitionsSound = "PartitionsSound";
 constexpr const char* kNobodyFencedJoins = "NobodyFencedJoins";
 constexpr const char* kLeaderHasItsLog = "LeaderHasItsLog";
 constexpr const char* kUncleanElectionClearsElr = "UncleanElectionClearsElr";
@@ -225,9 +226,22 @@ bool changes_state_and_directories(const Written& written, NodeId broker) {
   return false;
 }
 
+/// Whether one record elects the partition's leader and assigns directories without changing the replicas.
+bool elects_and_assigns_directory(const Changed& p) {
+  const auto does_both = [&](const MetadataRecord& record) {
+    const auto* change = get_if<PartitionChangeRecord>(&record);
+    return change != nullptr && change->topic_id == p.id.topic_id && change->partition_id == p.id.partition_id &&
+           change->leader == p.after.leader && change->directories && !change->replicas;
+  };
+  return std::ranges::any_of(p.written, [&](const auto& records) { return std::ranges::any_of(records, does_both); });
+}
+
 std::optional<KnownBugId> signature(const Card& violated, const Changed& p) {
+  // handleAssignReplicasToDirs accepts a leader by the directory that the replica had before the request.
+  if (violated.name == kLeaderHasItsLog && elects_and_assigns_directory(p)) return KnownBugId::kFailedDirectoryLeads;
   // ReplicationControlManager.processBrokerHeartbeat derives the records for both from the state before the heartbeat.
-  if (violated.name == kLeaderHasItsLog && changes_state_and_directories(p.written, p.after.leader)) {
+  if ((violated.name == kLeaderHasItsLog || violated.name == kPartitionsSound) &&
+      changes_state_and_directories(p.written, p.after.leader)) {
     return KnownBugId::kFailedDirectoryLeads;
   }
   if (p.after.isr.size() != 1) return std::nullopt;
@@ -250,7 +264,7 @@ struct PartitionPromise {
   bool (*holds)(const Changed& partition);
 };
 constexpr PartitionPromise kOfPartitions[] = {
-    {{"PartitionsSound",
+    {{kPartitionsSound,
       "For every partition, the ISR is a subset of the replicas, the leader is in the ISR, and no replica is both in "
       "the ISR and an eligible leader replica (ELR).",
       "KIP-631; KIP-966; ReplicationControlManager", kBasic, assumes::kConsensus},

@@ -7,6 +7,7 @@
 
 #include "core/metadata/admin_control.hpp"
 #include "core/metadata/directory_control.hpp"
+#include "core/metadata/image_records.hpp"
 #include "tests/core/metadata/fixtures.hpp"
 
 namespace kraft::metadata::kafka_parity {
@@ -167,6 +168,16 @@ TEST_CASE("ELR requires one min.insync.replicas for all brokers") {
   const MetadataRecords written = configure(*image, changes).records;
   REQUIRE(written.size() == 3);
   CHECK(holds_alternative<ClearElrRecord>(written.back()));
+}
+
+TEST_CASE("a ClearElrRecord changes a partition whose last known leader is -1, also after a snapshot") {
+  PartitionChangeRecord change{.partition_id = kOnly.partition_id, .topic_id = kOnly.topic_id};
+  change.last_known_elr.emplace(1, kNoLeader);
+  const Ref<Image> before = after(with_isr({kOne}), {change});
+  for (const Ref<Image>& image : {before, load(*snapshot_of(before, {}))}) {
+    const Ref<Image> cleared = after(image, {ClearElrRecord{}, ClearElrRecord{}});
+    CHECK(only(cleared).partition_epoch == only(before).partition_epoch + 1);
+  }
 }
 
 TEST_CASE("configuration values are parsed as ConfigDef parses them") {

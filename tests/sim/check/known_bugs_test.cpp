@@ -522,6 +522,21 @@ TEST_CASE("snapshot_fetch_stalls needs an observer whose FetchSnapshot requests 
   CHECK_FALSE(explains({1, 2, 3}, kraft::Error::kUnknownServerError));
 }
 
+TEST_CASE("auto_join_stalls needs an observer that asks a former leader to add it and does not fetch") {
+  const auto explains = [](NodeId leader, bool fetches) {
+    Cluster cluster("4.4.0");
+    REQUIRE_FALSE(cluster.start(Role::kFollower, {2, 3}));
+    const Message addition{NodeId(1), NodeId(2), {}, raft::AddRaftVoterRequest{}};
+    for (int i = 0; i < 3; ++i) REQUIRE_FALSE(cluster.look(1, {.sent = {addition}}));
+    const Message fetch{NodeId(1), NodeId(3), {}, raft::FetchRequest{}};
+    if (fetches) REQUIRE_FALSE(cluster.look(1, {.sent = {fetch}}));
+    return cluster.detector().explain_lag(0, {leader, Epoch(2)}, false) == KnownBugId::kAutoJoinStalls;
+  };
+  CHECK(explains(NodeId(3), false));
+  CHECK_FALSE(explains(NodeId(3), true));
+  CHECK_FALSE(explains(NodeId(2), false));
+}
+
 TEST_CASE("a bug that the build is declared to fix explains nothing") {
   Cluster cluster("4.4.0");
   cluster.detector() = KnownBugDetector("4.4.0", {.fixed_bugs = {"observer_busy_loop"}});

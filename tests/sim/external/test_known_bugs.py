@@ -67,6 +67,7 @@ CASES = {
     "unclean_cancellation": Case(("4.4.0",), ()),
     "second_fetch_in_flight": Case(("4.0.0",), (), unaffected=("4.1.1",)),
     "snapshot_fetch_stalls": Case(("4.4.0",), ()),
+    "auto_join_stalls": Case(("4.4.0",), ()),
     "two_voter_deadlock": Case(("4.4.0",), (), ends_run=True),
     "new_voter_rejects_pre_votes": Case(("4.4.0", "4.1.1"), (), unaffected=("3.9.0",), ends_run=True),
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
@@ -198,6 +199,9 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
         (702252, "stale_elr_index"),
         (702932, "lost_scram_credentials"),
         (705204, None),  # the Raft client appends a voter change that the controller does not know of yet
+        (706346, None),  # a ClearElrRecord clears a last known leader of -1
+        (706499, "failed_directory_leads"),
+        (707955, "failed_directory_leads"),
     ],
 )
 def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, bug: str | None) -> None:
