@@ -23,18 +23,12 @@ namespace po = boost::program_options;
 constexpr const char* kOperands = "operands";
 
 const Command& find_command(const std::string& name) {
-  std::vector<std::string> names;
-  for (const CommandGroup& group : command_groups()) {
-    for (const Command& command : group.commands) {
-      if (command.name == name) return command;
-      names.emplace_back(command.name);
-    }
-  }
+  if (const Command* command = command_named(name)) return *command;
   if (name.starts_with('-')) {
     throw UsageError(fmt::format("expected a command before the options, as in: kraftsim run FILE {}", name));
   }
   throw UsageError(fmt::format("unknown command '{}'{}\nsee: kraftsim help", name,
-                               did_you_mean(scenario::nearest(name, names))));
+                               did_you_mean(scenario::nearest(name, command_names()))));
 }
 
 /// The library's complaint in our words.
@@ -100,6 +94,7 @@ Command help_command() {
         options.add_options()("json", po::bool_switch(), "print all commands, options and exit codes as JSON");
       },
       .run = help_main,
+      .first_operands = command_names,
   };
 }
 
@@ -144,8 +139,25 @@ const std::vector<CommandGroup>& command_groups() {
       {"Real clusters",
        {import_command(), incident_command(), calibrate_command(), plan_command(), quorum_command(), metadata_command(),
         log_command(), storage_command()}},
-      {"Reference", {list_command(), schema_command(), version_command(), help_command()}}};
+      {"Reference",
+       {list_command(), show_command(), schema_command(), completion_command(), version_command(), help_command()}}};
   return kGroups;
+}
+
+std::vector<std::string> command_names() {
+  std::vector<std::string> names;
+  for (const CommandGroup& group : command_groups()) {
+    for (const Command& command : group.commands) names.emplace_back(command.name);
+  }
+  return names;
+}
+
+const Command* command_named(std::string_view name) {
+  for (const CommandGroup& group : command_groups()) {
+    const auto found = std::ranges::find(group.commands, name, &Command::name);
+    if (found != group.commands.end()) return &*found;
+  }
+  return nullptr;
 }
 
 std::string did_you_mean(const std::string& meant) {

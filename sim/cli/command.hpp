@@ -45,6 +45,9 @@ struct Command {
   std::string_view help;      // each line as printed; the last paragraph holds the examples
   void (*options)(Options& options);
   int (*run)(const Arguments& arguments);
+  // For shell completion:
+  std::vector<std::string> (*first_operands)() = nullptr;  // the words that can be the first operand
+  bool takes_scenarios = false;                            // an operand can name a built-in scenario
 };
 
 /// A section of `kraftsim help`.
@@ -55,6 +58,9 @@ struct CommandGroup {
 
 /// The command table. Every command is in exactly one group.
 [[nodiscard]] const std::vector<CommandGroup>& command_groups();
+[[nodiscard]] std::vector<std::string> command_names();
+/// Null if there is none.
+[[nodiscard]] const Command* command_named(std::string_view name);
 /// The operands that were given; the name under which the parser keeps them.
 [[nodiscard]] std::vector<std::string> operands(const Arguments& arguments);
 
@@ -91,6 +97,8 @@ struct CommandGroup {
 [[nodiscard]] Command quorum_command();
 [[nodiscard]] Command storage_command();
 [[nodiscard]] Command schema_command();
+[[nodiscard]] Command show_command();
+[[nodiscard]] Command completion_command();
 [[nodiscard]] Command version_command();
 
 }  // namespace kraftsim::cli

@@ -24,6 +24,7 @@
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/names.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/support/suggest.hpp"
@@ -85,7 +86,7 @@ std::vector<scenario::Override> overrides(const Arguments& arguments) {
     if (equals == std::string::npos) {
       throw UsageError(fmt::format("--set: expected POINTER=VALUE, such as /cluster/brokers/count=15, got '{}'", text));
     }
-    result.push_back({text.substr(0, equals), text.substr(equals + 1)});
+    result.push_back({scenario::setting_pointer(text.substr(0, equals), "--set " + text), text.substr(equals + 1)});
   }
   return result;
 }
@@ -109,7 +110,8 @@ void add_run_options(Options& options, std::size_t formats) {
   add_coordination_option(options, "run only this metadata mode");
   options.add_options()
       ("set", po::value<std::vector<std::string>>()->value_name("POINTER=VALUE")->composing(),
-       "override a scenario value by JSON pointer, such as /cluster/brokers/count=15; may be repeated")
+       "override a scenario value by JSON pointer or Kafka key, such as /cluster/brokers/count=15 or "
+       "controller.quorum.fetch.timeout.ms=1000; may be repeated")
       ("shuffle-ties", po::bool_switch(), "randomise the order of simultaneous events, based on the seed");
   add_engine_options(options);
   add_result_options(options, formats);

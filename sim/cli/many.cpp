@@ -23,7 +23,8 @@ constexpr int kMostJobs = 1024;
 
 void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
   options.add_options()
-      ("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"), "seed range, inclusive")
+      ("seeds", po::value<Seeds>()->default_value(seeds, said)->value_name("A-B"), 
+       "seed range, inclusive, or a list such as 1,5,9-12")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
        "number of parallel runs; does not affect the result")
       ("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
@@ -77,7 +78,15 @@ int jobs(const Arguments& arguments) {
   return given > 0 ? given : std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
 }
 
-scenario::SeedRange seeds(const Arguments& arguments) { return arguments["seeds"].as<Seeds>().range; }
+scenario::SeedList seed_list(const Arguments& arguments) { return arguments["seeds"].as<Seeds>().list; }
+
+scenario::SeedRange seeds(const Arguments& arguments) {
+  const scenario::SeedList list = seed_list(arguments);
+  if (!list.gaps.empty()) {
+    throw UsageError(fmt::format("--seeds: expected one range such as 1-20, got the list '{}'", line(list)));
+  }
+  return {list.first, list.last};
+}
 
 void Tally::add(const scenario::RunResult& run) {
   ++done_;
@@ -86,13 +95,13 @@ void Tally::add(const scenario::RunResult& run) {
 
 void Tally::show() { progress_.update(done_, violated_ > 0 ? fmt::format("{} violated", violated_.load()) : ""); }
 
-scenario::SweepResult sweep_all(const scenario::Scenario& scenario, scenario::SeedRange seeds,
+scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
                                 const Arguments& arguments, Tally& tally) {
   return std::move(sweep_all({&scenario}, seeds, arguments, tally, /*fail_fast=*/false, {}).front());
 }
 
 std::vector<scenario::SweepResult> sweep_all(
-    const std::vector<const scenario::Scenario*>& variants, scenario::SeedRange seeds, const Arguments& arguments,
+    const std::vector<const scenario::Scenario*>& variants, const scenario::SeedList& seeds, const Arguments& arguments,
     Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result) {
   watch_for_interrupt();
   scenario::SweepOptions options;
@@ -106,7 +115,7 @@ std::vector<scenario::SweepResult> sweep_all(
     tally.add(run);
     if (on_result) on_result(variant, run);
   };
-  return scenario::sweep_variants(variants, {seeds}, jobs(arguments), options, count);
+  return scenario::sweep_variants(variants, seeds.ranges(), jobs(arguments), options, count);
 }
 
 std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides) {
@@ -116,7 +125,7 @@ std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides
 }
 
 report::SweepFacts facts(const Arguments& arguments, bool interrupted) {
-  return {.seeds = seeds(arguments), .interrupted = interrupted, .samples = flag(arguments, "samples")};
+  return {.seeds = seed_list(arguments), .interrupted = interrupted, .samples = flag(arguments, "samples")};
 }
 
 }  // namespace kraftsim::cli

@@ -25,6 +25,8 @@ void add_metric_option(Options& options, const char* what);
 /// A CSV of samples has no row that could say why one of these metrics is missing, so this goes to stderr.
 void announce_missing_samples(const std::vector<report::Summary>& sides,
                               const std::vector<const measure::Metric*>& metrics, const Arguments& arguments);
+[[nodiscard]] scenario::SeedList seed_list(const Arguments& arguments);
+/// For a command that takes no list. Throws UsageError.
 [[nodiscard]] scenario::SeedRange seeds(const Arguments& arguments);
 /// What --jobs says.
 [[nodiscard]] int jobs(const Arguments& arguments);
@@ -43,11 +45,11 @@ class Tally {
 };
 
 /// Sweeps and heeds Ctrl-C.
-[[nodiscard]] scenario::SweepResult sweep_all(const scenario::Scenario& scenario, scenario::SeedRange seeds,
+[[nodiscard]] scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
                                               const Arguments& arguments, Tally& tally);
 /// The same for several scenarios, as scenario::sweep_variants.
 [[nodiscard]] std::vector<scenario::SweepResult> sweep_all(
-    const std::vector<const scenario::Scenario*>& variants, scenario::SeedRange seeds, const Arguments& arguments,
+    const std::vector<const scenario::Scenario*>& variants, const scenario::SeedList& seeds, const Arguments& arguments,
     Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result);
 /// `sides` must outlive what is returned.
 [[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);

@@ -1,4 +1,4 @@
-// What planted bugs were caught by; written by `tools/validation/mutants --save` from docs/mutants.json.
+// What planted bugs were caught by; written by `tools/validation/mutants --save` from tests/mutants/results.json.
 #include "sim/cli/planted_bugs.hpp"
 
 namespace kraftsim::cli {

@@ -52,12 +52,14 @@ Document plan_json(const Plan& plan) {
   }
   Document grid = Document::array();
   for (const Axis& axis : plan.grid) grid.push_back(Document::array({axis.pointer, axis.values}));
+  Document seeds = Document::array();  // the first and last seed of each range
+  for (const scenario::SeedRange& range : plan.seeds.ranges()) seeds.insert(seeds.end(), {range.first, range.last});
   return {{"text", plan.text},
           {"set", std::move(settings)},
           {"grid", std::move(grid)},
           {"coordination", plan.coordination ? Document(line(*plan.coordination)) : Document()},
           {"shuffle_ties", plan.shuffle_ties},
-          {"seeds", {plan.seeds.first, plan.seeds.last}}};
+          {"seeds", std::move(seeds)}};
 }
 
 std::string one_line(const Document& json) { return json.dump(-1, ' ', false, Document::error_handler_t::replace); }
@@ -115,8 +117,13 @@ RunsHeader parse_header(std::string_view text) {
   for (const Document& axis : json.at("grid")) plan.grid.push_back({axis.at(0), axis.at(1)});
   if (!json.at("coordination").is_null()) plan.coordination = saved_coordination(json.at("coordination"));
   plan.shuffle_ties = json.at("shuffle_ties");
-  plan.seeds = {json.at("seeds").at(0), json.at("seeds").at(1)};
-  if (plan.seeds.first > plan.seeds.last) throw std::runtime_error("the first seed is larger than the last");
+  const Document& seeds = json.at("seeds");
+  std::vector<scenario::SeedRange> ranges;
+  for (std::size_t i = 0; i == 0 || i < seeds.size(); i += 2) {
+    ranges.push_back({seeds.at(i), seeds.at(i + 1)});
+    if (ranges.back().first > ranges.back().last) throw std::runtime_error("the first seed is larger than the last");
+  }
+  plan.seeds = scenario::SeedList::of(std::move(ranges));
   return header;
 }
 
@@ -189,7 +196,7 @@ LastLine read_runs(const std::string& path, const RunsHeader& header, std::vecto
       throw std::runtime_error("it does not start with the number of a grid point");
     }
     scenario::RunResult run = report::kept_run(text.substr(1), header.format);
-    if (run.seed < header.plan.seeds.first || run.seed > header.plan.seeds.last) {
+    if (!header.plan.seeds.contains(run.seed)) {
       throw std::runtime_error(fmt::format("seed {} is not part of this sweep", run.seed));
     }
     run.measures.not_recorded = not_recorded;

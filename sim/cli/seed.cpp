@@ -58,16 +58,24 @@ void validate(boost::any& result, const std::vector<std::string>& texts, Seeds*,
   constexpr std::uint64_t kMost = 100'000'000;
   po::validators::check_first_occurrence(result);
   const std::string& text = po::validators::get_single_string(texts);
-  const auto range = parse_seed_range(text);
-  const std::size_t dash = text.find('-');
-  if (!range && dash != std::string::npos && parse_seed(text.substr(0, dash)) && parse_seed(text.substr(dash + 1))) {
-    throw UsageError(fmt::format("expected a seed range in ascending order, got '{}'", text));
+  std::vector<scenario::SeedRange> ranges;
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const std::string part = text.substr(begin, text.find(',', begin) - begin);
+    begin += part.size() + 1;
+    const auto range = parse_seed_range(part);
+    const std::size_t dash = part.find('-');
+    if (!range && dash != std::string::npos && parse_seed(part.substr(0, dash)) && parse_seed(part.substr(dash + 1))) {
+      throw UsageError(fmt::format("expected a seed range in ascending order, got '{}'", part));
+    }
+    if (!range) {
+      throw UsageError(fmt::format("expected a seed range such as 1-200, or a list such as 1,5,9-12, got '{}'", text));
+    }
+    if (range->last - range->first >= kMost) {
+      throw UsageError(fmt::format("expected a range of at most {} seeds, got '{}'", kMost, part));
+    }
+    ranges.push_back(*range);
   }
-  if (!range) throw UsageError(fmt::format("expected a seed range such as 1-200, got '{}'", text));
-  if (range->last - range->first >= kMost) {
-    throw UsageError(fmt::format("expected a range of at most {} seeds, got '{}'", kMost, text));
-  }
-  result = Seeds{*range};
+  result = Seeds{scenario::SeedList::of(std::move(ranges))};
 }
 
 }  // namespace kraftsim::cli

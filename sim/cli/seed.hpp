@@ -23,7 +23,7 @@ struct Seed {
 [[nodiscard]] std::optional<scenario::SeedRange> parse_seed_range(std::string_view text);
 
 struct Seeds {
-  scenario::SeedRange range;
+  scenario::SeedList list;
 };
 
 // Found by Boost.Program_options when it reads options of these types.

@@ -11,7 +11,9 @@
 #include "sim/report/build.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/sweep_junit.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/names.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -26,6 +28,7 @@ Axis axis_of(const std::string& text) {
     throw UsageError(
         fmt::format("--grid: expected POINTER=A,B, such as /cluster/controllers/count=3,5, got '{}'", text));
   }
+  axis.pointer = scenario::setting_pointer(axis.pointer, "--grid " + text);
   return axis;
 }
 
@@ -61,8 +64,8 @@ void add_grid_option(Options& options) {
           [](const std::vector<std::string>& all) {
             for (const std::string& text : all) static_cast<void>(axis_of(text));
           }),
-      "run with each of these values of a scenario parameter, such as /cluster/controllers/count=3,5; if repeated, "
-      "every combination is run");
+      "run with each of these values of a JSON pointer or Kafka key, such as /cluster/controllers/count=3,5; if "
+      "repeated, every combination is run");
 }
 
 Plan plan_of(const Arguments& arguments) {
@@ -71,11 +74,17 @@ Plan plan_of(const Arguments& arguments) {
   plan.text = scenario::scenario_text(plan.path);
   plan.settings = overrides(arguments);
   if (arguments.count("grid") > 0) {
-    for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) plan.grid.push_back(axis_of(text));
+    for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) {
+      Axis axis = axis_of(text);
+      if (std::ranges::count(plan.grid, axis.pointer, &Axis::pointer) > 0) {
+        throw UsageError(fmt::format("--grid: expected each parameter once, got {} twice", axis.pointer));
+      }
+      plan.grid.push_back(std::move(axis));
+    }
   }
   plan.coordination = only(arguments);
   plan.shuffle_ties = flag(arguments, "shuffle-ties");
-  plan.seeds = seeds(arguments);
+  plan.seeds = seed_list(arguments);
   return plan;
 }
 
@@ -93,6 +102,7 @@ void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, b
 void add_report_options(Options& options) {
   add_table_option(options);
   add_metric_option(options, "show this metric instead of the default ones; may be repeated");
+  options.add_options()("junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   add_verbose_option(options);
 }
 
@@ -132,6 +142,10 @@ std::string SweepReport::text(report::SweepFacts facts, const Arguments& argumen
     case Format::kMermaid: break;
   }
   return {};
+}
+
+std::string SweepReport::junit(const std::string& incomplete) const {
+  return report::sweep_junit(summaries_, incomplete);
 }
 
 int SweepReport::exit_code() const {

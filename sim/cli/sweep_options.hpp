@@ -33,7 +33,7 @@ void add_grid_option(Options& options);
 /// for, and a note says so.
 void prepare_jmx_table(const Arguments& arguments, std::vector<Point>& points, bool runs_are_saved);
 
-/// --table and --metric, which sweep and merge share.
+/// --table, --metric and --junit, which sweep and merge share.
 void add_report_options(Options& options);
 
 /// The reports of a sweep. `points` must outlive it.
@@ -47,6 +47,8 @@ class SweepReport {
   [[nodiscard]] std::string text(report::SweepFacts facts, const Arguments& arguments) const;
   /// `command` makes these runs again. `stopped`: by Ctrl-C or a failure of the engine.
   [[nodiscard]] std::string page(const std::string& command, bool stopped, const Arguments& arguments) const;
+  /// `incomplete` says why runs are missing, or is empty.
+  [[nodiscard]] std::string junit(const std::string& incomplete) const;
   /// Also `inconclusive` if a marker that the scenario asks for was never met.
   [[nodiscard]] int exit_code() const;
 

@@ -158,6 +158,8 @@ class ControlPlane {
     bool in_quorum = false;            // it leads or follows a leader, and knows what is committed
     bool is_observer = false;          // by its own copy of the voter set
     std::vector<NodeId> led_voters{};  // the voter set, if it considers itself the leader
+    bool is_available_voter = false;          // KRaft: it runs, and is the newest leader or connected to it
+    std::optional<std::int64_t> voter_lag{};  // KRaft voters only: committed records that its log lacks
     // ---- of a broker ----
     std::optional<NodeId> controller{};      // whom it takes for the active one
     std::optional<std::int64_t> metadata{};  // the offset up to which it has applied them

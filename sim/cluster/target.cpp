@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "sim/cluster/partition_status.hpp"
 #include "sim/cluster/spec.hpp"
 
 namespace kraftsim::cluster {
@@ -16,9 +17,9 @@ struct Form {
   Target::Kind kind;
   std::string_view text;  // up to and including the colon, if something follows
   bool fixed;             // it means the same nodes at any time
-  enum class Rest : std::uint8_t { kNone, kNumber, kName } rest = Rest::kNone;  // what follows
+  enum class Rest : std::uint8_t { kNone, kNumber, kName, kPartition } rest = Rest::kNone;  // what follows
 };
-constexpr std::array<Form, 17> kForms{{
+constexpr std::array<Form, 18> kForms{{
     {Target::Kind::kController, "controller:", true, Form::Rest::kNumber},
     {Target::Kind::kZookeeper, "zookeeper:", true, Form::Rest::kNumber},
     {Target::Kind::kCoordinator, "coordinator:", true, Form::Rest::kNumber},
@@ -26,6 +27,7 @@ constexpr std::array<Form, 17> kForms{{
     {Target::Kind::kLeader, "coordinator:leader", false},
     {Target::Kind::kEnsembleLeader, "zookeeper:leader", false},
     {Target::Kind::kActiveController, "active_controller", false},
+    {Target::Kind::kPartitionLeader, "partition_leader:", false, Form::Rest::kPartition},
     {Target::Kind::kAnyFollower, "follower:any", false},
     {Target::Kind::kAnyBroker, "broker:any", false},
     {Target::Kind::kAnyController, "controller:any", false},
@@ -65,6 +67,7 @@ std::string line(const Target& target) {
       case Form::Rest::kNone: return std::string(form.text);
       case Form::Rest::kNumber:
         return std::string(form.text).append(target.is_id ? kIdPrefix : "") + std::to_string(target.number);
+      case Form::Rest::kPartition:
       case Form::Rest::kName: return std::string(form.text) + target.name;
     }
   }
@@ -87,6 +90,7 @@ std::optional<Target> parse_target(std::string_view text) {
           if (id) return Target{.kind = form.kind, .number = *id, .is_id = true};
         }
         break;
+      case Form::Rest::kPartition:
       case Form::Rest::kName:
         if (!rest.empty()) return Target{.kind = form.kind, .name = std::string(rest)};
         break;
@@ -146,6 +150,18 @@ std::optional<std::vector<NodeId>> fixed_nodes(const Target& target, const Clust
   return nodes;
 }
 
+bool selects_one_broker(const Target& target) {
+  return target.kind == Target::Kind::kAnyBroker || target.kind == Target::Kind::kPartitionLeader;
+}
+
+std::vector<NodeId> partition_leader(const Target& target, const std::vector<PartitionStatus>& partitions) {
+  for (const PartitionStatus& partition : partitions) {
+    if (!partition.leader || !target.name.starts_with(partition.topic)) continue;
+    if (target.name == partition.topic + "-" + std::to_string(partition.index)) return {*partition.leader};
+  }
+  return {};
+}
+
 bool names_everything(const std::vector<Target>& targets) {
   return targets.size() == 1 && targets.front().kind == Target::Kind::kEverything;
 }
@@ -160,8 +176,8 @@ std::vector<NodeId> draw(std::vector<NodeId> nodes, std::size_t count, kraft::Rn
 std::vector<std::string> target_names() {
   std::vector<std::string> names;
   for (const Form& form : kForms) {
-    const bool number = form.rest == Form::Rest::kNumber;
-    names.push_back(std::string(form.text) + (number ? "<n>" : form.rest == Form::Rest::kName ? "<name>" : ""));
+    constexpr std::array kPlaceholders{"", "<n>", "<name>", "<name>-<index>"};  // by Form::Rest
+    names.push_back(std::string(form.text) + kPlaceholders.at(static_cast<std::size_t>(form.rest)));
   }
   return names;
 }

@@ -4,6 +4,7 @@
 //   "controller:id=100" "broker:id=0" "zookeeper:id=11"       one node, by its id in a real cluster
 //   "coordinator:leader" "active_controller"                  whoever holds the role then
 //   "zookeeper:leader"                                        of ZooKeeper's servers, in a cluster that moves to KRaft
+//   "partition_leader:orders-0"                               the broker that leads this partition then
 //   "follower:any"                                            one coordinator that does not lead (stream "faults")
 //   "controller:any" "coordinator:any" "broker:any"           one that runs, drawn
 //   "majority" "minority"                                     so many of the coordinators, drawn
@@ -28,6 +29,7 @@ using kraft::NodeId;
 
 struct ClusterSpec;
 struct NodeIds;
+struct PartitionStatus;
 
 struct Target {
   enum class Kind : std::uint8_t {
@@ -38,6 +40,7 @@ struct Target {
     kLeader,         // of the coordinators; in a cluster that moves, of the controllers
     kEnsembleLeader,  // of ZooKeeper's servers; nothing under KRaft
     kActiveController,
+    kPartitionLeader,
     kAnyFollower,
     kAnyBroker,
     kAnyController,   // nothing under ZooKeeper
@@ -51,7 +54,7 @@ struct Target {
   };
   Kind kind = Kind::kEverything;
   std::int32_t number = 0;
-  std::string name{};  // of a rack
+  std::string name{};  // of a rack, or of a partition as "TOPIC-INDEX"
   bool is_id = false;  // `number` is the node's id in NodeIds, not its position
   friend bool operator==(const Target&, const Target&) = default;
 };
@@ -64,6 +67,11 @@ struct Target {
 [[nodiscard]] bool is_fixed(const Target& target);
 /// These, in ascending order, as far as there are such nodes; none for a role, which only a cluster that runs can tell.
 [[nodiscard]] std::optional<std::vector<NodeId>> fixed_nodes(const Target& target, const ClusterSpec& spec);
+/// Whether the target is a role, or a random choice, that only a broker can fill.
+[[nodiscard]] bool selects_one_broker(const Target& target);
+/// The broker that a kPartitionLeader target means; none while the partition has no leader.
+[[nodiscard]] std::vector<NodeId> partition_leader(const Target& target,
+                                                   const std::vector<PartitionStatus>& partitions);
 /// The list is "*" and nothing else.
 [[nodiscard]] bool names_everything(const std::vector<Target>& targets);
 /// `count` of the nodes, in their order.

@@ -73,7 +73,7 @@ std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_
   std::size_t points = 1;
   for (const Axis& axis : plan.grid) points *= axis.values.size();
   std::vector<Piece> pieces = shard_indices(points, plan.seeds.count(), number, of);
-  for (Piece& piece : pieces) piece.seeds = {plan.seeds.first + piece.seeds.first, plan.seeds.first + piece.seeds.last};
+  for (Piece& piece : pieces) piece.seeds = plan.seeds.slice({piece.seeds.first, piece.seeds.last});
   return pieces;
 }
 
@@ -83,15 +83,17 @@ std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vecto
     const Point& point = points[piece.point];
     std::map<std::uint64_t, std::size_t> there;  // runs by seed
     for (const RunResult& run : point.result.runs) ++there[run.seed];
-    std::uint64_t next = piece.seeds.first;
-    bool over = false;
-    for (const auto& [seed, runs] : there) {
-      if (over || seed < next || seed > piece.seeds.last || runs < point.scenario.coordination.size()) continue;
-      if (seed > next) missing.push_back({piece.point, {next, seed - 1}});
-      over = seed == piece.seeds.last;
-      next = seed + 1;
+    for (const scenario::SeedRange& range : piece.seeds.ranges()) {
+      std::uint64_t next = range.first;
+      bool over = false;
+      for (const auto& [seed, runs] : there) {
+        if (over || seed < next || seed > range.last || runs < point.scenario.coordination.size()) continue;
+        if (seed > next) missing.push_back({piece.point, {next, seed - 1}});
+        over = seed == range.last;
+        next = seed + 1;
+      }
+      if (!over) missing.push_back({piece.point, {next, range.last}});
     }
-    if (!over) missing.push_back({piece.point, {next, piece.seeds.last}});
   }
   return missing;
 }

@@ -27,7 +27,7 @@ struct Plan {
   std::vector<Axis> grid;
   std::optional<scenario::Coordination> coordination;
   bool shuffle_ties = false;
-  scenario::SeedRange seeds;
+  scenario::SeedList seeds;
 };
 
 /// Every combination of one index for each axis, given the numbers of their values. The last axis varies fastest.
@@ -45,14 +45,14 @@ struct Point {
 /// Some seeds of one point.
 struct Piece {
   std::size_t point = 0;
-  scenario::SeedRange seeds;
+  scenario::SeedList seeds;
 };
 /// Part `number` of `of`, from 1, of all points' seeds one after the other.
 [[nodiscard]] std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of);
 /// The same by position: `seeds` of a piece are indices into the list of seeds, which has `seeds` entries.
 [[nodiscard]] std::vector<Piece> shard_indices(std::size_t points, std::uint64_t seeds, std::uint64_t number,
                                                std::uint64_t of);
-/// What is missing among the points' results, of these pieces.
+/// What is missing among the points' results, of these pieces. Each piece of the result is one range.
 [[nodiscard]] std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points);
 /// Groups the pieces that have the same seeds and can share their warm-up (scenario::sweep_variants), in the order of
 /// their first pieces. `scenarios` are those of the points.

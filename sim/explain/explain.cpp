@@ -3,6 +3,7 @@
 #include "sim/explain/explain.hpp"
 
 #include <algorithm>
+#include <map>
 #include <chrono>
 #include <stdexcept>
 #include <utility>
@@ -113,11 +114,24 @@ std::optional<RunResult> Explainer::look_closer() {
 }
 
 measure::Kind kind_named(const std::string& name) {
+  using enum measure::Kind;
+  // Standard terms for the kinds whose released names are not.
+  const std::map<measure::Kind, std::string> aliases{{kGaveUp, "leader_resigned"},
+                                                     {kWritingStood, "producers_stalled"},
+                                                     {kReadingStood, "consumers_stalled"},
+                                                     {kChangesStood, "metadata_writes_unavailable"},
+                                                     {kChangesHung, "metadata_operations_stalled"},
+                                                     {kMove, "migration_step"},
+                                                     {kMoveState, "migration_state"},
+                                                     {kMoveStood, "migration_stalled"},
+                                                     {kMoveStuck, "zookeeper_writes_failed"},
+                                                     {kMoveEnded, "migration_finalised_early"},
+                                                     {kNeverStruck, "fault_not_injected"}};
   std::vector<std::string> names;
   for (int i = 0; i < measure::kKinds; ++i) {
     const auto kind = static_cast<measure::Kind>(i);
-    names.push_back(line(kind));
-    if (names.back() == name) return kind;
+    names.push_back(aliases.contains(kind) ? aliases.at(kind) : line(kind));
+    if (names.back() == name || line(kind) == name) return kind;
   }
   const std::string meant = nearest(name, names);
   throw std::invalid_argument(fmt::format("unknown event type '{}'{}; expected one of: {}", name,

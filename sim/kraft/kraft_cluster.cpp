@@ -673,6 +673,18 @@ std::vector<cluster::ControlPlane::NodeState> KraftCluster::node_states(Counts d
       if (detail == Counts::kInclude) state.counts = counts(*host.image());
     }
   }
+  std::int64_t committed = 0;
+  for (const NodeState& state : states) committed = std::max(committed, state.committed.value_or(0));
+  const HostedReplica* const leader = leader_of(hosts_);
+  for (NodeState& state : states) {
+    if (!state.can_control || state.is_observer) continue;
+    state.voter_lag = std::max<std::int64_t>(0, committed - *state.log_end);
+    if (leader == nullptr || state.leader != leader->self().id) continue;
+    const NodeId led_by = *state.leader;
+    state.is_available_voter = state.process == world::ProcessState::kUp &&
+                               world_->process(led_by) == world::ProcessState::kUp &&
+                               !world_->is_cut(state.node, led_by) && !world_->is_cut(led_by, state.node);
+  }
   return states;
 }
 
@@ -707,6 +719,7 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
     case Kind::kLeader:
       if (leading) nodes = {*leading};
       break;
+    case Kind::kPartitionLeader: return cluster::partition_leader(target, partitions());
     case Kind::kAnyFollower:
       pick([&](const Host& host) { return host.controller() != nullptr && host.id != leading; });
       break;

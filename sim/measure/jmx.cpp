@@ -43,6 +43,11 @@ Value leader(const State& node) {
   return node.leader ? node.leader->value() : -1;
 }
 
+Value available_voter(const State& node) {
+  if (!node.has_raft || cluster::is_broker(node.node)) return {};
+  return node.is_available_voter ? 1 : 0;
+}
+
 constexpr std::array kJmxMetrics{
     JmxMetric{"kafka.controller:type=KafkaController,name=ActiveControllerCount",
               "1 on the active controller; the sum over all nodes should be 1",
@@ -87,6 +92,13 @@ constexpr std::array kJmxMetrics{
     JmxMetric{"kraftsim:type=MetadataDisk,name=MetadataDiskUsedBytes",
               "bytes of metadata log and snapshots on a disk that has a disk.size; not a Kafka metric",
               disk_bytes, JmxSource::kMetadataDisk},
+    JmxMetric{"kraftsim:type=Quorum,name=AvailableVoterCount",
+              "1 on a running KRaft voter that is the leader or is connected to it; the sum over all nodes is the "
+              "number of available voters, and 0 without a leader; not a Kafka metric",
+              available_voter, JmxSource::kVoter, true},
+    JmxMetric{"kraftsim:type=Quorum,name=VoterLag",
+              "committed records that the log of a running KRaft voter lacks; not a Kafka metric",
+              raft<&State::voter_lag>, JmxSource::kVoter},
 };
 
 }  // namespace

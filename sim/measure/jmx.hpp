@@ -22,6 +22,7 @@ enum class JmxSource : std::uint8_t {
   kControllerRole,      // every node that can become the active controller
   kControllerMetadata,  // KRaft controllers, or the active controller under ZooKeeper
   kKraftController,
+  kVoter,
   kMigration,
   kMetadataDisk,
 };
@@ -36,6 +37,11 @@ struct JmxMetric {
 
   /// The sum over the nodes describes the cluster.
   [[nodiscard]] constexpr bool is_additive() const { return is_summed || source == JmxSource::kLedPartitions; }
+  /// "broker" or "voter" if neither a sum nor the active controller's value describes the cluster; otherwise empty.
+  [[nodiscard]] constexpr std::string_view only_per_node() const {
+    if (source == JmxSource::kKraftBroker) return "broker";
+    return source == JmxSource::kVoter && !is_summed ? "voter" : "";
+  }
   /// Its value needs ControlPlane::Counts::kInclude.
   [[nodiscard]] constexpr bool counts_partitions() const {
     return source == JmxSource::kLedPartitions || source == JmxSource::kControllerMetadata ||

@@ -409,6 +409,7 @@ std::vector<NodeId> MigrationCluster::resolve(const cluster::Target& target, kra
   if (auto fixed = cluster::fixed_nodes(target, *spec_)) return *std::move(fixed);
   if (target.kind == Kind::kActiveController) return active_ ? std::vector<NodeId>{*active_} : std::vector<NodeId>{};
   if (target.kind == Kind::kEnsembleLeader) return zookeeper_.resolve(target, rng);
+  if (target.kind == Kind::kPartitionLeader) return cluster::partition_leader(target, partitions());
   if (target.kind == Kind::kAnyBroker) {
     std::vector<NodeId> up;
     for (const auto& [broker, mode] : modes_) {

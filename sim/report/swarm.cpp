@@ -9,6 +9,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
+#include "sim/report/data/json.hpp"
 #include "sim/report/markup.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/fault_text.hpp"
@@ -259,7 +260,7 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
   for (const auto& [reason, alike] : result.inconclusive) {
     text += fmt::format("  inconclusive {}: {} (for example, seed {})\n", count_text(alike.runs), reason, alike.seed);
   }
-  text += fmt::format("seeds {}-{}: {}, {} {}, {} violated, {} inconclusive\n", facts.seeds.first, facts.seeds.last,
+  text += fmt::format("seeds {}: {}, {} {}, {} violated, {} inconclusive\n", line(facts.seeds),
                       count_text(result.runs(), "run", "runs"), count_text(result.held), passed_text(result),
                       count_text(result.violated), count_text(result.runs() - result.held - result.violated));
   text += engine_summary(facts, result);
@@ -314,7 +315,7 @@ std::string swarm_json(const Build& build, const SwarmFacts& facts, const SwarmR
   Json unmet = Json::array();
   for (const check::Marker marker : result.unmet()) unmet.push_back(line(marker));
   Json json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
-            {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
+            {"seeds", seeds_json(facts.seeds)},
             {"interrupted", result.interrupted},
             {"runs", result.runs()},
             {"held", result.held},
@@ -349,9 +350,9 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   std::string text = fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
       "<testsuite name=\"swarm\" tests=\"{}\" failures=\"{}\"{} time=\"{:.3f}\">\n{}"
-      "<testcase classname=\"swarm\" name=\"{} of seeds {}-{} {}\" time=\"{:.3f}\"/>\n",
+      "<testcase classname=\"swarm\" name=\"{} of seeds {} {}\" time=\"{:.3f}\"/>\n",
       failures + (incomplete.empty() ? 1 : 2), failures, incomplete.empty() ? "" : " errors=\"1\"", s,
-      junit_properties(facts, result), result.held, facts.seeds.first, facts.seeds.last, passed_text(result), s);
+      junit_properties(facts, result), result.held, line(facts.seeds), passed_text(result), s);
   for (const SwarmFailure& failure : result.failures) {
     if (!failure.is_fatal(result.allow_known_bugs)) continue;
     text += fmt::format("<testcase classname=\"swarm\" name=\"seed {}\">\n<failure message=\"{}\">{}</failure>\n"

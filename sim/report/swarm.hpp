@@ -25,7 +25,7 @@ struct Kept {
 };
 
 struct SwarmFacts {
-  scenario::SeedRange seeds;
+  scenario::SeedList seeds;
   std::int64_t wall_ns = 0;
   std::vector<Kept> kept;
   std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine

@@ -38,8 +38,9 @@ std::optional<std::int64_t> Simulation::metric(const std::string& name, const st
   using Counts = cluster::ControlPlane::Counts;
   const auto states = run_->plane().node_states(metric->counts_partitions() ? Counts::kInclude : Counts::kSkip);
   if (!node) {
-    if (metric->source != measure::JmxSource::kKraftBroker) return read_metric(*metric, states, {}).cluster_value;
-    throw std::invalid_argument(fmt::format("each broker has its own {}; name a node", metric->short_name()));
+    if (metric->only_per_node().empty()) return read_metric(*metric, states, {}).cluster_value;
+    throw std::invalid_argument(
+        fmt::format("each {} has its own {}; name a node", metric->only_per_node(), metric->short_name()));
   }
   const auto target = cluster::parse_target(*node);
   const auto nodes = target ? fixed_nodes(*target, scenario_->spec(coordination_)) : std::nullopt;

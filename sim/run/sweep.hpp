@@ -12,16 +12,10 @@
 
 #include "sim/external/error.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/seed_list.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
-
-/// Both ends included.
-struct SeedRange {
-  std::uint64_t first = 1;
-  std::uint64_t last = 1;
-  [[nodiscard]] std::uint64_t count() const { return last - first + 1; }
-};
 
 struct SweepOptions {
   bool shuffle_ties = false;

@@ -90,7 +90,8 @@ class Builder {
 
   [[nodiscard]] Replay replay() {
     const ObjectView view = view_.object("replay");
-    Replay result{1, view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest")};
+    Replay result{1, view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
+                  view.text("property")};
     const Value* stated = view.find("seed");
     if (stated == nullptr || stated->kind != Value::Kind::kString) return result;
     const std::string& text = stated->text;
@@ -160,6 +161,7 @@ class Builder {
         if (racks().contains(target.name)) return {};
         if (racks().empty()) return fmt::format("'{}' matches no node: the cluster has no racks", line(target));
         return fmt::format("'{}' matches no node: the racks are {}", line(target), fmt::join(racks(), " "));
+      case Target::Kind::kPartitionLeader:
       case Target::Kind::kAnyBroker:
       case Target::Kind::kAllBrokers:
         if (clusters_.brokers() > 0) return {};

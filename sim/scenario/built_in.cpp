@@ -24,6 +24,12 @@ std::string meant_by(const fs::path& path) {
   return nearest(path.extension() == ".json" ? path.stem().string() : path.filename().string(), names);
 }
 
+const TextFile& standard_input() {
+  // tidy: allow(static) because a pipe can be read only once, and a command may ask for its scenario again
+  static const TextFile kInput = read_text_file("/dev/stdin");
+  return kInput;
+}
+
 }  // namespace
 
 const BuiltIn* find(const std::vector<BuiltIn>& all, std::string_view name) {
@@ -32,7 +38,7 @@ const BuiltIn* find(const std::vector<BuiltIn>& all, std::string_view name) {
 }
 
 std::string scenario_text(const std::string& path) {
-  TextFile file = read_text_file(path);
+  TextFile file = path == kStandardInput ? standard_input() : read_text_file(path);
   if (!file.is_there || file.is_folder) {
     if (const BuiltIn* scenario = find(built_in_scenarios(), path)) return std::string(scenario->text);
   }

@@ -24,8 +24,10 @@ struct BuiltIn {
 /// The one of that name, or nullptr.
 [[nodiscard]] const BuiltIn* find(const std::vector<BuiltIn>& all, std::string_view name);
 
-/// The text of a scenario as people name it: a file, or, where there is no such file, a built-in scenario. Throws
-/// ScenarioError, which names the nearest of both.
+inline constexpr std::string_view kStandardInput = "-";
+
+/// The text of a scenario as people name it: kStandardInput, a file, or, where there is no such file, a built-in
+/// scenario. Throws ScenarioError, which names the nearest of both.
 [[nodiscard]] std::string scenario_text(const std::string& path);
 
 }  // namespace kraftsim::scenario

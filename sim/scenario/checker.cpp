@@ -43,6 +43,7 @@ std::set<KeyRole> roles_of(const std::optional<Target>& target) {
     case Target::Kind::kActiveController:
     case Target::Kind::kEnsembleLeader:
     case Target::Kind::kAnyFollower:
+    case Target::Kind::kPartitionLeader:
     case Target::Kind::kAnyBroker:
     case Target::Kind::kAnyController:
     case Target::Kind::kAnyCoordinator:

@@ -26,12 +26,13 @@ constexpr auto kComparisons = std::to_array<std::string_view>({"below", "above",
 
 bool is_role(const Target& target) {
   return target.kind == Target::Kind::kActiveController || target.kind == Target::Kind::kLeader ||
-         target.kind == Target::Kind::kEnsembleLeader;
+         target.kind == Target::Kind::kEnsembleLeader || target.kind == Target::Kind::kPartitionLeader;
 }
 
 /// The nodes that a target can stand for.
 std::vector<NodeId> candidates(const Target& target, const ClusterSpec& spec) {
   if (auto nodes = fixed_nodes(target, spec)) return *std::move(nodes);
+  if (selects_one_broker(target)) return {cluster::broker_id(1)};
   const bool is_broker = target.kind == Target::Kind::kActiveController && spec.coordination != Coordination::kKraft;
   const bool is_server = target.kind == Target::Kind::kEnsembleLeader && spec.coordination == Coordination::kMigration;
   std::vector<NodeId> nodes;
@@ -52,6 +53,7 @@ bool can_report(const measure::JmxMetric& metric, NodeId node, Coordination coor
     case JmxSource::kLedPartitions: return is_broker;
     case JmxSource::kControllerRole:
     case JmxSource::kControllerMetadata: return is_broker ? coordination != Coordination::kKraft : has_kraft;
+    case JmxSource::kVoter:
     case JmxSource::kKraftController: return has_kraft && !is_broker;
     case JmxSource::kMigration: return coordination == Coordination::kMigration && has_kraft && !is_broker;
   }
@@ -114,8 +116,9 @@ void read_comparison(const ObjectView& when, Condition& condition, Problems& pro
   } else if (condition.below && condition.above && *condition.below - 1 <= *condition.above) {
     when.wrong(problems, "below",
                fmt::format("no integer is above {} and below {}", *condition.above, *condition.below));
-  } else if (condition.nodes.empty() && measure::find_jmx_metric(condition.metric)->source == JmxSource::kKraftBroker) {
-    when.wrong(problems, "metric", fmt::format("each broker has its own {}; add \"node\"", condition.metric));
+  } else if (const auto owner = measure::find_jmx_metric(condition.metric)->only_per_node();
+             condition.nodes.empty() && !owner.empty()) {
+    when.wrong(problems, "metric", fmt::format("each {} has its own {}; add \"node\"", owner, condition.metric));
   }
 }
 
@@ -152,9 +155,9 @@ ObjectType when_object() {
                  {.name = "metric",
                   .kind = Kind::kChoice,
                   .choices = std::move(metrics),
-                  .what = "One of Kafka's metrics. ActiveControllerCount and the ReplicaManager metrics are summed "
-                          "over the nodes that report them. The others are read from the active controller, or from "
-                          "each node in `node`."},
+                  .what = "One of Kafka's metrics. ActiveControllerCount, AvailableVoterCount and the "
+                          "ReplicaManager metrics are summed over the nodes that report them. The others are read from "
+                          "the active controller, or from each node in `node`."},
                  {.name = "below", .kind = Kind::kInteger, .what = "The metric is less than this."},
                  {.name = "above", .kind = Kind::kInteger, .min = kLowest, .what = "The metric is greater than this."},
                  {.name = "equals", .kind = Kind::kInteger, .min = kLowest, .what = "The metric has this value."},

@@ -28,7 +28,7 @@ bool can_hit(const cluster::Target& target, const NodeSpec& node, const cluster:
   if (const auto nodes = fixed_nodes(target, spec)) {
     return std::ranges::any_of(*nodes, [&](kraft::NodeId id) { return id == node.id || id == partner; });
   }
-  return (target.kind == cluster::Target::Kind::kAnyBroker) == cluster::is_broker(node.id) || partner.has_value();
+  return selects_one_broker(target) == cluster::is_broker(node.id) || partner.has_value();
 }
 
 /// The nodes on a Kafka engine that the targets can resolve to.

@@ -177,9 +177,7 @@ class FaultBuilder {
     if (view.has("times") && !view.has("every")) {
       view.wrong(problems_, "times", "\"times\" requires a repeat interval; add \"every\"");
     }
-    if (view.has("every") && !view.has("times") && !view.has("until")) {
-      view.wrong(problems_, "every", "\"every\" requires a limit; add \"times\" or \"until\"");
-    }
+    if (view.has("every") && !view.has("times") && !view.has("until")) fault.until = Time(surroundings_.duration);
   }
 
   void when(const ObjectView& view, Fault& fault) {

@@ -70,7 +70,8 @@ std::vector<ObjectType> fault_objects() {
       {.name = "times", .kind = Kind::kInteger, .min = 1, .max = 1'000'000,
        .what = "Total number of occurrences. By default the fault repeats until `until`."},
       {.name = "until", .kind = Kind::kDuration, .min = 1,
-       .what = "Time at which repetition stops. An occurrence that is still active ends at this time too."},
+       .what = "Time at which repetition stops. An occurrence that is still active ends at this time too. Without "
+               "`times`, the default is the end of the run."},
   }}};
   types.push_back(when_object());
   std::vector<std::string_view> acts;

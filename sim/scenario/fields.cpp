@@ -157,6 +157,7 @@ ObjectType replay() {
           {.name = "shuffle_ties", .kind = Kind::kBoolean, .fallback = "false",
            .what = "Equivalent to --shuffle-ties."},
           {.name = "invariant", .what = "The invariant that the run violated."},
+          {.name = "property", .what = "The name of the Python predicate that the run failed."},
           {.name = "digest", .what = "The digest of the run."},
       }};
 }
@@ -684,8 +685,8 @@ std::vector<ObjectType> expectation_objects() {
             .kind = Kind::kChoice,
             .choices = jmx_names(),
             .required = true,
-            .what = "Short name of the metric. ActiveControllerCount is summed over all nodes; other metrics are "
-                    "evaluated per node."},
+            .what = "Short name of the metric. ActiveControllerCount and AvailableVoterCount are summed over all "
+                    "nodes; other metrics are evaluated per node."},
            {.name = "above", .kind = Kind::kInteger, .min = -1, .max = kMost,
             .what = "Matches values greater than this."},
            {.name = "below", .kind = Kind::kInteger, .min = -1, .max = kMost, .what = "Matches values less than this."},

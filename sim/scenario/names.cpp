@@ -7,6 +7,13 @@
 #include "sim/kraft/config_keys.hpp"
 #include "sim/support/suggest.hpp"
 #include "sim/zookeeper/service_costs.hpp"
+#include <fmt/ranges.h>
+#include <set>
+
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/scenario/fields.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/support/json_text.hpp"
 
 namespace kraftsim::scenario {
 
@@ -42,6 +49,39 @@ std::string_view plural(KeyRole role) {
 }
 
 std::string_view section_name(KeyRole role) { return role == KeyRole::kZookeeperServer ? "zookeeper" : plural(role); }
+
+std::string setting_pointer(const std::string& name, const std::string& source) {
+  using cluster::KeyRole;
+  if (name.empty() || name.starts_with('/')) return name;
+  const auto error = [&](std::string message, std::string suggestion = {}) {
+    return ScenarioError({{source, 0, 0, {}, std::move(message), std::move(suggestion)}});
+  };
+  std::set<KeyRole> roles;
+  std::vector<std::string> all;
+  for (const KnownKey& known : known_keys()) {
+    all.emplace_back(known.key.name);
+    if (known.key.name == name) roles.insert(known.key.role);
+  }
+  if (roles.empty()) {
+    throw error(fmt::format("expected a JSON pointer such as /cluster/brokers/count, or a configuration key, got '{}'",
+                            shown(name)),
+                object_type("scenario").find(name) != nullptr ? "/" + name : nearest(name, all));
+  }
+  // Both roles accept these keys, but one of them applies the setting.
+  if (roles.contains(KeyRole::kController) &&
+      (name.starts_with("controller.quorum.") || name == keys::kBrokerSessionTimeout.name)) {
+    roles = {KeyRole::kController};
+  } else if (name == keys::kBrokerHeartbeatInterval.name) {
+    roles = {KeyRole::kBroker};
+  }
+  std::vector<std::string> pointers;
+  for (const KeyRole role : roles) {
+    pointers.push_back(role == KeyRole::kClient ? "/workload/N/clients/config/" + name
+                                                : fmt::format("/cluster/{}/config/{}", section_name(role), name));
+  }
+  if (roles.size() == 1 && !roles.contains(KeyRole::kClient)) return pointers.front();
+  throw error(fmt::format("'{}' is ambiguous; expected {}", name, fmt::join(pointers, " or ")));
+}
 
 std::string nearest_target(std::string_view text) {
   // As results name them: "broker 1", "ZooKeeper server 1".

@@ -18,6 +18,7 @@
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/overrides.hpp"
+#include "sim/scenario/partition_targets.hpp"
 #include "sim/scenario/profiles.hpp"
 #include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/warnings/release_warnings.hpp"
@@ -91,8 +92,9 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   const std::filesystem::path file(path);
   Scenario scenario = build(root, surroundings, options.only, problems);
   if (options.side_files) add_checkpoint(root, file.parent_path(), options.checkpoint.get(), scenario, problems);
+  if (options.side_files) check_partition_targets(root, scenario, problems);
   read_recovery(root, surroundings, scenario, problems);
-  if (scenario.name.empty()) scenario.name = file.stem().string();
+  if (scenario.name.empty()) scenario.name = path == kStandardInput ? "stdin" : file.stem().string();
   scenario.path = path;
   return scenario;
 }
@@ -137,6 +139,10 @@ std::string arguments_of(const std::vector<Override>& overrides, const Scenario&
 Scenario read_text(std::string_view text, const std::string& path, const ReadOptions& options) {
   Problems problems;
   auto root = parse(problems.add_source({.path = path, .text = std::string(text)}), problems);
+  if (!root && (path.ends_with(".yaml") || path.ends_with(".yml"))) {
+    throw ScenarioError(
+        {{path, 0, 0, {}, "expected a scenario in JSON, which may have comments, got a YAML file", {}}});
+  }
   if (!root) throw ScenarioError(problems.diagnostics());
   apply(options.overrides, *root, problems);
   check(*root, object_type("scenario"), problems);

@@ -43,6 +43,7 @@ struct Replay {
   bool shuffle_ties = false;
   std::string invariant;  // that was broken when the file was written; empty: none
   std::string digest;     // in which that run ended, 16 hex digits; empty: not stated
+  std::string property{};  // the Python predicate that the run failed; empty: none
 };
 
 /// After the faults: heal a core for good, and demand that it serves.

@@ -39,10 +39,12 @@ std::string laid_out(const Document& value, std::size_t indent, std::size_t used
 
 }  // namespace
 
-Document parse_document(std::string_view text) { return Document::parse(text); }
+Document parse_document(std::string_view text) {
+  return Document::parse(text, nullptr, /*allow_exceptions=*/true, /*ignore_comments=*/true);
+}
 
 Document try_parse_document(std::string_view text) {
-  return Document::parse(text, nullptr, /*allow_exceptions=*/false);
+  return Document::parse(text, nullptr, /*allow_exceptions=*/false, /*ignore_comments=*/true);
 }
 
 std::string text_of(const Document& document) { return laid_out(document, 0, 0) + "\n"; }

@@ -19,7 +19,7 @@ namespace kraftsim::scenario {
 /// Keeps the order of its keys.
 using Document = nlohmann::ordered_json;
 
-/// Document::parse, whose parser is then compiled only once. Throws nlohmann's exceptions.
+/// Document::parse, whose parser is then compiled only once. Skips comments. Throws nlohmann's exceptions.
 [[nodiscard]] Document parse_document(std::string_view text);
 /// The result `is_discarded` if the text is not JSON.
 [[nodiscard]] Document try_parse_document(std::string_view text);

@@ -35,6 +35,29 @@ std::size_t utf8_length(std::string_view text) {
 
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 
+/// The text with a space for every byte of a comment, so that positions stay the same.
+std::string without_comments(std::string_view original) {
+  std::string text(original);
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '"') {
+      for (++at; at < text.size() && text[at] != '"'; ++at) {
+        if (text[at] == '\\') ++at;
+      }
+      continue;
+    }
+    std::size_t end = at;
+    if (text.compare(at, 2, "//") == 0) {
+      end = std::min(text.find_first_of("\r\n", at), text.size());
+    } else if (text.compare(at, 2, "/*") == 0) {
+      end = text.find("*/", at + 2);
+      if (end == std::string::npos) break;
+      end += 2;
+    }
+    text.replace(at, end - at, end - at, ' ');
+  }
+  return text;
+}
+
 struct NotText {
   std::size_t at;
   std::string message;
@@ -66,8 +89,8 @@ std::optional<NotText> not_text(std::string_view text) {
 /// From nlohmann's "[json.exception…] parse error at line 4, column 0: syntax error while parsing value - unexpected
 /// ']'; expected …; last read: …" what is of use beside a position of our own. `rest` begins with the offending token.
 std::string syntax_message(std::string_view rest, std::string_view what) {
-  if (rest.starts_with("//") || rest.starts_with("/*")) return "JSON does not allow comments; use \"description\" "
-                                                               "instead";
+  if (rest.starts_with("/*")) return "expected \"*/\" to end this comment, got the end of the file";
+  if (rest.starts_with('#')) return "comments begin with \"//\" or \"/*\", not with \"#\"";
   if (rest.starts_with('\'')) return "JSON strings require double quotes";
   if (const std::size_t at = what.find(" - "); at != std::string_view::npos) {
     what.remove_prefix(at + 3);
@@ -296,8 +319,9 @@ JsonTree parse_json(std::string_view text, std::uint32_t number) {
     const auto at = static_cast<std::uint32_t>(problem->at);
     return {{}, {{{number, at, at}, {}, problem->message}}};
   }
-  TreeBuilder builder(text, number);
-  nlohmann::json::sax_parse(text.begin(), text.end(), &builder);
+  const std::string json = without_comments(text);
+  TreeBuilder builder(json, number);
+  nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &builder);
   return builder.take();
 }
 

@@ -3,12 +3,14 @@
 
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/document.hpp"
+#include "sim/swarm/expectation_failure.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace kraftsim::scenario {
 
 Materialised materialise(const Document& document, const std::string& path, const RunOptions& options) {
-  Materialised result{document, run_document(document, path, options)};
+  const Document narrowed = without_foreign_expectations(document);
+  Materialised result{narrowed, run_document(narrowed, path, options)};
   Document& written = result.document;
   written["coordination"] = line(result.run.coordination);
   Document faults = Document::array();

@@ -72,7 +72,7 @@ std::optional<std::string> renumbered(const std::string& text, bool brokers, std
   if (!target) return text;
   const bool of_brokers = target->kind == Target::Kind::kBroker;
   if (brokers && count == 0 &&
-      (of_brokers || target->kind == Target::Kind::kAnyBroker || target->kind == Target::Kind::kAllBrokers)) {
+      (of_brokers || selects_one_broker(*target) || target->kind == Target::Kind::kAllBrokers)) {
     return {};
   }
   if (target->number == 0 || of_brokers != brokers) return text;
@@ -141,7 +141,7 @@ class Shrinker {
       engines_ = engines_of(scenario);
       if (on_engine()) event_budget_ = std::max(kLeastEventBudget, best_run_.events * kEventBudgetFactor);
       expectation_ = ExpectationFailure::of(scenario, best_run_);
-      if (!expectation_ && !options_.only_faults) best_.erase("expect");
+      if (!keeps_cluster() && !options_.only_faults) best_.erase("expect");
       minimal_ = true;
       write_out_times();
       if (on_engine()) seeds_ = 0;
@@ -171,6 +171,9 @@ class Shrinker {
  private:
   [[nodiscard]] bool on_engine() const { return !best_run_.engine_release.empty(); }
 
+  [[nodiscard]] bool fails_property() const { return best_run_.invariant == kPropertyFailure; }
+  [[nodiscard]] bool keeps_cluster() const { return expectation_ || fails_property(); }
+
   [[nodiscard]] RunResult run(const Document& document) {
     ++runs_;
     RunOptions run_options;
@@ -179,7 +182,17 @@ class Shrinker {
       cut_short_ = options_.keep_going && !options_.keep_going();
       return !cut_short_ && (!event_budget_ || events <= *event_budget_);
     };
-    return run_document(document, path_, run_options);
+    RunResult result = run_document(document, path_, run_options);
+    if (options_.property != nullptr && !cut_short_) judge_by_property(document, result);
+    return result;
+  }
+
+  /// Replaces the verdict with the property's. A run that ends differently from the first could fail it trivially.
+  void judge_by_property(const Document& document, RunResult& result) {
+    const std::pair outcome(result.verdict, identity(result));
+    if (!own_outcome_) own_outcome_ = outcome;
+    const bool fails = outcome == own_outcome_ && options_.property->mark_failure(document, result);
+    if (!fails) result.verdict = Verdict::kHeld;
   }
 
   bool fails(const Document& document) {
@@ -220,7 +233,7 @@ class Shrinker {
   /// struck. A failed expectation keeps its conditions, which are part of the procedure under test.
   void write_out_times() {
     const auto is_drawn = [this](const Document& fault) {
-      return fault.contains("between") || (!expectation_ && fault.contains("when"));
+      return fault.contains("between") || (!keeps_cluster() && fault.contains("when"));
     };
     if (std::ranges::none_of(best_["faults"], is_drawn)) return;
     Document written = best_;
@@ -253,7 +266,7 @@ class Shrinker {
     }
     smaller |= lighten_load();
     smaller |= drop_faults();
-    if (!expectation_) smaller |= fewer_nodes();
+    if (!keeps_cluster()) smaller |= fewer_nodes();
     smaller |= drop_settings();
     smaller |= simplify();
     return smaller;
@@ -275,7 +288,7 @@ class Shrinker {
 
   bool shorten() {
     using std::chrono::milliseconds;
-    if (expectation_ && expectation_->needs_whole_run()) return false;
+    if (fails_property() || (expectation_ && expectation_->needs_whole_run())) return false;
     const auto stated = parse_duration(best_["duration"].get<std::string>());
     if (!stated.value) return false;
     const auto shorter = [&](Duration wanted) {
@@ -502,7 +515,7 @@ class Shrinker {
   bool drop_settings() {
     bool smaller = false;
     for (const Pointer& pointer : dispensable()) {
-      if (!best_.contains(pointer) || (expectation_ && !only_reduces(pointer))) continue;
+      if (!best_.contains(pointer) || (keeps_cluster() && !only_reduces(pointer))) continue;
       Document candidate = best_;
       Document& parent = candidate.at(pointer.parent_pointer());
       if (parent.is_array()) {
@@ -535,7 +548,7 @@ class Shrinker {
         }
       }
     }
-    if (expectation_ || options_.only_faults) return simpler;
+    if (keeps_cluster() || options_.only_faults) return simpler;
     for (const char* pointer : {"/warm_up", "/cluster/topics/0/count", "/cluster/topics/0/partitions"}) {
       const Pointer at(pointer);
       if (!best_.contains(at)) continue;
@@ -570,10 +583,16 @@ class Shrinker {
     }
     const std::string from = best_.value("name", path_.find('<') == std::string::npos ? path_ : "");
     const std::string bug = known_bug_of(best_run_);
-    best_["description"] = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from,
-                                       *best_run_.invariant, bug.empty() ? "" : " (" + check::bug_label(bug) + ")");
+    const std::string violated = fails_property() ? "the property " + options_.property->name : *best_run_.invariant;
+    best_["description"] = fmt::format("Shrunk{}{}: violates {}{}.", from.empty() ? "" : " from ", from, violated,
+                                       bug.empty() ? "" : " (" + check::bug_label(bug) + ")");
     if (!best_["replay"].value("shuffle_ties", false)) best_["replay"].erase("shuffle_ties");
-    best_["replay"]["invariant"] = *best_run_.invariant;
+    best_["replay"].erase(fails_property() ? "invariant" : "property");
+    if (fails_property()) {
+      best_["replay"]["property"] = options_.property->name;
+    } else {
+      best_["replay"]["invariant"] = *best_run_.invariant;
+    }
     best_["replay"]["digest"] = kraft::hex(best_run_.digest);
   }
 
@@ -584,6 +603,7 @@ class Shrinker {
   RunResult best_run_;
   WarmUpCache warm_ups_;
   std::string wanted_;
+  std::optional<std::pair<Verdict, std::string>> own_outcome_;  // of the first run, without the property
   std::set<cluster::Engine> engines_;
   std::optional<std::uint64_t> event_budget_;  // of one run
   std::optional<external::EngineError> engine_error_;

@@ -3,6 +3,7 @@
 //
 // An expectation is a statement about one cluster, so only faults and load are reduced for it; expectation_failure.hpp
 // defines the same cause. An invariant must hold for every cluster, so nodes and settings are removed too.
+// A user's property is treated like an expectation, and keeps the duration: nothing is known of what it needs.
 //
 // Delta debugging (Zeller and Hildebrandt, 2002) over the document: lengths and load first, which makes the other runs
 // short, then faults, nodes, settings. Whatever is tried is read by the ordinary reader and run; nothing is assumed of
@@ -22,6 +23,7 @@
 #include "sim/external/error.hpp"
 #include "sim/run/run.hpp"
 #include "sim/support/document.hpp"
+#include "sim/swarm/user_property.hpp"
 
 namespace kraftsim::scenario {
 
@@ -37,6 +39,7 @@ struct ShrinkOptions {
   std::function<bool()> keep_going;  // false ends it with the smallest document found so far
   std::function<void(const ScenarioSize&)> on_smaller{};  // called with each that still fails
   bool only_faults = false;  // removes whole faults and shortens the run, but changes nothing else
+  const UserProperty* property = nullptr;
 };
 
 struct ShrinkResult {

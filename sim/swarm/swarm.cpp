@@ -151,7 +151,7 @@ Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options) {
                                    : draw_scenario(seed, options.coordination, options.engine, options.release);
 }
 
-SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
+SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
                   const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run) {
   struct Ended {
     std::set<std::string> kinds;
@@ -175,12 +175,12 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   std::atomic<bool> engine_stopped = false;
   Workers workers(total.planned, [&] { return !engine_stopped && (!options.keep_going || options.keep_going()); });
   workers.work(jobs, [&](std::uint64_t number) {
-    const std::uint64_t seed = seeds.first + number;
+    const std::uint64_t seed = seeds.at(number);
     const Document document = swarm_scenario(seed, options);
     bool stopped = false;
     RunOptions run_options;
     constexpr std::uint64_t kSeedsPerTimeline = 10;
-    run_options.verdict_only = !total.of_file && seed % kSeedsPerTimeline != 0;
+    run_options.verdict_only = !total.of_file && options.property == nullptr && seed % kSeedsPerTimeline != 0;
     run_options.keep_going = [&](std::uint64_t, Time) {
       stopped = stopped || !workers.keep_going();
       return !stopped;
@@ -204,6 +204,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
       run.detail = *error;
     }
     if (!total.of_file) exempt_epoch_lockout(run);
+    if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->mark_failure(document, run);
     const auto loss = total.of_file ? data_loss(run.measures) : std::nullopt;
     std::vector<measure::NotModelled> gaps = std::move(run.measures.not_modelled);
     run.measures = {};
@@ -219,7 +220,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
     waiting.emplace(number, Ended{kinds_of(document), std::move(run), loss});
     for (auto first = waiting.begin(); first != waiting.end() && first->first == next; first = waiting.begin()) {
       const Ended& one = first->second;
-      if (workers.wanted(next)) add(seeds.first + next, one.kinds, one.run, one.loss, total);
+      if (workers.wanted(next)) add(seeds.at(next), one.kinds, one.run, one.loss, total);
       waiting.erase(first);
       ++next;
     }
@@ -227,7 +228,7 @@ SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
   });
   // Of an interrupted swarm, what ended after a run that was cut off counts too.
   for (const auto& [number, one] : waiting) {
-    if (workers.wanted(number)) add(seeds.first + number, one.kinds, one.run, one.loss, total);
+    if (workers.wanted(number)) add(seeds.at(number), one.kinds, one.run, one.loss, total);
   }
   total.interrupted = (engine_stopped || workers.interrupted()) && !total.engine_error;
   return total;

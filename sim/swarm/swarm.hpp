@@ -18,6 +18,7 @@
 #include "sim/run/sweep.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/swarm_engine.hpp"
+#include "sim/swarm/user_property.hpp"
 
 namespace kraftsim::scenario {
 
@@ -103,6 +104,7 @@ struct SwarmOptions {
   std::string release{};  // empty for the newest; see swarm_usage_error
   const FaultSearch* search = nullptr;  // if set, it decides the scenarios, metadata modes and engine
   bool allow_known_bugs = false;        // a violation that a known Kafka bug explains neither fails nor stops it
+  const UserProperty* property = nullptr;
 };
 
 /// The scenario that a swarm runs for this seed.
@@ -110,7 +112,7 @@ struct SwarmOptions {
 
 /// `on_run` is called after each run with how many have ended and what this one broke, or nullptr: by one thread at a
 /// time.
-[[nodiscard]] SwarmResult swarm(SeedRange seeds, int jobs, const SwarmOptions& options,
+[[nodiscard]] SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
                                 const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run = {});
 
 /// The name of the known safety bug that is the run's violation, or an empty string.

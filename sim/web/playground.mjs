@@ -324,7 +324,7 @@ async function take(text, seed, coordination) {
       element("option", {value: one, selected: one === on}, spelled(one) ?? "Both")));
   at("luck").value = seed;
   at("scenario").value = text === builtIn?.text ? builtIn.name : CUSTOM;
-  at("about-it").textContent = JSON.parse(text).description ?? "";
+  at("about-it").textContent = parseScenario(text).description ?? "";
   duration = found.duration_ns;
   left = other = null;
   apart = [];
@@ -557,11 +557,16 @@ on("next", "click", () => {
 });
 on("leave", "click", () => then(() => openScene(null)));
 
+/// A scenario may have comments, which JSON.parse rejects.
+function parseScenario(text) {
+  return JSON.parse(text.replace(/("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g, (_, string) => string ?? " "));
+}
+
 async function open() {
   const shared = new URLSearchParams(location.hash.slice(1)).get("run");
   if (shared) {
     const text = await fromFragment(shared);
-    await take(text, JSON.parse(text).replay?.seed ?? "1", "kraft");
+    await take(text, parseScenario(text).replay?.seed ?? "1", "kraft");
     const {change} = await ask({do: "replay", text});
     return say(`Loaded a shared run. ${change && `Note: ${change}. `}Press Play.`, change ? "shared-changed" : "shared");
   }

@@ -757,6 +757,7 @@ std::vector<NodeId> ZookeeperCluster::resolve(const cluster::Target& target, kra
     case Kind::kLeader:
     case Kind::kEnsembleLeader: return one(leader());
     case Kind::kActiveController: return one(truth_.controller());
+    case Kind::kPartitionLeader: return cluster::partition_leader(target, partitions());
     case Kind::kAnyFollower:
       std::erase_if(servers, [&](NodeId node) { return node == leader(); });
       return any_running(std::move(servers));

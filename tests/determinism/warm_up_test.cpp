@@ -199,10 +199,10 @@ TEST_CASE("a grid groups its variants, and their sweep has the results of separa
   CHECK(report::group_variants({{0, {1, 2}}, {2, {2, 2}}}, scenarios).size() == 2);
 
   const std::vector<const Scenario*> variants{scenarios[0], scenarios[2]};
-  const std::vector<SweepResult> together = sweep_variants(variants, {plan.seeds}, 2);
+  const std::vector<SweepResult> together = sweep_variants(variants, plan.seeds.ranges(), 2);
   for (std::size_t variant = 0; variant < variants.size(); ++variant) {
     const Scenario& scenario = *variants[variant];
-    const SweepResult alone = sweep(scenario, plan.seeds, 1);
+    const SweepResult alone = sweep(scenario, plan.seeds.ranges().front(), 1);
     REQUIRE(together[variant].whole == alone.runs.size());
     for (std::size_t i = 0; i < alone.runs.size(); ++i) {
       CHECK(whole_result(scenario, together[variant].runs[i]) == whole_result(scenario, alone.runs[i]));

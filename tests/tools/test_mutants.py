@@ -14,7 +14,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 PATCHES = sorted((ROOT / "tests" / "mutants").glob("*.patch"))
 OTHERS = sorted((ROOT / "tests" / "mutants").glob("*/*.patch"))  # hunted by name only, and not in the table
-TABLE = ROOT / "docs" / "mutants.json"
+TABLE = ROOT / "tests" / "mutants" / "results.json"
 
 
 def tool():

@@ -224,6 +224,7 @@ Command assess_command() {
           "  kraftsim assess server.properties /var/lib/kafka/metadata --save-scenario my_cluster.json",
       .options = assess_verb::add_options,
       .run = assess_verb::run_verb,
+      .takes_scenarios = true,
   };
 }
 

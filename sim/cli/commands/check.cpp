@@ -126,6 +126,7 @@ Command check_command() {
           "  kraftsim check my_scenario.json --format json",
       .options = check_options,
       .run = check_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -22,6 +22,7 @@
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
+#include "sim/scenario/names.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -64,20 +65,26 @@ std::string name_of(const std::vector<Override>& settings) {
 /// "five: /cluster/controllers/count=5,/cluster/brokers/count=5", with or without a name.
 Design design_of(const std::string& text) {
   Design design;
-  std::size_t colon = text.starts_with('/') ? std::string::npos : text.find(':');
-  while (colon != std::string::npos && !text.substr(colon + 1).starts_with('/') &&
-         !text.substr(colon + 1).starts_with(" /")) {
-    colon = text.find(':', colon + 1);  // it belongs to the name
-  }
+  // The name ends at the first colon that a setting follows.
+  const auto starts_setting = [&](std::size_t at) {
+    const std::string rest = text.substr(std::min(text.find_first_not_of(' ', at), text.size()));
+    const std::string key = rest.substr(0, rest.find('='));
+    return rest.starts_with('/') || std::ranges::any_of(scenario::known_keys(), [&](const scenario::KnownKey& known) {
+             return known.key.name == key;
+           });
+  };
+  std::size_t colon = starts_setting(0) ? std::string::npos : text.find(':');
+  while (colon != std::string::npos && !starts_setting(colon + 1)) colon = text.find(':', colon + 1);
   if (colon != std::string::npos) design.name = text.substr(0, colon);
   for (std::string part : divided(text.substr(colon == std::string::npos ? 0 : colon + 1))) {
     part.erase(0, part.find_first_not_of(' '));
     const std::size_t equals = part.find('=');
-    if (!part.starts_with('/') || equals == std::string::npos) {
+    if (equals == std::string::npos || (!part.starts_with('/') && !starts_setting(colon + 1))) {
       throw UsageError(fmt::format("--variant: expected [NAME:] POINTER=VALUE,... such as "
                                    "\"five: /cluster/controllers/count=5,/cluster/brokers/count=6\", got '{}'", text));
     }
-    design.settings.push_back({part.substr(0, equals), part.substr(equals + 1)});
+    design.settings.push_back(
+        {scenario::setting_pointer(part.substr(0, equals), "--variant " + part), part.substr(equals + 1)});
   }
   design.named = !design.name.empty();
   if (!design.named) design.name = name_of(design.settings);
@@ -289,10 +296,9 @@ std::string said(const Arguments& arguments) {
   }
   for (const char* option : {"effect-size", "seeds"}) {
     if (arguments[option].defaulted()) continue;
-    const scenario::SeedRange range = seeds(arguments);
     text += fmt::format(" --{} {}", option,
                         option == std::string_view("effect-size") ? arguments[option].as<std::string>()
-                                                                  : fmt::format("{}-{}", range.first, range.last));
+                                                                  : line(seed_list(arguments)));
   }
   return text;
 }
@@ -329,7 +335,7 @@ int compare_main(const Arguments& arguments) {
   std::string set_note;
   const std::vector<Design> designs = designs_of(arguments, set_note);
   question.named = named(designs);
-  scenario::SeedRange range = seeds(arguments);
+  const scenario::SeedList range = seed_list(arguments);
   const bool growing = arguments["seeds"].defaulted() || !arguments["effect-size"].defaulted();
   const std::optional<OutputFile> page = html(arguments);
   std::string files;
@@ -354,7 +360,7 @@ int compare_main(const Arguments& arguments) {
     Tally tally((next - done) * question.named.size(), arguments);
     while (done < next && !interrupted) {  // by turns, so that an interrupted comparison has runs of every design
       const std::uint64_t upto = std::min(next, done + kTurn * static_cast<std::uint64_t>(jobs(arguments)));
-      const scenario::SeedRange some{range.first + done, range.first + upto - 1};
+      const scenario::SeedList some = range.slice({done, upto - 1});
       for (std::size_t i = 0; i < designs.size() && !interrupted; ++i) {
         SweepResult more = sweep_all(designs[i].scenario, some, arguments, tally);
         interrupted = more.interrupted;
@@ -372,9 +378,8 @@ int compare_main(const Arguments& arguments) {
   }
   const auto is_empty = [](const SweepResult& result) { return result.runs.empty(); };
   if (engine_failed(engine_error) && std::ranges::all_of(results, is_empty)) return report_engine_error(*engine_error);
-  range.last = range.first + done - 1;
   report::SweepFacts what = facts(arguments, interrupted);
-  what.seeds = range;
+  what.seeds = range.slice({0, done - 1});
   announce_missing_samples(summaries, question.metrics, arguments);
   print(result_text(sides, summaries, what, comparison, arguments));
   if (page) page->write(report::page(summaries, again, &comparison, interrupted));
@@ -416,6 +421,7 @@ Command compare_command() {
           "      --limit unavailable_controller=10%   # for CI: exit code 1 if more than 10% worse",
       .options = compare_options,
       .run = compare_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -73,6 +73,7 @@ Command diff_command() {
           "  kraftsim diff failing.json --against failing.shrunk.json",
       .options = diff_options,
       .run = diff_main,
+      .takes_scenarios = true,
   };
 }
 

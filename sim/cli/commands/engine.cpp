@@ -138,6 +138,7 @@ Command engine_command() {
           "  kraftsim engine remove 3.9.2",
       .options = engine_subcommands::add_options,
       .run = engine_subcommands::run,
+      .first_operands = [] { return std::vector<std::string>{"install", "list", "remove"}; },
   };
 }
 

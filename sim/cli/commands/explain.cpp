@@ -19,6 +19,7 @@
 #include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
+#include "sim/swarm/expectation_failure.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -86,12 +87,7 @@ scenario::Document document(const Arguments& arguments, const std::string& path,
   const std::string coordination = line(scenario.coordination.front());
   document["coordination"] = coordination;
   if (names_engine) scenario::write_engine(scenario, document);
-  if (document.contains("expect")) {  // what is expected of the other side is a mistake in a scenario without it
-    std::erase_if(document["expect"].get_ref<scenario::Document::array_t&>(), [&](const scenario::Document& expected) {
-      return expected.value("coordination", coordination) != coordination;
-    });
-  }
-  return document;
+  return scenario::without_foreign_expectations(std::move(document));
 }
 
 int explain_sweep(const Arguments& arguments, const std::string& path) {
@@ -101,14 +97,13 @@ int explain_sweep(const Arguments& arguments, const std::string& path) {
   expect_metric_of_mode(arguments, scenario);
   const std::string said = fmt::format("{} --coordination {}{}", scenario::shell_word(path),
                                        line(scenario.coordination.front()), scenario.arguments);
-  announce(arguments, fmt::format("kraftsim explain sweep {} --seeds {}-{}", said, seeds(arguments).first,
-                                  seeds(arguments).last));
+  announce(arguments, fmt::format("kraftsim explain sweep {} --seeds {}", said, line(seed_list(arguments))));
   warn(arguments, scenario);
   prepare_engines(arguments, {&scenario});
   scenario::SweepResult sweep;
   {
-    Tally tally(seeds(arguments).count(), arguments);
-    sweep = sweep_all(scenario, seeds(arguments), arguments, tally);
+    Tally tally(seed_list(arguments).count(), arguments);
+    sweep = sweep_all(scenario, seed_list(arguments), arguments, tally);
   }
   std::vector<const scenario::RunResult*> runs;
   for (const scenario::RunResult& run : sweep.runs) runs.push_back(&run);
@@ -200,6 +195,8 @@ Command explain_command() {
           "  kraftsim explain sweep election_leader_killed --seeds 1-1000",
       .options = explain_options,
       .run = explain_main,
+      .first_operands = [] { return std::vector<std::string>{"sweep"}; },
+      .takes_scenarios = true,
   };
 }
 

@@ -360,6 +360,23 @@ std::string as_json(const Listing& listing) {
   return result.dump(2) + "\n";
 }
 
+/// One line per scenario: its name, and as much of its description as fits.
+void abridge(Listing& listing) {
+  constexpr std::size_t kWidth = 120;
+  std::size_t names = 0;
+  for (const auto& row : listing.rows) names = std::max(names, row.front().size());
+  const std::size_t room = std::max(kWidth, names + kWidth / 2) - names - 2;
+  listing.columns = {"name", "description"};
+  listing.aligned.clear();
+  listing.description.clear();
+  listing.stacked = false;
+  for (auto& row : listing.rows) {
+    std::string text = row.back().substr(0, std::min(row.back().find(". "), row.back().find('\n')));
+    if (text.size() > room) text = text.substr(0, text.rfind(' ', room - 4)) + " ...";
+    row = {row.front(), text};
+  }
+}
+
 int list_main(const Arguments& arguments) {
   const std::vector<std::string> given = operands(arguments);
   std::optional<std::string> folder;
@@ -370,7 +387,8 @@ int list_main(const Arguments& arguments) {
   }
   for (const Kind& kind : kKinds) {
     if (kind.name != given[0]) continue;
-    const Listing listing = kind.list(folder);
+    Listing listing = kind.list(folder);
+    if (listing.by_area && format(arguments) == Format::kText && !flag(arguments, "verbose")) abridge(listing);
     print(format(arguments) == Format::kJson ? as_json(listing) : as_text(listing));
     return listing.complete ? kHeld : kBadScenario;
   }
@@ -414,8 +432,18 @@ Command list_command() {
           "  kraftsim list faults\n"
           "  kraftsim list config --format json",
       .options =
-          [](Options& options) { add_format_option(options); },
+          [](Options& options) {
+            add_format_option(options);
+            options.add_options()("verbose", boost::program_options::bool_switch(),
+                                  "list scenarios with their metadata modes and whole descriptions");
+          },
       .run = list_main,
+      .first_operands =
+          [] {
+            std::vector<std::string> names;
+            for (const Kind& kind : kKinds) names.emplace_back(kind.name);
+            return names;
+          },
   };
 }
 

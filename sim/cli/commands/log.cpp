@@ -33,6 +33,7 @@ Command log_command() {
           "  kraftsim log dump bootstrap.checkpoint",
       .options = [](Options&) {},
       .run = log_main,
+      .first_operands = [] { return std::vector<std::string>{"dump"}; },
   };
 }
 

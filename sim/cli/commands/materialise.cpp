@@ -63,6 +63,7 @@ Command materialise_command() {
           "  kraftsim materialise demo_like_for_like --seed 7 --coordination kraft > explicit.json",
       .options = materialise_options,
       .run = materialise_main,
+      .takes_scenarios = true,
   };
 }
 

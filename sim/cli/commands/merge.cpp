@@ -18,6 +18,7 @@ void merge_options(Options& options) {
 
 int merge_main(const Arguments& arguments) {
   auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
+  const std::optional<OutputFile> junit = output(arguments, "junit");
   prepare_jmx_table(arguments, points, /*runs_are_saved=*/true);
   const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
   if (!not_recorded.empty()) {
@@ -30,6 +31,7 @@ int merge_main(const Arguments& arguments) {
                      .samples = flag(arguments, "samples"),
                      .recorded_by = recorded_by},
                     arguments));
+  if (junit) junit->write(result.junit(missing.empty() ? "" : "seeds are missing"));
   if (missing.empty()) return result.exit_code();
   constexpr std::size_t kMostNamed = 10;
   for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
@@ -37,8 +39,7 @@ int merge_main(const Arguments& arguments) {
     for (const report::PointValue& value : points[missing[i].point].values) {
       where += fmt::format(" {}={}", value.pointer, value.value);
     }
-    const scenario::SeedRange& seeds = missing[i].seeds;
-    std::fputs(fmt::format("kraftsim: missing seeds {}-{}{}\n", seeds.first, seeds.last, where).c_str(), stderr);
+    std::fputs(fmt::format("kraftsim: missing seeds {}{}\n", line(missing[i].seeds), where).c_str(), stderr);
   }
   const int code = result.exit_code();
   return code == kHeld ? kInconclusive : code;

@@ -80,6 +80,7 @@ Command metadata_command() {
           "  kraftsim metadata shell /var/lib/kafka/metadata cat '/image/topics/byName/pay*/0' --format json",
       .options = metadata_options,
       .run = metadata_main,
+      .first_operands = [] { return std::vector<std::string>{"shell"}; },
   };
 }
 

@@ -121,6 +121,8 @@ Command plan_command() {
           "  kraftsim plan migration my_cluster.json server-*.properties --controllers 5",
       .options = plan_options,
       .run = plan_main,
+      .first_operands = [] { return std::vector<std::string>{"migration"}; },
+      .takes_scenarios = true,
   };
 }
 

@@ -83,6 +83,7 @@ Command quorum_command() {
           "  kraftsim quorum describe disks/*",
       .options = quorum_options,
       .run = quorum_main,
+      .first_operands = [] { return std::vector<std::string>{"describe"}; },
   };
 }
 

@@ -29,7 +29,7 @@ void replay_options(Options& options) {
 }
 
 int replay_main(const Arguments& arguments) {
-  if (arguments.count("html") > 0 && operands(arguments).size() > 1) {
+  if (arguments.contains("html") && operands(arguments).size() > 1) {
     throw UsageError("--html: expected one file, got several; an HTML report shows one run");
   }
   if (arguments.contains("kafka-log") && operands(arguments).size() > 1) {
@@ -39,6 +39,7 @@ int replay_main(const Arguments& arguments) {
   const scenario::ReadOptions options{.overrides = engine_overrides(arguments), .only = {}};
   std::vector<RunResult> runs;
   bool all_read = true;
+  bool all_evaluated = true;
   for (const std::string& path : operands(arguments)) {
     std::optional<Scenario> read;
     try {
@@ -65,12 +66,18 @@ int replay_main(const Arguments& arguments) {
     log.write(runs);
     if (page) page->write(replay_page(scenario, engine_arguments(arguments)));
     const RunResult& last = runs.back();
-    if (last.verdict == scenario::Verdict::kHeld && flag(arguments, "quiet")) continue;
+    const bool needs_python = !scenario.replay.property.empty() && last.verdict == scenario::Verdict::kHeld;
+    all_evaluated = all_evaluated && !needs_python;
+    if (last.verdict == scenario::Verdict::kHeld && !needs_python && flag(arguments, "quiet")) continue;
     print(fmt::format("{}: seed {}, digest {}: {}\n", path, last.seed, kraft::hex(last.digest),
                       report::replay_outcome_text(scenario, last)));
     if (const std::string change = report::digest_change_text(scenario, last); !change.empty()) {
       const std::string given = engine_arguments(arguments);
       print(fmt::format("  {}{}\n", change, given.empty() ? "" : " or changed by" + given));
+    }
+    if (needs_python) {
+      print(fmt::format("  to evaluate it, run the script or test that defines it with KRAFTSIM_REPLAY={}\n",
+                        scenario::shell_word(path)));
     }
     const std::string& saved = scenario.replay.invariant;
     if (!last.engine_release.empty() && !saved.empty() && last.invariant != saved) {
@@ -83,7 +90,8 @@ int replay_main(const Arguments& arguments) {
                         scenario::shell_word(path), engine_arguments(arguments)));
     }
   }
-  const int code = exit_code(runs);
+  int code = exit_code(runs);
+  if (code == kHeld && !all_evaluated) code = kInconclusive;
   return all_read || code == kViolated ? code : kBadScenario;
 }
 
@@ -101,13 +109,14 @@ Command replay_command() {
           "the run still violates the same invariant and whether its digest is unchanged. A file records its\n"
           "engine; --engine replays it on another.\n\n"
           "The exit code is 0 if all runs pass, 1 if one has a violation, 3 if a file cannot be read, and 4 if\n"
-          "a run is inconclusive.\n\n"
+          "a run is inconclusive or was saved for a Python property.\n\n"
           "  kraftsim replay failing.shrunk.json\n"
           "  kraftsim replay playground.json --html run.html   # HTML report with every event and its cause\n"
           "  kraftsim replay failing.shrunk.json --kafka-log kafka.log   # on the Kafka engine\n"
           "  kraftsim replay my_regressions/*.json --quiet",
       .options = replay_options,
       .run = replay_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -247,6 +247,7 @@ Command run_command() {
               "  kraftsim run election_leader_killed --coordination kraft --format mermaid",
       .options = run_options,
       .run = run_main,
+      .takes_scenarios = true,
   };
 }
 

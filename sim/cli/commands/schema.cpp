@@ -44,6 +44,7 @@ Command schema_command() {
           "  kraftsim schema result",
       .options = [](Options&) {},
       .run = schema_main,
+      .first_operands = [] { return std::vector<std::string>{"scenario", "profile", "result", "reference"}; },
   };
 }
 

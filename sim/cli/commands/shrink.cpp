@@ -36,7 +36,9 @@ int shrink_main(const Arguments& arguments) {
   const std::string path = operands(arguments).front();
   const std::string out = arguments.count("out") > 0
                               ? arguments["out"].as<std::string>()
-                              : std::filesystem::path(path).replace_extension(".shrunk.json").string();
+                              : std::filesystem::path(path == scenario::kStandardInput ? "stdin" : path)
+                                    .replace_extension(".shrunk.json")
+                                    .string();
   const std::string text = scenario::scenario_text(path);
   const scenario::Scenario scenario =  // reports every mistake
       first_mode_of(scenario::read_text(text, path, {.overrides = engine_overrides(arguments), .only = {}}));
@@ -118,6 +120,7 @@ Command shrink_command() {
           "  kraftsim shrink failing.json --seed 7 --for 5m --out small.json",
       .options = shrink_options,
       .run = shrink_main,
+      .takes_scenarios = true,
   };
 }
 

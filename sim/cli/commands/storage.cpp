@@ -143,6 +143,7 @@ Command storage_command() {
           "  kraftsim storage info -c server.properties",
       .options = storage_options,
       .run = storage_main,
+      .first_operands = [] { return std::vector<std::string>{"format", "info", "random-uuid"}; },
   };
 }
 

@@ -35,7 +35,7 @@ constexpr scenario::SeedRange kFileSeeds{1, 200};  // these runs are far longer 
 
 void swarm_options(Options& options) {
   options.add_options()("seeds", po::value<Seeds>()->default_value(Seeds{{1, 10'000}}, "1-10000")->value_name("A-B"),
-                        "seed range, inclusive; 1-200 with FILE")(
+                        "seed range, inclusive, or a list such as 1,5,9-12; 1-200 with FILE")(
       "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
       "number of parallel runs; does not affect the result")("stop-at-first", po::bool_switch(),
                                                              "stop at the first seed with a violation")(
@@ -118,9 +118,9 @@ void keep(scenario::SwarmResult& result, const scenario::SwarmOptions& options, 
 }
 
 int swarm_main(const Arguments& arguments) {
-  scenario::SeedRange range = seeds(arguments);
+  scenario::SeedList range = seed_list(arguments);
   const std::optional<scenario::FaultSearch> search = swarm_file(arguments);
-  if (search && arguments["seeds"].defaulted()) range = kFileSeeds;
+  if (search && arguments["seeds"].defaulted()) range = {kFileSeeds.first, kFileSeeds.last};
   scenario::SwarmOptions options;
   if (search) {
     options.search = &*search;
@@ -140,6 +140,7 @@ int swarm_main(const Arguments& arguments) {
   const Clock::time_point began = Clock::now();
   Clock::time_point end = Clock::time_point::max();
   if (arguments.contains("for")) {
+    if (!range.gaps.empty()) throw UsageError("--for: expected --seeds to give the first seed, got a list");
     constexpr std::uint64_t kEndless = 100'000'000;
     end = began + duration(arguments, "for");
     range.last = range.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - range.first);
@@ -147,7 +148,7 @@ int swarm_main(const Arguments& arguments) {
   const std::optional<OutputFile> junit = output(arguments, "junit");
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
   const std::string file_arguments = search ? swarm_file_arguments(arguments, *search) : "";
-  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}-{}{}", file_arguments, range.first, range.last,
+  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", file_arguments, line(range),
                                   search ? "" : said_coordination(arguments) + engine_arguments(arguments)));
   if (search) warn(arguments, search->scenario());
   watch_for_interrupt();
@@ -232,6 +233,7 @@ Command swarm_command() {
           "  kraftsim swarm cluster.json --overlap 2 --faults crash,partition",
       .options = swarm_options,
       .run = swarm_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -72,8 +72,9 @@ int sweep_main(const Arguments& arguments) {
   const std::optional<OutputFile> keep = output(arguments, "save", OutputFile::Mode::kAppend);
   const Shard shard = arguments.count("shard") > 0 ? parse_shard(arguments["shard"].as<std::string>()) : Shard{};
   const std::optional<OutputFile> page = html(arguments);
-  const std::string command = fmt::format("kraftsim sweep {} --seeds {}-{}{}{}{}{}{}", scenario::shell_word(plan.path),
-                                          plan.seeds.first, plan.seeds.last, said_coordination(arguments),
+  const std::optional<OutputFile> junit = output(arguments, "junit");
+  const std::string command = fmt::format("kraftsim sweep {} --seeds {}{}{}{}{}{}", scenario::shell_word(plan.path),
+                                          line(plan.seeds), said_coordination(arguments),
                                           engine_arguments(arguments), said(arguments, "set"), said(arguments, "grid"),
                                           plan.shuffle_ties ? " --shuffle-ties" : "");
   announce(arguments, command);
@@ -120,6 +121,7 @@ int sweep_main(const Arguments& arguments) {
   const SweepReport result(plan, points);
   print(result.text(facts(arguments, stopped), arguments));
   if (page) page->write(result.page(command, stopped, arguments));
+  if (junit) junit->write(result.junit(stopped ? fmt::format("stopped after {} of {} runs", done, planned) : ""));
   if (file) file->close();
   if (stopped) {
     const std::string progress =
@@ -149,12 +151,13 @@ Command sweep_command() {
           "(exit code 4); 'kraftsim merge' evaluates them.\n\n"
           "  kraftsim sweep election_leader_killed --seeds 1-1000\n"
           "  kraftsim sweep demo_like_for_like --grid /cluster/controllers/count=3,5 --seeds 1-50\n"
-          "  kraftsim sweep crash_leader_60s_r3 --seeds 1-100000 --jobs 2 --fail-fast\n"
+          "  kraftsim sweep crash_leader_60s_r3 --seeds 1-100000 --fail-fast --junit report.xml\n"
           "  kraftsim sweep demo_like_for_like --html sweep.html   # interactive report with one point per run\n"
           "  kraftsim sweep demo_like_for_like --seeds 1-50 --table failovers > failovers.csv\n"
           "  kraftsim sweep demo_like_for_like --seeds 1-1600 --shard 3/16 --save part-3.runs",
       .options = sweep_options,
       .run = sweep_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -93,6 +93,7 @@ Command tune_command() {
           "  kraftsim tune controllers_with_gc --false-failovers 1/week --format json",
       .options = tune_options,
       .run = tune_main,
+      .takes_scenarios = true,
   };
 }
 

@@ -40,6 +40,7 @@ std::string words(const Target& target, Naming naming) {
     case Target::Kind::kEnsembleLeader:
     case Target::Kind::kActiveController:
     case Target::Kind::kAnyFollower:
+    case Target::Kind::kPartitionLeader:
     case Target::Kind::kAnyBroker:
     case Target::Kind::kAnyController:
     case Target::Kind::kAnyCoordinator:

@@ -105,7 +105,8 @@ scenario::ScenarioInput read_scenario_input(const std::vector<std::string>& path
   if (paths.size() != 1 || !input_reading::names_scenario(paths.front())) {
     return input_reading::import_input(paths, options);
   }
-  const std::string path = input_reading::as_operand(paths.front());
+  const std::string path =
+      paths.front() == scenario::kStandardInput ? paths.front() : input_reading::as_operand(paths.front());
   std::string text = scenario::scenario_text(path);
   if (options.anonymous || !options.save_as.empty()) {
     throw BadRequest(fmt::format("expected a cluster's files to {}, got the scenario '{}'",

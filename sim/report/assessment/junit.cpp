@@ -5,22 +5,16 @@
 #include <algorithm>
 
 #include "sim/report/assessment/wording.hpp"
-#include "sim/report/markup.hpp"
+#include "sim/report/junit.hpp"
 
 namespace kraftsim::report {
 namespace assessment_as_junit {
 namespace {
 
 using namespace assessment_wording;
-
-enum class Outcome : std::uint8_t { kPassed, kFailure, kError };
-
-struct TestCase {
-  std::string name{};
-  Outcome outcome = Outcome::kPassed;
-  std::string message{};
-  std::string body{};
-};
+using junit::Outcome;
+using junit::suite_xml;
+using junit::TestCase;
 
 std::string plain_details(const std::vector<Detail>& details) {
   std::string text;
@@ -75,24 +69,6 @@ std::string mode_output(const AssessmentReport& report, const assess::ModeAssess
   return text;
 }
 
-std::string suite_xml(const std::string& name, const std::vector<TestCase>& tests, const std::string& output) {
-  std::string xml =
-      fmt::format("<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\">\n", markup_text(name),
-                  tests.size(), std::ranges::count(tests, Outcome::kFailure, &TestCase::outcome),
-                  std::ranges::count(tests, Outcome::kError, &TestCase::outcome));
-  for (const TestCase& test : tests) {
-    xml += fmt::format("<testcase classname=\"{}\" name=\"{}\">\n", markup_text(name), markup_text(test.name));
-    if (test.outcome == Outcome::kPassed) {
-      xml += fmt::format("<system-out>{}</system-out>\n", markup_text(test.body));
-    } else {
-      xml += fmt::format("<{0} message=\"{1}\">{2}</{0}>\n", test.outcome == Outcome::kFailure ? "failure" : "error",
-                         markup_text(test.message), markup_text(test.body));
-    }
-    xml += "</testcase>\n";
-  }
-  return xml + fmt::format("<system-out>{}</system-out>\n</testsuite>\n", markup_text(output));
-}
-
 std::string suites_xml(const AssessmentReport& report) {
   std::string xml;
   for (const assess::ModeAssessment& mode : report.result.modes) {
@@ -111,8 +87,7 @@ std::string suites_xml(const AssessmentReport& report) {
 }  // namespace assessment_as_junit
 
 std::string assessment_junit(const AssessmentReport& report) {
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n" + assessment_as_junit::suites_xml(report) +
-         "</testsuites>\n";
+  return junit::document(assessment_as_junit::suites_xml(report));
 }
 
 }  // namespace kraftsim::report

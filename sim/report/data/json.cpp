@@ -384,7 +384,7 @@ Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector
   Json list = Json::array();
   for (const Summary& side : sides) list.push_back(side_json(side, facts));
   return {{"kraftsim", build_json(build)},
-          {"seeds", {{"first", std::to_string(facts.seeds.first)}, {"last", std::to_string(facts.seeds.last)}}},
+          {"seeds", seeds_json(facts.seeds)},
           {"interrupted", facts.interrupted},
           {"sides", std::move(list)},
           {"recorded_by", text_or_null(facts.recorded_by)}};
@@ -484,6 +484,12 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
                {"scenario", scenario_json(scenario)},
                {"seed", std::to_string(runs.front().seed)},
                {"runs", std::move(list)}});
+}
+
+scenario::Document seeds_json(const scenario::SeedList& seeds) {
+  scenario::Document json{{"first", std::to_string(seeds.first)}, {"last", std::to_string(seeds.last)}};
+  if (!seeds.gaps.empty()) json["list"] = line(seeds);
+  return json;
 }
 
 std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {

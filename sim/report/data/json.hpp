@@ -30,8 +30,11 @@ namespace kraftsim::report {
 /// A run's "story".
 [[nodiscard]] scenario::Document story_json(const measure::Measures& measures);
 
+/// {"first", "last"}, and "list" if not all seeds between them are included.
+[[nodiscard]] scenario::Document seeds_json(const scenario::SeedList& seeds);
+
 struct SweepFacts {
-  scenario::SeedRange seeds;
+  scenario::SeedList seeds;
   bool interrupted = false;
   bool samples = false;  // with the raw lists, run by run
   std::string recorded_by{};  // the build that made the runs, if its simulator is not this one

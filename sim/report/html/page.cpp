@@ -221,6 +221,13 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
     list.push_back(side_for_page(side, source.run_at, with_series && can_repeat, examples));
   }
   for (std::size_t i = 0; i < source.code.size(); ++i) list.at(i)["see"] = source.code[i];
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    list[i]["coordination"] = line(sides[i].side->coordination);
+    Document& point = list[i]["point"] = Document::array();
+    for (const PointValue& value : source.points.empty() ? sides[i].side->point : source.points.at(i)) {
+      point.push_back({{"name", value.name}, {"value", value.value}});
+    }
+  }
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   const Document about{{"name", scenario.name},
                        {"description", scenario.description},

@@ -35,6 +35,7 @@ struct PageSource {
   std::vector<std::string> code{};  // by side: shows the run of "{seed}"; empty: the page names a shell command
   bool stopped = false;             // by Ctrl-C or an engine failure: no Kafka engine is started for the charts
   std::vector<std::string> preferred{};  // the metrics that the distribution opens with
+  std::vector<std::vector<PointValue>> points{};  // by side, for sides that do not carry their grid values
 };
 /// The same for a caller that has kept only Summary::values of the runs.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,

@@ -29,6 +29,9 @@ class Spread {
     this.rows = [];
     this.chosen = null;
     this.preferred = [];  // names of the metrics to open with
+    this.fallback = "unavailable_controller_longest";
+    this.overviewOf = null;  // makes an element from the rows, which is shown above the dots
+    this.overview = element("div", {});
     this.select = element("select", {className: "metric"});
     this.select.addEventListener("change", () => {
       this.point(null);
@@ -41,7 +44,8 @@ class Spread {
     this.meaning = element("p", {className: "meaning faint"});
     this.found = element("div", {});
     this.element = element("div", {className: "spread"},
-        element("label", {className: "faint"}, "Metric ", this.select), this.meaning, this.canvas, this.said, this.found);
+        element("label", {className: "faint"}, "Metric ", this.select), this.meaning, this.overview, this.canvas,
+        this.said, this.found);
     this.canvas.addEventListener("pointermove", (event) => this.point(this.at(event)));
     this.canvas.addEventListener("pointerleave", () => this.point(null));
     this.canvas.addEventListener("click", (event) => {
@@ -78,7 +82,7 @@ class Spread {
     const outages = ["controller", "writing", "reading", "partitions", "changes"].map((what) => `unavailable_${what}_longest`);
     const liked = [...this.preferred,
                    ...outages.filter((name) => this.sides.some(({open}) => open[name]?.includes(true))),
-                   "unavailable_controller_longest", "controller_failover"];
+                   this.fallback, "controller_failover"];
     return liked.find((name) => this.metrics.some((one) => one.name === name)) ?? this.metrics[0]?.name;
   }
   text(value, isOpen = false) {
@@ -98,6 +102,10 @@ class Spread {
     });
     const metric = this.metrics?.find((one) => one.name === name);
     this.meaning.replaceChildren(...metric ? [element("code", {}, name), `: ${metric.what}`] : []);
+    if (this.overviewOf && metric && this.overview.dataset.metric !== name) {
+      this.overview.dataset.metric = name;
+      this.overview.replaceChildren(this.overviewOf(this.rows));
+    }
     const width = this.width = this.canvas.clientWidth || 600;
     const tall = this.sides.length > 6 ? 34 : 96, height = tall * this.rows.length + 22;
     const pen = penOf(this.canvas, width, height);

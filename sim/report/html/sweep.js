@@ -47,10 +47,14 @@ function tellMany(about, many) {
     if (embedded) open(embedded);
     else status.replaceChildren(`Seed ${seed} is not embedded in this report. To view it: `, commandOf(side, seed));
   });
+  const parameters = sides[0].point.length;
+  if (parameters > 0) spread.fallback = "unavailable_controller";  // as in the text report of a grid
+  if (parameters === 2) spread.overviewOf = (rows) => heatMapsOf(rows, spread.text.bind(spread), spread.pick);
   const differing = (comparison?.findings ?? []).filter(({finding}) => ["better", "worse"].includes(finding));
   spread.preferred = [...many.preferred, ...differing.map(({metric}) => metric)];
 
   const notes = [...failuresOf(sides), ...many.notes.map((note) => noteOf("warn", "", note))];
+  const list = element("div", {className: "finder examples"}, ...buttons);
   document.getElementById("kind").textContent = comparison ? "Comparison report" : "Sweep report";
   document.getElementById("spread").append(
       ...comparison ? [...comparisonOf(many, notes), totalsOf(many)] : [totalsOf(many), ...caveatsOf(notes)],
@@ -59,7 +63,8 @@ function tellMany(about, many) {
               "Each dot is one run, or the mean of its samples. Red squares are runs that did not pass. The line " +
               "marks the median and the band its 95\u00a0% confidence interval (CI).")),
       element("section", {className: "card"}, element("h2", {className: "card-title"}, "Embedded runs"),
-          element("div", {className: "finder examples"}, ...buttons), status));
+          parameters === 2 ? element("details", {}, element("summary", {}, counted(buttons.length, "run")), list) : list,
+          status));
   if (examples.length) open(examples[0]);
   spread.tell(metrics, sides);
 }

@@ -73,6 +73,10 @@ std::string replay_outcome_text(const scenario::Scenario& scenario, const scenar
     const auto loss = measure::data_loss(run.measures);
     const std::string passed = loss ? "passed with " + title(*loss) : "passed";
     const std::string verdict = run.verdict == scenario::Verdict::kHeld ? passed : "inconclusive";
+    if (!told.property.empty() && run.verdict == scenario::Verdict::kHeld) {
+      return fmt::format("inconclusive: no invariant is violated, but the run was saved for the Python property {}",
+                         told.property);
+    }
     if (told.invariant.empty()) return verdict + why;
     return fmt::format("{}{}; it no longer violates {}", verdict, why, told.invariant);
   }

@@ -65,7 +65,8 @@ std::string faults_text(const scenario::Scenario& scenario) {
 
 std::string head_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {
   const scenario::Scenario& scenario = *sides.front().side->scenario;
-  std::string text = fmt::format("seeds {} to {}\n\n", facts.seeds.first, facts.seeds.last);
+  std::string text = facts.seeds.gaps.empty() ? fmt::format("seeds {} to {}\n\n", facts.seeds.first, facts.seeds.last)
+                                              : fmt::format("seeds {}\n\n", line(facts.seeds));
   text += heading(scenario.name, paint) + paragraph(scenario.description) + faults_text(scenario);
   for (std::size_t i = 1; i < sides.size() && sides.front().side->point.empty(); ++i) {
     const scenario::Scenario& other = *sides[i].side->scenario;

@@ -25,7 +25,7 @@ bool may_name(const cluster::Target& target, kraft::NodeId node, const cluster::
   if (const auto fixed = fixed_nodes(target, spec)) return std::ranges::binary_search(*fixed, node);
   const bool broker = cluster::is_broker(node);
   if (target.kind != cluster::Target::Kind::kActiveController) {
-    return broker == (target.kind == cluster::Target::Kind::kAnyBroker);
+    return broker == selects_one_broker(target);
   }
   return spec.coordination == Coordination::kMigration || broker == (spec.coordination == Coordination::kZookeeper);
 }

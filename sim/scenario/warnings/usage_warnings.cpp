@@ -58,8 +58,8 @@ void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
   for (const char* type : {"slow_disk", "stall_disk"}) {
     for (const ObjectView::Item& node : fault.object(type).items("node")) {
       using Named = cluster::Target::Kind;
-      const Named kind = cluster::parse_target(node.value->text)->kind;
-      if (kind != Named::kBroker && kind != Named::kAnyBroker && kind != Named::kAllBrokers) continue;
+      const cluster::Target target = *cluster::parse_target(node.value->text);
+      if (target.kind != Named::kBroker && target.kind != Named::kAllBrokers && !selects_one_broker(target)) continue;
       problems.add(node.value->place, node.pointer,
                    "the effect on producers and consumers is not modelled without a byte rate: set "
                    "workload[].clients.rate or recovery.produce_rate. A real broker blocks appends once its page cache "

@@ -64,7 +64,7 @@ def test_help_names_every_list_topic() -> None:
 
 @pytest.mark.parametrize("topic", TOPICS)
 def test_lists_wrap_between_words(topic: str) -> None:
-    text = kraftsim("list", topic).stdout
+    text = kraftsim("list", topic, "--verbose").stdout
     assert [line for line in text.splitlines() if len(line) > MAX_WIDTH or line != line.rstrip()] == []
     unwrapped = " ".join(text.split())
     for row in json.loads(kraftsim("list", topic, "--format", "json").stdout):

@@ -19,7 +19,7 @@ def test_lists():
 
 def test_the_list_of_invariants_shows_what_each_has_caught():
     listed = {row["name"]: row["caught"] for row in json.loads(kraftsim("list", "invariants", "--format", "json").stdout)}
-    for bug in json.loads((ROOT / "docs/mutants.json").read_text()):
+    for bug in json.loads((ROOT / "tests/mutants/results.json").read_text()):
         holders = {name for name, caught in listed.items() if bug["name"] in caught.split(", ")}
         assert holders == ({bug["killed_by"]} if bug["killed_by"] else set()), bug["name"]
 
@@ -64,7 +64,7 @@ def test_scenarios_are_grouped_by_area_with_the_validation_inputs_last():
 
 def test_scenarios_of_no_known_area_are_listed_without_headings(write, tmp_path):
     write(GOOD, "mine.json")
-    lines = kraftsim("list", "scenarios", tmp_path).stdout.splitlines()
+    lines = kraftsim("list", "scenarios", tmp_path, "--verbose").stdout.splitlines()
     assert [line.split()[0] for line in lines] == ["name", "mine", GOOD["description"]]
 
 

@@ -53,7 +53,7 @@ def test_help_has_examples_that_are_commands(verb):
     (["diff", SMALL, "--format", "csv"], "unknown option '--format'"),
     (["check", SMALL, "--format", "csv"], "--format: expected one of text|json, got 'csv'"),
     (["sweep", SMALL, "--seeds", "9-1"], "in ascending order, got '9-1'"),
-    (["sweep", SMALL, "--seeds", "1-x"], "expected a seed range such as 1-200, got '1-x'"),
+    (["sweep", SMALL, "--seeds", "1-x"], "expected a seed range such as 1-200, or a list such as 1,5,9-12, got '1-x'"),
     (["sweep", SMALL, "--jobs", "-3"], "kraftsim: "),
     (["explain", SMALL, "--event", "controller_lots"], "did you mean controller_lost?"),
     (["explain", SMALL, "--event", "records_lost"], "this run has no event of type 'records_lost'"),

@@ -73,6 +73,7 @@ class FakePlane final : public ControlPlane {
       case Kind::kMajority: return draw({kC1, kC2, kC3}, 2, rng);
       case Kind::kMinority: return draw({kC1, kC2, kC3}, 1, rng);
       case Kind::kRack: return target.name == "a" ? Nodes{kC1, kB1} : Nodes{};
+      case Kind::kPartitionLeader: return {kB1};
       case Kind::kAnyBroker: return {broker_id(1 + static_cast<std::int32_t>(rng.below(3)))};
       case Kind::kAllBrokers: return {kB1, kB2, kB3};
       case Kind::kAllCoordinators: return {kC1, kC2, kC3};

@@ -1,11 +1,11 @@
 // Reports in a real browser: one run with all its events, and many runs. Ends with 1 and says what is wrong.
-//   node tests/sim/report/pages.mjs RUN.html SWEEP.html BROWSER FOLDER   screenshots go to FOLDER
+//   node tests/sim/report/pages.mjs RUN.html SWEEP.html GRID.html BROWSER FOLDER   screenshots go to FOLDER
 import {mkdirSync} from "node:fs";
 import {join, resolve} from "node:path";
 import {pathToFileURL} from "node:url";
 import {start} from "../../support/browser.mjs";
 
-const [run, sweep, browserPath, folder] = process.argv.slice(2);
+const [run, sweep, grid, browserPath, folder] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
 const {open, expect, inspect, end} = await start(browserPath);
 const address = (file) => pathToFileURL(resolve(file)).href;
@@ -73,8 +73,27 @@ try {
   await many.keyboard.press("Home");
   expect(/seed \d+: /.test(await many.locator(".spread .said").textContent()), "the keyboard goes from run to run");
 
+  // ---- a two-parameter grid ----
+  const heat = await open(address(grid), {viewport: {width: 1280, height: 900}});
+  expect(await count(".heat-map", heat) === 2, "a heat map for each metadata mode");
+  const map = heat.locator(".heat-map[data-coordination=kraft]"), cells = map.locator("tbody td");
+  const texts = async (locator) => (await locator.allTextContents()).join();
+  expect(await texts(map.locator("thead tr:last-child th + th")) === "500ms,1500ms,3s,20s" &&
+      await texts(map.locator("tbody th")) === "1000,2000", "the values are in numerical order");
+  const shade = (index) => cells.nth(index).evaluate((cell) => Number(cell.style.getPropertyValue("--heat")));
+  expect(await shade(6) > 1.5 * await shade(2), "a longer fetch timeout gives a darker cell");
+  expect((await texts(heat.locator(".heat-map[data-coordination=zookeeper] tbody td").last())).startsWith("> "),
+      "an outage that outlasts the run is a lower bound");
+  const listed = heat.locator(".spread tr", {hasText: "KRaft, controller.quorum.fetch.timeout.ms 2000, for 3s"});
+  expect(await texts(listed.locator("td").nth(1)) === await texts(cells.nth(6)), "a cell has the median of its runs");
+  await cells.nth(6).locator("button").click();
+  expect((await heat.locator("#spread [role=status]").textContent()).includes("/faults/0/pause/for=3s"),
+      "a click selects a run of that cell");
+  await heat.locator(".spread select").selectOption("controller_failover");
+  expect(await texts(cells.first()) === "no sample", "another metric redraws the map, and no failover is not zero");
+
   for (const [width, height, colorScheme] of [[400, 800, "light"], [1440, 900, "dark"]]) {
-    for (const [name, file] of [["run", run], ["sweep", sweep]]) {
+    for (const [name, file] of [["run", run], ["sweep", sweep], ["grid", grid]]) {
       const seen = await open(address(file), {viewport: {width, height}, colorScheme});
       await inspect(seen, `${name}, ${colorScheme}`);
       await seen.screenshot({path: join(folder, `${name}-${width}.png`), fullPage: true});

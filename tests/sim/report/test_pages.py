@@ -145,6 +145,11 @@ def test_pages_in_a_browser(tmp_path, browser):
     markup = "</script><img src=x>"
     kraftsim("run", "scenarios/demo.json", "--html", run, "--events", "--set", f"/description={json.dumps(markup)}")
     kraftsim("compare", "scenarios/demo.json", "--seeds", "1-12", "--html", sweep)
-    test = subprocess.run(["node", "tests/sim/report/pages.mjs", run, sweep, path, ROOT / f"build/web-pictures/{browser}"],
+    grid = tmp_path / "grid.html"
+    kraftsim("sweep", "scenarios/demo.json", "--seeds", "1-3", "--html", grid, "--set", "/expect=[]", "--set", "/duration=15s",
+             "--set", '/faults=[{"at": "2s", "pause": {"node": "active_controller"}}]',
+             "--grid", "controller.quorum.fetch.timeout.ms=2000,1000", "--grid", "/faults/0/pause/for=3s,500ms,1500ms,20s")
+    test = subprocess.run(["node", "tests/sim/report/pages.mjs", run, sweep, grid, path,
+                           ROOT / f"build/web-pictures/{browser}"],
                           cwd=ROOT, capture_output=True, text=True, timeout=600)
     assert test.returncode == 0, test.stdout + test.stderr

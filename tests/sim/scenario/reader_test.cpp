@@ -316,8 +316,7 @@ TEST_CASE("mistakes about faults and expectations") {
   CHECK(reports(errors_in(R"("faults": [{"start": {"node": "broker:1"}}])"), {2, 12, "/faults/0"},
                 {"exactly one of at, between", "none"}));
   const auto mistake = [](std::string_view fault) { return errors_in(R"("faults": [)" + std::string(fault) + "]"); };
-  CHECK(reports(mistake(R"({"at": "1s", "every": "1s", "start": {"node": "*"}})"), {2, 0, "/faults/0/every"},
-                {"\"times\" or \"until\""}));
+  CHECK(mistake(R"({"at": "1s", "every": "1s", "start": {"node": "*"}})").empty());  // repeats until the end
   CHECK(reports(mistake(R"({"at": "1s", "times": 2, "start": {"node": "*"}})"), {2, 0, "/faults/0/times"},
                 {"add \"every\""}));
   CHECK(reports(mistake(R"({"at": "2s", "until": "2s", "start": {"node": "*"}})"), {2, 0, "/faults/0/until"},
@@ -417,7 +416,7 @@ TEST_CASE("what is no JSON text gets one clear message") {
   CHECK(only("{\"a\": 1 \"b\": 2}") == "1:9: error: invalid JSON: unexpected string literal; expected '}'");
   CHECK(begins(only("{\"a\": [1,,2]}"), "1:10: error: invalid JSON: unexpected ','"));
   CHECK(only("{\"a\": 1,\n}") == "1:8: error: trailing comma before '}'; remove it");
-  CHECK(only("{\n// no\n\"a\": 1}") == "2:1: error: JSON does not allow comments; use \"description\" instead");
+  CHECK(only("{\n// a comment\n\"a\": 1,\n}") == "3:7: error: trailing comma before '}'; remove it");
   CHECK(only("{'a': 1}") == "1:2: error: JSON strings require double quotes");
   CHECK(only("{\"a\": tru}") == "1:7: error: invalid JSON: invalid literal");
   CHECK(only("{\"é\": x}") == "1:7: error: invalid JSON: invalid literal");  // columns count characters
