@@ -302,6 +302,12 @@ void bind_column(py::module_& module) {
           "valid",
           [](const py::object& self) { return py::module_::import("kraftsim.deprecated").attr("valid")(self); },
           "Deprecated: use `to_masked` or `drop_missing`.")
+      .def(
+          "__iter__",
+          [](const py::object& self) { return py::reinterpret_steal<py::iterator>(PySeqIter_New(self.ptr())); })
+      .def(
+          "copy", [](const py::object& self) { return to_array(self, py::none(), py::bool_(true)); },
+          "Returns a writable NumPy array with the same values.")
       .def("drop_missing", &drop_missing, "Returns the column without its missing values.")
       .def("to_masked", &to_masked,
            "Returns an integer numpy.ma.MaskedArray, exact even above 2**53, where a float would round.");

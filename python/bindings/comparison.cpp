@@ -23,6 +23,8 @@ using ValuesJson = nlohmann::json;
 
 /// The scenario, the coordination, the label, and the encoded values of each run.
 using SideData = std::tuple<ScenarioPtr, std::string, std::string, std::vector<std::string>>;
+/// For each side, the names and values of the grid parameters.
+using GridPoints = std::vector<std::vector<std::pair<std::string, std::string>>>;
 using Looks = std::vector<std::pair<std::uint64_t, double>>;
 /// The smallest relevant difference, the earlier interim analyses, whether this is the last one, and the metrics.
 using Analysis = std::tuple<double, Looks, bool, std::vector<std::string>>;
@@ -197,8 +199,13 @@ std::optional<bool> within_limit(const SideData& a, const SideData& b, const std
 
 std::string sweep_page(const std::vector<SideData>& data, const std::vector<std::string>& notes,
                        const std::vector<std::string>& code, const std::optional<Analysis>& analysis,
-                       const py::object& samples) {
+                       const py::object& samples, const GridPoints& grid) {
   const DecodedSides sides(data);
+  std::vector<std::vector<report::PointValue>> points;
+  for (const auto& values : grid) {
+    points.emplace_back();
+    for (const auto& [name, value] : values) points.back().push_back({.name = name, .pointer = {}, .value = value});
+  }
   const report::Comparison comparison = analysis ? analyse(sides, *analysis, samples) : report::Comparison();
   return away_from_python(
       [&](const std::atomic<bool>& going) {
@@ -206,7 +213,8 @@ std::string sweep_page(const std::vector<SideData>& data, const std::vector<std:
           return scenario::run(*summary.side->scenario, summary.side->coordination, summary.values[place].seed,
                                {.keep_going = [&](std::uint64_t, kraft::Time) { return going.load(); }});
         };
-        return report::page(sides.summaries(), "", analysis ? &comparison : nullptr, {rerun, notes, code});
+        return report::page(sides.summaries(), "", analysis ? &comparison : nullptr,
+                            {.run_at = rerun, .notes = notes, .code = code, .points = points});
       },
       [] {});
 }
@@ -267,7 +275,8 @@ void bind_comparison(py::module_& module) {
   module.def("within_limit", &within_limit, py::arg("a"), py::arg("b"), py::arg("metric"), py::arg("share"),
              py::arg("error"), "Whether b is worse than a by at most this fraction; None if that is inconclusive.");
   module.def("sweep_page", &sweep_page, py::arg("sides"), py::arg("notes"), py::arg("code"), py::arg("analysis"),
-             py::arg("samples") = py::none(), "The HTML report of a sweep, or of a comparison if `analysis` is given.");
+             py::arg("samples") = py::none(), py::arg("points") = GridPoints(),
+             "The HTML report of a sweep, or of a comparison if `analysis` is given.");
   module.def("judge", &judge, py::arg("family"), py::arg("looks"), py::arg("seeds"), py::arg("matters"),
              py::arg("last"), "Evaluates paired numbers: findings, the interim analyses, and whether to stop.");
   module.def(

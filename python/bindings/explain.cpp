@@ -26,7 +26,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
   const scenario::Scenario scenario = scenario::read_text(text, path);
   const std::uint64_t seed = stated_seed.value_or(scenario.replay.seed);
   const bool shuffle_ties = !stated_seed && scenario.replay.shuffle_ties;
-  scenario::Document document = scenario::Document::parse(text);
+  scenario::Document document = scenario::parse_document(text);
   const std::string chosen = line(choose(scenario, coordination));
   document["coordination"] = chosen;
   write_engine_of_mode(text, path, choose(scenario, coordination), document);

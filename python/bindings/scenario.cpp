@@ -12,6 +12,7 @@
 #include "sim/report/engine_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
+#include "sim/scenario/names.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/schema.hpp"
 #include "sim/support/document.hpp"
@@ -42,7 +43,7 @@ void raise(const scenario::ScenarioError& error) {
 }
 
 scenario::Document document_with(const std::string& text, const Settings& settings) {
-  scenario::Document document = scenario::Document::parse(text);
+  scenario::Document document = scenario::parse_document(text);
   for (const auto& [pointer, value] : settings) {
     document[scenario::Document::json_pointer(pointer)] = scenario::Document::parse(value);
   }
@@ -101,6 +102,7 @@ void bind_scenario(py::module_& module) {
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
       .def_property_readonly("replay_seed", [](const Scenario& s) { return s.replay.seed; })
+      .def_property_readonly("replay_property", [](const Scenario& s) { return s.replay.property; })
       .def_property_readonly("replay_shuffles_ties", [](const Scenario& s) { return s.replay.shuffle_ties; })
       .def_property_readonly("breaks_durability", [](const Scenario& s) {
         return std::ranges::any_of(s.faults, [](const auto& f) { return cluster::breaks_durability(f.action); });
@@ -142,6 +144,8 @@ void bind_scenario(py::module_& module) {
         return start ? std::optional(std::pair(start->pointer, start->value)) : std::nullopt;
       },
       py::arg("scenario"), "The setting that lets faults strike at random moments of the nodes' timers.");
+  module.def("setting_pointer", &scenario::setting_pointer, py::arg("name"), py::arg("source"),
+             "The JSON pointer for a configuration key, or the pointer that was given.");
   module.def("schema", [] { return scenario::json_schema("scenario"); }, "The JSON Schema of scenarios.");
   module.def("targets", &cluster::target_names, "Whom a fault can be for; <n> and <name> stand for those of a node.");
 }

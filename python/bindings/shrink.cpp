@@ -8,6 +8,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/property.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/swarm/materialise.hpp"
 
@@ -22,7 +23,7 @@ using Seed = std::optional<std::uint64_t>;
 Document for_one_run(const std::string& text, const std::string& path, Seed seed,
                      const std::optional<std::string>& coordination) {
   const scenario::Scenario scenario = scenario::read_text(text, path);
-  Document document = Document::parse(text);
+  Document document = scenario::parse_document(text);
   if (document.contains("coordination") || coordination) {
     document["coordination"] = line(choose(scenario, coordination));
   }
@@ -34,18 +35,23 @@ Document for_one_run(const std::string& text, const std::string& path, Seed seed
 py::tuple numbers(const scenario::ScenarioSize& size) { return py::make_tuple(size.faults, size.nodes, size.load); }
 
 py::tuple shrink(const std::string& text, const std::string& path, Seed seed,
-                 const std::optional<std::string>& coordination, const std::optional<double>& seconds) {
+                 const std::optional<std::string>& coordination, const std::optional<double>& seconds,
+                 const PropertyArguments& predicate) {
   using Clock = std::chrono::steady_clock;
   const Document document = for_one_run(text, path, seed, coordination);
   const auto began = Clock::now();
   std::exception_ptr stopped;
+  PythonProperty property(predicate, path);
   const scenario::ShrinkResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
-        return scenario::shrink(document, path, {.keep_going = [&] {
-          return going && (!seconds || std::chrono::duration<double>(Clock::now() - began).count() < *seconds);
-        }});
+        const auto keep_going = [&] {
+          return going && !property.raised() &&
+                 (!seconds || std::chrono::duration<double>(Clock::now() - began).count() < *seconds);
+        };
+        return scenario::shrink(document, path, {.keep_going = keep_going, .property = property.get()});
       },
       [] {}, stopped);
+  property.rethrow();
   const std::string smaller = scenario::text_of(result.document);
   scenario::Scenario scenario = scenario::read_text(smaller, path);
   if (scenario.replay.shuffle_ties) scenario.arguments += " --shuffle-ties";
@@ -70,7 +76,7 @@ std::string materialise(const std::string& text, const std::string& path, Seed s
 
 void bind_shrink(py::module_& module) {
   module.def("shrink", &shrink, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),
-             py::arg("seconds"),
+             py::arg("seconds"), py::arg("property") = py::none(),
              "The smaller scenario's text; its run; sizes before and after; whether it is minimal; how many runs that "
              "took; whether the first one was decided; and what stopped it early.");
   module.def("materialise", &materialise, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),

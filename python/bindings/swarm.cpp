@@ -13,6 +13,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/property.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/swarm.hpp"
@@ -59,33 +60,42 @@ scenario::FaultSearch fault_search(const SearchArguments& arguments) {
   return {text, path, options, settings};
 }
 
-py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::optional<double>& seconds,
+py::tuple swarm(const std::vector<std::pair<std::uint64_t, std::uint64_t>>& stretches, int jobs,
+                const std::optional<double>& seconds,
                 bool stop_at_first, const std::string& coordination, const py::object& told,
                 const std::string& engine_name, const std::string& release,
-                const std::optional<SearchArguments>& given) {
+                const std::optional<SearchArguments>& given, const PropertyArguments& predicate) {
+  std::vector<scenario::SeedRange> ranges;
+  for (const auto& [first, last] : stretches) ranges.push_back({first, last});
+  const auto seeds = scenario::SeedList::of(std::move(ranges));
   const auto search = given ? std::optional(fault_search(*given)) : std::nullopt;
   using Clock = std::chrono::steady_clock;
   const auto began = Clock::now();
   const scenario::Coordination wanted = named(coordination);
   const scenario::SwarmEngine engine = swarm_engine(coordination, engine_name, release);
   const auto passed = [began] { return std::chrono::duration<double>(Clock::now() - began).count(); };
-  Progress progress(told, last - first + 1);
+  Progress progress(told, seeds.count());
+  PythonProperty property(predicate, search ? search->path() : "<swarm>");
   std::exception_ptr stopped;
   const scenario::SwarmResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
+        const auto keep_going = [&] { return going && !property.raised() && (!seconds || passed() < *seconds); };
         const scenario::SwarmOptions options{.coordination = wanted,
                                              .stop_at_first = stop_at_first,
-                                             .keep_going = [&] { return going && (!seconds || passed() < *seconds); },
+                                             .keep_going = keep_going,
                                              .engine = engine,
                                              .release = release,
-                                             .search = search ? &*search : nullptr};
-        return scenario::swarm({first, last}, jobs, options,
+                                             .search = search ? &*search : nullptr,
+                                             .property = property.get()};
+        return scenario::swarm(seeds, jobs, options,
                                [&](std::uint64_t ended, const scenario::SwarmFailure*) { progress.done = ended; });
       },
       [&] { progress.tell(); }, stopped);
+  property.rethrow();
   if (!stopped) progress.tell();
   report::SwarmFacts facts;
-  facts.seeds = {first, seconds ? std::max(first, result.last) : last};
+  facts.seeds = seeds;
+  if (seconds && seeds.gaps.empty()) facts.seeds.last = std::max(seeds.first, result.last);
   facts.wall_ns = static_cast<std::int64_t>(passed() * 1e9);
   if (search) {
     facts.file_arguments = " " + scenario::shell_word(search->path()) + search->options_text();
@@ -105,9 +115,10 @@ py::tuple swarm(std::uint64_t first, std::uint64_t last, int jobs, const std::op
 }  // namespace
 
 void bind_swarm(py::module_& module) {
-  module.def("swarm", &swarm, py::arg("first"), py::arg("last"), py::arg("jobs"), py::arg("seconds"),
+  module.attr("PROPERTY_FAILURE") = std::string(scenario::kPropertyFailure);
+  module.def("swarm", &swarm, py::arg("seeds"), py::arg("jobs"), py::arg("seconds"),
              py::arg("stop_at_first"), py::arg("coordination"), py::arg("progress"), py::arg("engine"),
-             py::arg("release"), py::arg("search") = py::none(),
+             py::arg("release"), py::arg("search") = py::none(), py::arg("property") = py::none(),
              "The result object as JSON, the runs by known bug, the known bug by failing seed, and what stopped it "
              "early.");
   module.def(

@@ -13,19 +13,23 @@ The scenario, the metadata mode (`coordination`) and the seed determine a run ex
 line. `replay` and `diff` use the seed and tie order in a scenario's "replay" section; `run` and `sweep` ignore them.
 
 Durations in results are integer nanoseconds of simulated time, and times are relative to the scenario's time 0.
+`seconds` converts one, and `to_pandas("seconds")` a whole table.
 Functions release the GIL while they simulate, and Ctrl-C interrupts them with KeyboardInterrupt.
 """
-from . import engine
+from typing import TYPE_CHECKING
+
+from . import engine, spec
 from ._core import VERSION as __version__
 from ._core import Column
+from .arguments import seconds
 from .assessing import assess
 from .assessments import AssessedFailure, Assessment, FailureImpact, Suggestion
 from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Report, RunDiff, Tuning, calibrate, diff,
                        explain_sweep, import_cluster, plan_migration, replay, tune)
 from .comparison import Comparison, Difference, compare
-from .deprecated import module_attribute as __getattr__  # noqa: F401
 from .engine import EngineError
 from .explaining import Explanation, explain
+from .failures import CheckFailed, NotHeld
 from .incidents import Incident, InferredFault, LeaderChange, incident
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
@@ -35,7 +39,10 @@ from .simulation import Node, Partition, Simulation
 from .swarms import Swarm, swarm
 from .sweeps import Sweep, Unfinished, merge
 from .tables import Table, Timeline
-from .testing import CheckFailed, NotHeld, check
+from .testing import check
+
+if not TYPE_CHECKING:  # so that a type checker rejects a misspelt name
+    from .deprecated import module_attribute as __getattr__  # noqa: F401
 
 __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "Interrupted", "Metric", "Node",
            "NotHeld", "Partition", "Run", "Scenario", "ScenarioError", "Shrunk", "Simulation", "Swarm", "Sweep",
@@ -43,4 +50,4 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "run", "shrink", "swarm", "sweep", "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report",
            "RunDiff", "Tuning", "calibrate", "diff", "explain_sweep", "import_cluster", "plan_migration", "replay",
            "tune", "CheckFailed", "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess",
-           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "incident"]
+           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "incident", "spec", "seconds"]

@@ -6,7 +6,7 @@ import math
 import numbers
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any
+from typing import Any, overload
 
 from . import _core
 
@@ -66,3 +66,12 @@ def _duration_text(nanos: int) -> str:
         unit for unit in (("s", SECOND_NS), ("ms", 10**6), ("us", 1000), ("ns", 1)) if nanos % unit[1] == 0
     )
     return f"{nanos // size}{unit}"
+
+
+@overload
+def seconds(nanos: float) -> float: ...
+@overload
+def seconds(nanos: None) -> None: ...
+def seconds(nanos: float | None) -> float | None:
+    """Converts a time or duration of a result, which is in nanoseconds. None stays None."""
+    return None if nanos is None else nanos / SECOND_NS

@@ -15,6 +15,7 @@ from .plan import stretches
 from .results import Interrupted
 from .scenarios import Source, load
 from .simulate import checked_jobs
+from .spec import Mode
 
 
 def assess(
@@ -29,7 +30,7 @@ def assess(
     max_client_outage: Duration | None = None,
     fail_on_stalls: bool = False,
     fail_on_pairs: bool = False,
-    coordination: str | None = None,
+    coordination: Mode | None = None,
     settings: Mapping[str, Any] | None = None,
     save_scenario: FilePath | None = None,
     anonymise: bool = False,

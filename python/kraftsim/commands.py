@@ -17,6 +17,7 @@ from .plan import checked, stretches
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
 from .simulate import checked_jobs
+from .spec import Mode
 
 FilePath = str | os.PathLike[str]
 
@@ -97,7 +98,7 @@ def tune(
     false_failovers: str = "1/day",
     *,
     metric: str = "controller_failover",
-    coordination: str | None = None,
+    coordination: Mode | None = None,
     jobs: int | None = None,
     engine: str | None = None,
     kafka_home: Directory | None = None,
@@ -129,7 +130,7 @@ def diff(
     *,
     seed: int | None = None,
     against_seed: int | None = None,
-    coordination: str | None = None,
+    coordination: Mode | None = None,
     engine: str | None = None,
     kafka_home: Directory | None = None,
 ) -> RunDiff:
@@ -173,7 +174,7 @@ def explain_sweep(
     seeds: Iterable[int] | str = "1-1000",
     *,
     metric: str | None = None,
-    coordination: str | None = None,
+    coordination: Mode | None = None,
     jobs: int | None = None,
     engine: str | None = None,
     kafka_home: Directory | None = None,

@@ -14,6 +14,7 @@ from .kafka_home import Directory
 from .results import Shown
 from .scenarios import Scenario, Source, load
 from .simulate import sweep
+from .spec import Mode
 from .sweeps import Sweep
 from .tables import Table, known_metric
 
@@ -264,7 +265,7 @@ class Comparison:
 
 
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
-            coordination: str | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
+            coordination: Mode | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None, engine: str | None = None,
             kafka_home: Directory | None = None, metrics: Iterable[str] | str = ()) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import warnings
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _core
 from ._core import Column
 from .scenarios import Source
 from .tables import Table, Timeline
-
-if TYPE_CHECKING:
-    from .sweeps import Sweep
+from .views import SweepView
 
 
 def _warn(name: str, replacement: str, stacklevel: int = 4) -> None:
@@ -48,7 +46,7 @@ def column(timeline: Timeline, metric: str) -> Column:
     return timeline.samples(metric)
 
 
-def _run_numbers(sweep: Sweep, table: Table) -> list[int]:
+def _run_numbers(sweep: SweepView, table: Table) -> list[int]:
     """For each row of the table, the row of its run in `sweep.runs`."""
     names = [*sweep.plan.points[0].labels, "coordination", "seed"]
     rows = {key: row for row, key in enumerate(zip(*(sweep.runs[name] for name in names), strict=True))}
@@ -59,7 +57,7 @@ def _run_column(numbers: list[int]) -> Column:
     return _core.column("run", "", "the run's row in Sweep.runs", numbers)
 
 
-def batches(sweep: Sweep) -> Table:
+def batches(sweep: SweepView) -> Table:
     """`Sweep.batches`."""
     _warn("Sweep.batches", "Sweep.timeline.commits")
     table = sweep.timeline.commits
@@ -67,14 +65,14 @@ def batches(sweep: Sweep) -> Table:
     return Table("batches", table.what, [_run_column(_run_numbers(sweep, table)), *metrics])
 
 
-def operations(sweep: Sweep) -> Table:
+def operations(sweep: SweepView) -> Table:
     """`Sweep.operations`."""
     _warn("Sweep.operations", "Sweep.timeline.operations")
     table = sweep.timeline.operations
     return Table("operations", table.what, [_run_column(_run_numbers(sweep, table)), table["operation_latency"]])
 
 
-def failover_runs(sweep: Sweep) -> Column:
+def failover_runs(sweep: SweepView) -> Column:
     """`Sweep.failovers["run"]`."""
     _warn("the column 'run'", "the columns 'coordination' and 'seed'", stacklevel=4)
     return _run_column(_run_numbers(sweep, sweep.failovers))

@@ -11,11 +11,10 @@ from . import _core
 from .bounds import observed
 from .plots import SPELLED, TEXT, duration, pyplot, text_width
 from .tables import known_metric
+from .views import SweepView
 
 if TYPE_CHECKING:
     import numpy
-
-    from .sweeps import Sweep
 
 STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
@@ -57,12 +56,12 @@ class Box(NamedTuple):
         return self.left < other.right and other.left < self.right and self.low < other.high and other.low < self.high
 
 
-def plot_sweep(sweep: Sweep, metric: str, axes: Any, where: dict[str, Any]) -> Any:
+def plot_sweep(sweep: SweepView, metric: str, axes: Any, where: dict[str, Any]) -> Any:
     """See `Sweep.plot`."""
     return plot_lines(*lines_of(sweep, metric, where), metric, axes, f"sweep.plot('{metric}', {example(sweep)})")
 
 
-def plot_designs(designs: Mapping[str, Sweep], metric: str, axes: Any) -> Any:
+def plot_designs(designs: Mapping[str, SweepView], metric: str, axes: Any) -> Any:
     """See `Comparison.plot`."""
     lines = [line._replace(name=str(SPELLED.get(name, name)), style=style)
              for style, (name, sweep) in enumerate(designs.items()) for line in lines_of(sweep, metric, {})[0]]
@@ -112,7 +111,7 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
     return axes
 
 
-def lines_of(sweep: Sweep, metric: str, where: dict[str, Any]) -> tuple[list[Line], list[str]]:
+def lines_of(sweep: SweepView, metric: str, where: dict[str, Any]) -> tuple[list[Line], list[str]]:
     """One per side, and the columns of the grid in which these differ. Sides without a single value are left out:
     ZooKeeper has no pre-votes."""
     import numpy
@@ -152,7 +151,7 @@ def styles_of(lines: list[Line]) -> list[Any]:
     return own if len(set(own)) == len(own) else list(STYLES)
 
 
-def example(sweep: Sweep) -> str:
+def example(sweep: SweepView) -> str:
     name = next(name for name in reversed([*sweep.runs]) if name != "seed" and name in sweep.failovers)
     return f"{name}={sweep.runs[name][0]!r}"
 

@@ -13,9 +13,8 @@ from typing import TYPE_CHECKING, Any
 from . import _core
 from .engine import EngineError
 from .engine_choice import all_modes, engine_for
-from .plan import Gap, Plan, Stretch
+from .plan import Gap, Part, Plan, Stretch
 from .scenarios import Scenario
-from .sweeps import Part
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor

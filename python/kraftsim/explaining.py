@@ -13,6 +13,7 @@ from .plan import checked
 from .results import Interrupted
 from .scenarios import Source
 from .simulate import checked_jobs
+from .spec import Mode
 
 _DEFAULT_RERUNS = 20
 
@@ -40,7 +41,7 @@ class Explanation:
 
 
 def explain(scenario: Source, seed: int | None = None, *, what: str | None = None, at: Duration | None = None,
-            metric: str | None = None, coordination: str | None = None, reruns: int | None = None,
+            metric: str | None = None, coordination: Mode | None = None, reruns: int | None = None,
             lucks: int | None = None, jobs: int | None = None, engine: str | None = None,
             kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None) -> Explanation:
     """Finds the root cause of a symptom in a run by rerunning the scenario without each fault.

@@ -2,16 +2,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _core
 from .bounds import at_least_name
-
-if TYPE_CHECKING:
-    from .sweeps import Sweep
+from .views import SweepView
 
 
-def to_xarray(sweep: Sweep) -> Any:
+def to_xarray(sweep: SweepView) -> Any:
     """See `Sweep.to_xarray`."""
     import numpy
     import xarray

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import anywidget
 import traitlets
 
 from . import _core
-
-if TYPE_CHECKING:
-    from .simulation import Simulation
+from .views import SimulationView
 
 DEEDS = {"crash": "kills it", "pause": "pauses it", "partition": "isolates it"}
 
@@ -30,7 +28,7 @@ class Panel(anywidget.AnyWidget):
     told = traitlets.Dict().tag(sync=True)
     asked = traitlets.Dict().tag(sync=True)  #: {"do": "step"}, {"do": "go", "to_s"}, {"do": a deed, "node", "for"}
 
-    def __init__(self, simulation: Simulation, height: int) -> None:
+    def __init__(self, simulation: SimulationView, height: int) -> None:
         self._simulation = simulation
         page = _core.page(simulation.scenario._checked, self._result(), "", "")
         super().__init__(page=page, height=height, deeds=DEEDS)
@@ -65,7 +63,7 @@ class Panel(anywidget.AnyWidget):
             self.tell(str(error))
 
 
-def fault(deed: str, name: str, long: str, sim: Simulation) -> dict[str, Any]:
+def fault(deed: str, name: str, long: str, sim: SimulationView) -> dict[str, Any]:
     """What a click does to a node, "ZooKeeper server 3", as a scenario has it. Who is down is started."""
     kind, number = name.lower().replace(" server", "").rsplit(" ", 1)
     node = f"{kind}:id={number}"

@@ -1,10 +1,11 @@
 """What a sweep consists of: points of a grid, and the seeds with which each is run."""
 from __future__ import annotations
 
+import copy
 import json
 import re
 import numbers
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from . import _core
@@ -32,30 +33,55 @@ class Gap(NamedTuple):
     last: int  #: the one after the last
 
 
+class Part(NamedTuple):
+    """A gap that is filled."""
+
+    gap: Gap
+    tables: list[Table]
+
+
 class Plan:
     """Every run of a sweep, each with its place: the number of its point, and that of its seed within it."""
 
     simulator = ""  #: identifies the simulator that makes the runs; empty in a plan that an earlier release pickled
 
-    def __init__(self, scenario: Scenario, grid: Grid | None, seeds: Iterable[int] | str, coordination: str | None) -> None:
-        self.scenario, self.coordination = scenario, coordination
+    def __init__(self, scenario: Scenario | Callable[..., Scenario], grid: Grid | None, seeds: Iterable[int] | str,
+                 coordination: str | None) -> None:
+        """A function gets the values of each point as keyword arguments."""
+        self.coordination = coordination
         self.simulator = _core.SIMULATOR
-        self.grid = {pointer: plain(list(values)) if isinstance(values, Iterable) else []
-                     for pointer, values in (grid or {}).items()}
-        for pointer, values in self.grid.items():
-            if isinstance(grid[pointer], (str, Mapping)) or not values:
-                raise ValueError(f"grid {pointer}: expected a list of values such as [3, 5], got {grid[pointer]!r}")
+        given: dict[str, list[Any]] = {}
+        for name, values in (grid or {}).items():
+            key = name if callable(scenario) else _core.setting_pointer(name, "grid")
+            if key in given:
+                raise ValueError(f"grid {name}: expected each parameter once, got {key} twice")
+            given[key] = list(values) if isinstance(values, Iterable) else []
+            if isinstance(values, (str, Mapping)) or not given[key]:
+                raise ValueError(f"grid {name}: expected a list of values such as [3, 5], got {values!r}")
+        self.grid = plain(given)
+        self._use_seeds(seeds)
+        names = _argument_columns(list(given)) if callable(scenario) else _core.column_names(list(given))
+        self.points = []
+        for indices in _core.grid_indices([len(values) for values in given.values()]):
+            settings = {key: self.grid[key][index] for key, index in zip(given, indices)}
+            if callable(scenario):
+                chosen = scenario(**{key: given[key][index] for key, index in zip(given, indices)})
+            else:
+                chosen = scenario.with_(settings) if settings else scenario
+            self.points.append(Point(chosen, settings, dict(zip(names, settings.values()))))
+        self.scenario = self.points[0].scenario if callable(scenario) else scenario
+
+    def _use_seeds(self, seeds: Iterable[int] | str) -> None:
         self.stretches = list(stretches(seeds))
         self.seeds = sum(last - first + 1 for first, last in self.stretches)
         if not self.seeds:
             raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
-        names = _core.column_names(list(self.grid))
-        self.points = []
-        for indices in _core.grid_indices([len(values) for values in self.grid.values()]):
-            choice = [values[index] for values, index in zip(self.grid.values(), indices)]
-            settings = dict(zip(self.grid, choice))
-            self.points.append(Point(scenario.with_(settings) if settings else scenario, settings,
-                                     dict(zip(names, choice))))
+
+    def filters(self, where: Mapping[str, Any]) -> dict[str, Any]:
+        """Keyword arguments as values of columns: `for_` names the column "for", and a timedelta is its text."""
+        labels = self.points[0].labels
+        return {name if name in labels or name[:-1] not in labels else name.removesuffix("_"): plain(value)
+                for name, value in where.items()}
 
     def gaps(self) -> list[Gap]:
         """Everything."""
@@ -73,8 +99,9 @@ class Plan:
 
     def upto(self, seeds: int) -> Plan:
         """The same with the first so many seeds."""
-        return Plan(self.scenario, self.grid, [seed for low, high in self.some(Gap(0, 0, seeds))
-                                               for seed in range(low, high + 1)], self.coordination)
+        shorter = copy.copy(self)
+        shorter._use_seeds([seed for low, high in self.some(Gap(0, 0, seeds)) for seed in range(low, high + 1)])
+        return shorter
 
     def some(self, gap: Gap) -> list[Stretch]:
         """Its seeds."""
@@ -118,16 +145,28 @@ class Plan:
 
     def _same_question(self, other: Plan) -> bool:
         return (self.grid == other.grid and self.coordination == other.coordination
-                and self.scenario == other.scenario)
+                and [point.scenario for point in self.points] == [point.scenario for point in other.points])
+
+
+def _argument_columns(names: list[str]) -> list[str]:
+    for name, column in zip(names, _core.column_names([f"/{name}" for name in names])):
+        if column != name:
+            raise ValueError(f"grid {name}: expected an argument name that no result table uses as a column")
+    return names
 
 
 def stretches(seeds: Iterable[int] | str) -> Iterator[Stretch]:
     """The seeds in their order, as stretches of consecutive ones."""
     if isinstance(seeds, str):
-        said = re.fullmatch(r"(\d+)(?:-(\d+))?", seeds)
-        if not said:
+        parts = [re.fullmatch(r"(\d+)(?:-(\d+))?", part.strip()) for part in seeds.split(",")]
+        if not all(parts):
             raise ValueError(f"seeds: expected a number or a range such as \"1-100\", got '{seeds}'")
-        seeds = range(int(said[1]), int(said[2] or said[1]) + 1)
+        ranges = [range(int(said[1]), int(said[2] or said[1]) + 1) for said in parts if said]
+        if len(ranges) > 1 and not all(ranges):
+            raise ValueError(f"seeds: expected ranges in ascending order, got '{seeds}'")
+        seeds = ranges[0] if len(ranges) == 1 else sorted({seed for some in ranges for seed in some})
+    if isinstance(seeds, numbers.Integral):
+        raise TypeError(f'seeds: expected a range such as "1-{seeds}" or a list such as [{seeds}], got {seeds}')
     if isinstance(seeds, range) and seeds.step == 1 and seeds:
         yield checked(seeds[0]), checked(seeds[-1])
         return

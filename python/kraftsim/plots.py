@@ -11,10 +11,9 @@ from collections import Counter
 from collections.abc import Iterable
 from functools import lru_cache
 from textwrap import shorten
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
-if TYPE_CHECKING:
-    from .results import Run
+from .views import RunView
 
 TEXT = 7          # points
 LANE = 0.18       # inches
@@ -70,7 +69,7 @@ class Mark(NamedTuple):
     text: str
 
 
-def plot_run(run: Run, from_s: float | None, to_s: float | None, width: float) -> Any:
+def plot_run(run: RunView, from_s: float | None, to_s: float | None, width: float) -> Any:
     """See `Run.plot`."""
     plt = pyplot()
     start, end = stretch(run, from_s, to_s)
@@ -139,19 +138,19 @@ def seconds(value: int | None, missing: float) -> float:
     return missing if value is None else value / 1e9
 
 
-def end_of(run: Run) -> float:
+def end_of(run: RunView) -> float:
     """When the run was over."""
     broken = run.to_dict()["runs"][0]["violated_at_ns"]
     return seconds(broken, run.scenario.duration_ns / 1e9)
 
 
-def broke(run: Run) -> bool:
+def broke(run: RunView) -> bool:
     """Whether something went wrong at the moment when it ended. What was merely expected is judged then, however long
     ago it went wrong."""
     return run.invariant not in (None, "Expectation")
 
 
-def stretch(run: Run, from_s: float | None, to_s: float | None) -> tuple[float, float]:
+def stretch(run: RunView, from_s: float | None, to_s: float | None) -> tuple[float, float]:
     """From when to when: what was asked for; by default from the first fault until clients had all back that they
     missed, and until all was as before if that does not take much longer."""
     over = end_of(run)
@@ -176,7 +175,7 @@ def stretch(run: Run, from_s: float | None, to_s: float | None) -> tuple[float, 
     return start, end
 
 
-def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
+def lanes_of(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
     """Every controller and ZooKeeper server, and the brokers to which something happened."""
     tables, over = run.timeline, end_of(run)
     roles, terms = tables.roles.to_dicts(), tables.controllers.to_dicts()
@@ -224,7 +223,7 @@ def lanes_of(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
     return lanes
 
 
-def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]]:
+def missed_by_clients(run: RunView, start: float, end: float) -> dict[str, list[Bar]]:
     """What clients could not have, and when."""
     names = {"controller": "controller unavailable", "changes": "no metadata writes", "partitions": "offline partitions",
              "writing": "not writable", "reading": "not readable"}
@@ -241,7 +240,7 @@ def missed_by_clients(run: Run, start: float, end: float) -> dict[str, list[Bar]
     return {name: bars for name, bars in lanes.items() if bars}
 
 
-def marks_of(run: Run, start: float, end: float, scale: float) -> list[Mark]:
+def marks_of(run: RunView, start: float, end: float, scale: float) -> list[Mark]:
     """The faults, and the promise that was broken, each with as much of its text as there is room for."""
     faults = [(seconds(row["at_ns"], 0), seconds(row["to_ns"], end + 1), row["fault"])
               for row in run.timeline.faults.to_dicts()]

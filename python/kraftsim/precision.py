@@ -4,14 +4,14 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple, TypeVar
 
 from . import _core
+from .bounds import Observed
+from .plan import Part, Plan
+from .views import SweepView
 
-if TYPE_CHECKING:
-    from .bounds import Observed
-    from .plan import Plan
-    from .sweeps import Part, Sweep
+Sweep = TypeVar("Sweep", bound=SweepView)
 
 
 class Interval(NamedTuple):

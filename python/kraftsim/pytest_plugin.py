@@ -14,14 +14,17 @@ import os
 import re
 import shlex
 import subprocess
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 import kraftsim
-from kraftsim import _core, engine_choice, kafka_home
+from kraftsim import _core, engine_choice, kafka_home, saving
+from kraftsim.failures import REPLAY_VARIABLE, PropertyFailed
+from kraftsim.plan import stretches
 
 SEEDS = 100  #: the default number of seeds per scenario
 
@@ -29,8 +32,9 @@ SEEDS = 100  #: the default number of seeds per scenario
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("kraftsim", "kraftsim: simulated clusters")
     group.addoption("--kraftsim-seeds", metavar="A-B", help=(
-        f"seeds for each scenario: an inclusive range, 'commit' for {SEEDS} seeds derived from the commit hash, or "
-        f"'commit:N' for N such seeds. Default: 1-{SEEDS}, or 'commit' if the environment variable CI is set"))
+        f"seeds for each scenario: an inclusive range, a list such as 1,5,9, 'commit' for {SEEDS} seeds derived "
+        f"from the commit hash, or 'commit:N' for N such seeds. Default: 1-{SEEDS}, or 'commit' if the "
+        "environment variable CI is set"))
     group.addoption("--kraftsim-per-test", metavar="N", type=int, help=(
         "number of seeds per test, for example for pytest-xdist; 1 reports each seed. Default: all seeds"))
     group.addoption("--kraftsim-shard", metavar="I/N", help=(
@@ -122,32 +126,44 @@ class Session:
         if not self._out.exists():  # an existing folder may hold files that the user wants in git
             files[self._out / ".gitignore"] = "*\n"
         commands = failure.commands
-        if run.scenario.path.startswith("<"):  # it is in no file yet
-            failure.commands = [f"kraftsim run {_add(files, folder / 'failed.json', run.scenario)} "
-                                f"--coordination {run.coordination} --seed {run.seed}{run._engine_arguments}"]
-        if shrunk:
-            home = kafka_home.argument(shrunk._home)  # the file specifies the engine
-            failure.commands = [f"kraftsim replay {_add(files, folder / 'shrunk.json', shrunk)}{home}", *failure.commands]
+        if isinstance(failure, PropertyFailed):  # only its test can evaluate it
+            test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
+            saved = {"shrunk.json": shrunk, "failed.json": failure.replay_scenario()}
+            failure.commands = [f"{REPLAY_VARIABLE}={_add(files, folder / name, scenario)} {test}"
+                                for name, scenario in saved.items() if scenario]
+        else:
+            if os.path.basename(run.scenario.path).startswith("<"):  # it is in no file yet
+                failure.commands = [f"kraftsim run {_add(files, folder / 'failed.json', run.scenario)} "
+                                    f"--coordination {run.coordination} --seed {run.seed}"
+                                    f"{' --shuffle-ties' * run._shuffle_ties}{run._engine_arguments}"]
+            if shrunk:
+                home = kafka_home.argument(shrunk._home)  # the file specifies the engine
+                failure.commands = [f"kraftsim replay {_add(files, folder / 'shrunk.json', shrunk)}{home}",
+                                    *failure.commands]
         files[folder / "result.json"] = json.dumps(run.to_dict(), indent=2) + "\n"
         files[folder / "story.txt"] = f"{failure}\n"
         files[folder / "run.html"] = _traced(run).to_html()
         try:
-            _core.write_files([(str(path), content) for path, content in files.items()])
+            saving.write(files)
         except OSError as error:
             failure.commands = [*commands, f"# no files were saved: {error}"]
 
     def _shrunk(self, failure: kraftsim.NotHeld) -> kraftsim.Scenario | None:
         """The smaller scenario, of which the failure then tells."""
         run, seconds = failure.run, self._shrink_seconds
-        if run.verdict != "violated" or seconds <= 0:
+        predicate = failure.checked.arguments if isinstance(failure, PropertyFailed) else {}
+        if (run.verdict != "violated" and not predicate) or seconds <= 0:
             return None
         try:
-            found = kraftsim.shrink(run.scenario, run.seed, coordination=run.coordination, seconds=seconds)
+            found = kraftsim.shrink(run.scenario, None if run._shuffle_ties else run.seed,
+                                    coordination=run.coordination, seconds=seconds, **predicate)
         except TimeoutError:
             failure.shrunk = f"No smaller scenario was found within {seconds:g} s; increase --kraftsim-shrink."
             return None
-        except kraftsim.EngineError as error:
-            failure.shrunk = f"The scenario was not shrunk: {error}"
+        except Exception as error:  # of the engine, or of a property that cannot handle a smaller run
+            if not predicate and not isinstance(error, kraftsim.EngineError):
+                raise
+            failure.shrunk = f"The scenario was not shrunk: {repr(error) if predicate else error}"
             return None
         hurried = "" if found.minimal else f" It may not be minimal: --kraftsim-shrink timed out after {seconds:g} s."
         failure.shrunk = (f"The shrunk scenario has {found.after} (originally {found.before}).{hurried}\n"
@@ -176,7 +192,7 @@ class ScenarioFile(pytest.File):
 class ScenarioTest(pytest.Item):
     """A scenario under one coordination, with some seeds."""
 
-    def __init__(self, *, scenario: kraftsim.Scenario, coordination: str, seeds: range, **rest: Any) -> None:
+    def __init__(self, *, scenario: kraftsim.Scenario, coordination: str, seeds: Sequence[int], **rest: Any) -> None:
         super().__init__(**rest)
         self.scenario, self.coordination, self.seeds = scenario, coordination, seeds
         self.user_properties += [("seeds", _text(seeds)), ("scenario", scenario.hash)]
@@ -257,8 +273,11 @@ def _engine_defaults(config: pytest.Config) -> engine_choice.Defaults:
     return engine_choice.Defaults(engine, kafka, home)
 
 
-def _seeds(asked: str | None, folder: Path) -> tuple[range, str]:
+def _seeds(asked: str | None, folder: Path) -> tuple[Sequence[int], str]:
     """The seeds, and a sentence about them. Raises ValueError."""
+    if asked and re.fullmatch(r"\d+(-\d+)?(,\d+(-\d+)?)+", asked):
+        listed = [seed for first, last in stretches(asked) for seed in range(first, last + 1)]
+        return listed, f"seeds {_text(listed)}"
     said = re.fullmatch(r"(\d+)(?:-(\d+))?|commit(?::(\d+))?", asked or "commit")
     if not said or said[2] and int(said[2]) < int(said[1]):
         raise ValueError(f"--kraftsim-seeds: expected a range such as 1-100 or 'commit', got '{asked}'")
@@ -300,8 +319,8 @@ def _shard(shard: str) -> tuple[int, int]:
     return int(said[1]), int(said[2])
 
 
-def _text(seeds: range) -> str:
-    return str(seeds[0]) if len(seeds) == 1 else f"{seeds[0]}-{seeds[-1]}" if seeds else "none"
+def _text(seeds: Sequence[int]) -> str:
+    return ",".join(f"{first}-{last}" if last > first else str(first) for first, last in stretches(seeds)) or "none"
 
 
 def _processors() -> int:
@@ -315,16 +334,7 @@ def _shown(path: Path) -> str:
 
 def _add(files: dict[Path, str | bytes], path: Path, scenario: kraftsim.Scenario) -> str:
     """Adds a scenario to `files`, with the profile that stood beside it. Returns the path, for a shell."""
-    files[path] = scenario.text
-    document = scenario.to_dict()
-    if checkpoint := document.get("cluster", {}).get("checkpoint"):
-        moved = os.path.relpath((Path(scenario.path).parent / checkpoint).resolve(), path.parent.resolve())
-        document["cluster"]["checkpoint"] = moved
-        files[path] = json.dumps(document, indent=2) + "\n"
-    profile = Path("profiles", f"{scenario.to_dict().get('profile')}.json")
-    beside = Path(scenario.path).parent / profile
-    if beside.is_file():
-        files[path.parent / profile] = _core.text_of(str(beside))
+    files.update(saving.files_of(scenario, path))
     return shlex.quote(_shown(path))
 
 

@@ -3,12 +3,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple, Union, Unpack, cast, overload
 
-from . import _core
+from . import _core, spec
 from .arguments import plain
 from .kafka_home import Directory, KafkaHome, locate
+from .spec import Mode
+from .spec_object import arguments_of
 
 
 class Diagnostic(NamedTuple):
@@ -35,10 +38,27 @@ class ScenarioError(ValueError):
 
 
 class Scenario:
-    """A validated, immutable scenario. `load` creates one, and `with_` returns a modified copy."""
+    """A validated, immutable scenario.
 
+        kraftsim.Scenario(duration="20s", faults=[spec.Crash(node="active_controller", at="5s")])
+
+    The keyword arguments are the keys of the scenario format (`spec.ScenarioFields`), and only `duration` is required.
+    `kraftsim.spec` has a constructor for each part. `load` reads a scenario from a file, and `with_` returns a modified
+    copy. Raises ScenarioError if the scenario is invalid.
+    """
+
+    @overload
+    def __init__(self, **fields: Unpack[spec.ScenarioFields]) -> None: ...
+    @overload
     def __init__(self, text: str | bytes, path: str, settings: tuple[tuple[str, str], ...] = (),
-                 home: KafkaHome | None = None) -> None:
+                 home: KafkaHome | None = None) -> None: ...
+
+    def __init__(self, text: str | bytes | None = None, path: str = "<dict>",
+                 settings: tuple[tuple[str, str], ...] = (), home: KafkaHome | None = None, **fields: Any) -> None:
+        if text is None:
+            text = _json_text({"version": 1, "description": "", **_by_json_key(fields)})
+        elif fields:
+            raise TypeError("expected either a scenario's text or its fields, got both; see Scenario.with_")
         self._text, self._path, self._settings, self._home = text, path, settings, home
         self._checked = _core.read(text, path, settings, home)
 
@@ -78,9 +98,9 @@ class Scenario:
         return self._checked.duration_ns
 
     @property
-    def coordination(self) -> tuple[str, ...]:
+    def coordination(self) -> tuple[Mode, ...]:
         """The scenario's metadata modes, such as "kraft" and "zookeeper"."""
-        return self._checked.coordination
+        return cast("tuple[Mode, ...]", self._checked.coordination)
 
     @property
     def engine(self) -> str:
@@ -115,16 +135,25 @@ class Scenario:
         """Returns the scenario as a dict, as `json.load` would."""
         return json.loads(self.text)
 
-    def with_(self, values: Mapping[str, Any]) -> Scenario:
+    def fields(self) -> spec.ScenarioFields:
+        """Returns the scenario as keyword arguments of `Scenario`, whose `repr` shows how to write it in Python."""
+        arguments = arguments_of(self.to_dict(), spec._SCENARIO_KEYS, spec._SCENARIO_CLASSES)
+        return cast(spec.ScenarioFields, arguments)
+
+    def with_(self, values: Mapping[str, Any] = {}, **fields: Unpack[spec.ScenarioFields]) -> Scenario:
         """Returns a copy of the scenario with some values replaced.
 
-        `values` maps JSON pointers to new values, as in `{"/cluster/controllers/count": 5}`. Missing parent objects are
-        created. The index "-", or an index one past the end, appends to a list. Raises ScenarioError if the result is
-        invalid.
+            scenario.with_({"controller.quorum.fetch.timeout.ms": 1000}, duration="30s")
+
+        `fields` replace top-level keys. `values` maps Kafka configuration keys or JSON pointers to new values, as in
+        `{"/cluster/controllers/count": 5}`. Missing parent objects are created. The index "-", or an index one past
+        the end, appends to a list. Raises ScenarioError if the result is invalid, or if a key is ambiguous.
         """
         settings = self._settings
+        changes = [(f"/{key}", value) for key, value in _by_json_key(fields).items()]
+        changes += [(_core.setting_pointer(name, "with_"), value) for name, value in values.items()]
         try:
-            for pointer, value in values.items():
+            for pointer, value in changes:
                 settings += (_appended(self._text, settings, pointer, json.dumps(plain(value))),)
             return Scenario(self._text, self._path, settings, self._home)
         except ScenarioError as error:  # the reader names a setting as the command line writes it
@@ -168,6 +197,14 @@ class Scenario:
         return f"<scenario {self.name} {self.duration_ns / 1e9:g}s for {', '.join(self.coordination)}{engine}>"
 
 
+def _by_json_key(fields: Mapping[str, Any]) -> dict[str, Any]:
+    return {spec._SCENARIO_KEYS.get(name, name): value for name, value in fields.items()}
+
+
+def _json_text(values: Mapping[str, Any]) -> str:
+    return json.dumps(plain(values), indent=2, allow_nan=False)
+
+
 def _appended(text: str | bytes, settings: tuple[tuple[str, str], ...], pointer: str, value: str) -> tuple[str, str]:
     """The setting, with an index in place of a final "-" (RFC 6901)."""
     if not pointer.endswith("/-"):
@@ -189,7 +226,7 @@ def load(source: Source) -> Scenario:
     - the path of a file;
     - the name of a built-in scenario, such as "demo" (see `kraftsim list scenarios`);
     - a dict, as `json.load` returns it;
-    - JSON text that starts with "{";
+    - JSON text;
     - a Scenario, which is returned unchanged.
 
     Raises ScenarioError, listing every error, if the scenario is invalid or the file cannot be read. For a dict, line
@@ -199,8 +236,8 @@ def load(source: Source) -> Scenario:
     if isinstance(source, Scenario):
         return source
     if isinstance(source, Mapping):
-        return Scenario(json.dumps(plain(source), indent=2, allow_nan=False), "<dict>")
-    if isinstance(source, str) and source.lstrip().startswith("{"):
+        return Scenario(_json_text(source), "<dict>")
+    if isinstance(source, str) and re.match(r"(\s|//.*\n|/\*(?s:.*?)\*/)*+\{", source):
         return Scenario(source, "<text>")
     path = os.fspath(source)
     return Scenario(_core.text_of(path), path)

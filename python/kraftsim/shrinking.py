@@ -2,16 +2,22 @@
 from __future__ import annotations
 
 import os
+import shlex
 from dataclasses import dataclass
+from pathlib import Path
 from typing import NamedTuple
 
-from . import _core
+from . import _core, saving
 from .arguments import Duration, in_seconds
+from .commands import replay
 from .engine import EngineError
 from .engine_choice import engine_for, load_to_run, one_mode, with_result
-from .kafka_home import Directory
+from .failures import replay_command, requested_replay
+from .kafka_home import Directory, argument
+from .properties import Predicate, Property
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source
+from .spec import Mode
 
 
 class Size(NamedTuple):
@@ -27,22 +33,31 @@ class Size(NamedTuple):
 
 @dataclass(frozen=True, repr=False)
 class Shrunk:
-    """The result of `shrink`: a smaller scenario with the same failure. To save it, write `scenario.text` to a file."""
+    """The result of `shrink`: a smaller scenario with the same failure."""
 
-    scenario: Scenario  #: the shrunk scenario; it stores the seed, so `kraftsim replay FILE` reproduces the failure
+    scenario: Scenario  #: the shrunk scenario; it stores the seed for `replay`
     run: Run            #: the failing run of the shrunk scenario
     before: Size        #: the size of the original scenario
     after: Size         #: the size of the shrunk scenario
     minimal: bool       #: True if removing any fault, node or setting removes the failure; False if that is unknown
     runs: int           #: the number of runs in the search
+    failure: str = ""   #: a description of the failure
+
+    def save(self, path: str | os.PathLike[str]) -> str:
+        """Writes the scenario to a file, and returns the command that reproduces the failure. Raises OSError."""
+        saving.write(saving.files_of(self.scenario, Path(path)))
+        if name := self.scenario._checked.replay_property:
+            return replay_command(os.fspath(path), name)
+        return f"kraftsim replay {shlex.quote(os.fspath(path))}{argument(self.scenario._home)}"
 
     def __repr__(self) -> str:
         least = "" if self.minimal else ", possibly not minimal"
-        return f"<shrunk {self.before} -> {self.after}{least}: {self.run.invariant}: {self.run.detail}>"
+        return f"<shrunk {self.before} -> {self.after}{least}: {self.failure or self.run.detail}>"
 
 
-def shrink(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
-           seconds: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None) -> Shrunk:
+def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | None = None,
+           seconds: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None,
+           fails: Predicate | None = None, holds: Predicate | None = None) -> Shrunk:
     """Reduces a failing scenario to the faults, nodes and settings that its failure requires.
 
     - scenario: any source that `load` accepts.
@@ -50,9 +65,12 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
     - seconds: the time limit. None continues until nothing more can be removed.
     - engine, kafka_home: as for `run`.
+    - fails: a function of a Run that defines the failure, by returning a true value or raising AssertionError. Only
+      faults and load are then reduced; the cluster, the duration and the run's own verdict stay the same.
+    - holds: the same with the opposite result, as `check` takes it.
 
-    A smaller scenario has the same failure if it violates the same invariant, or fails the same expectation with the
-    same cause. The cause is the reason for the longest controller outage (the column "why" of
+    Otherwise a smaller scenario has the same failure if it violates the same invariant, or fails the same expectation
+    with the same cause. The cause is the reason for the longest controller outage (the column "why" of
     `run.timeline.unavailable`). If there was no such outage, failing the same expectation is sufficient.
 
     Raises ValueError if the run does not fail, TimeoutError if the first run exceeds `seconds`, and ScenarioError for
@@ -62,13 +80,17 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     path, seconds = _beside(scenario, "<shrunk>"), in_seconds("seconds", seconds)
     planned = one_mode(scenario, coordination)
+    home = scenario._home if planned.release else None
+    checked = Property.of(holds, fails)
+    requested_replay.check(checked)
     with engine_for(planned):
         text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
-            scenario.text, path, seed, coordination, seconds)
-    small = Scenario(text, path, home=scenario._home if planned.release else None)
-    again = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)
-    found = Shrunk(small, again, Size(*before), Size(*after), minimal, runs)
-    if found.run.verdict == "violated":
+            scenario.text, path, seed, coordination, seconds, checked.for_core(home) if checked else None)
+    small = Scenario(text, path, home=home)
+    judged = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)  # its verdict is the property's
+    if judged.verdict == "violated":
+        found = Shrunk(small, replay(small).run if checked and not stopped else judged, Size(*before), Size(*after),
+                       minimal, runs, f"{judged.invariant}: {judged.detail}")
         if isinstance(stopped, EngineError):
             raise with_result(stopped, f"shrunk so far: {found.before} -> {found.after}", found)
         if stopped:
@@ -77,12 +99,13 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: str | Non
     if stopped:
         raise stopped
     if not decided:
-        raise TimeoutError(f"{scenario.name}, seed {found.run.seed}: the first run did not finish within {seconds} s")
-    raise ValueError(f"{scenario.name}, seed {found.run.seed}: nothing to shrink; expected a run with a violation, "
-                     f"got one that {'passed' if found.run.passed else 'is inconclusive'}")
+        raise TimeoutError(f"{scenario.name}, seed {judged.seed}: the first run did not finish within {seconds} s")
+    outcome = f"has the property {checked.name}" if checked else "passed" if judged.passed else "is inconclusive"
+    raise ValueError(f"{scenario.name}, seed {judged.seed}: nothing to shrink; expected a run with a violation, "
+                     f"got one that {outcome}")
 
 
-def materialise(scenario: Source, seed: int | None = None, *, coordination: str | None = None,
+def materialise(scenario: Source, seed: int | None = None, *, coordination: Mode | None = None,
                 engine: str | None = None, kafka_home: Directory | None = None) -> Scenario:
     """Returns a scenario in which each fault has the time, nodes and duration that it had in one run.
 

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from . import _core
 from .scenarios import Scenario
 from .tables import Table
-
-if TYPE_CHECKING:
-    from .sweeps import Sweep
+from .views import SweepView
 
 TITLES = {"kraft": "KRaft", "zookeeper": "ZooKeeper", "migration": "from ZooKeeper to KRaft"}
 
@@ -35,11 +34,12 @@ class Expectation(NamedTuple):
 class Side:
     """The runs of one metadata mode at one point of the grid."""
 
-    def __init__(self, sweep: Sweep, point: int, coordination: str) -> None:
+    def __init__(self, sweep: SweepView, point: int, coordination: str) -> None:
         self.point, self.coordination = point, coordination
         self.title = TITLES[coordination]
         labels = sweep.plan.points[point].labels
         self.label = ", ".join([self.title, *(f"{name} {value}" for name, value in labels.items())])
+        self.labels = labels
         self.scenario: Scenario = sweep.plan.points[point].scenario
         self._settings = sweep.plan.points[point].settings
         self._tables: list[Table] = [table for part in sweep.parts if part.gap.point == point for table in part.tables]
@@ -47,6 +47,11 @@ class Side:
         earlier = [table for part in sweep.parts if part.gap.point < point for table in part.tables]
         self.first_row = sum(table.rows for table in earlier if table.name == "runs")  # of its point, in Sweep.runs
         self._complete = self.runs == sweep.plan.seeds
+
+    @property
+    def grid_values(self) -> list[tuple[str, str]]:
+        """The names and values of its grid point, as text."""
+        return [(name, value if isinstance(value, str) else json.dumps(value)) for name, value in self.labels.items()]
 
     def rows(self, name: str) -> list[tuple[Any, ...]]:
         """This side's rows of a table: the seed, then the private columns (python/bindings/details.cpp)."""
@@ -101,7 +106,7 @@ class Side:
         return max(((value, seed) for seed, which, value, _ in rows if which == expectation), default=(0, None))[1]
 
 
-def sides_of(sweep: Sweep) -> list[Side]:
+def sides_of(sweep: SweepView) -> list[Side]:
     """In the order of the plan, including sides that have no run yet."""
     plan = sweep.plan
     return [

@@ -3,16 +3,17 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, elsewhere, precision
 from .engine import EngineError
 from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, with_result
 from .kafka_home import Directory
-from .plan import Gap, Grid, Plan, checked
+from .plan import Gap, Grid, Part, Plan, checked
 from .results import Interrupted, Run
-from .scenarios import Source, load_for
-from .sweeps import Part, Sweep, Unfinished
+from .scenarios import Scenario, Source, load_for
+from .spec import Mode
+from .sweeps import Sweep, Unfinished
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -35,7 +36,7 @@ def metrics() -> list[Metric]:
     return [Metric(*metric) for metric in _core.metrics()]
 
 
-def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, trace: bool = False,
+def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, trace: bool = False,
         engine: str | None = None, kafka_home: Directory | None = None, engine_log: str | None = None) -> Run:
     """Runs a scenario once.
 
@@ -57,8 +58,9 @@ def run(scenario: Source, seed: int = 1, *, coordination: str | None = None, tra
         return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace, engine_log))
 
 
-def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: Grid | None = None,
-          jobs: int | None = None, coordination: str | None = None, progress: Callable[[int, int], object] | None = None,
+def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str | None = None, *,
+          grid: Grid | None = None, jobs: int | None = None, coordination: Mode | None = None,
+          progress: Callable[[int, int], object] | None = None,
           until: Mapping[str, float] | None = None, executor: Executor | None = None,
           shard: tuple[int, int] | None = None, resume: Sweep | None = None, engine: str | None = None,
           kafka_home: Directory | None = None) -> Sweep:
@@ -68,11 +70,12 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
 
     These arguments select the runs:
 
-    - scenario: any source that `load` accepts.
-    - seeds: an inclusive range such as "1-100" (the default), or any iterable of seeds. A tuple of two means two seeds,
-      not a range, and causes a warning.
-    - grid: a mapping of JSON pointers to lists of values. Every combination runs with the same seeds. The tables get a
-      column for each pointer, named after its last segment, or after the whole pointer if that name is taken.
+    - scenario: any source that `load` accepts, or a function that returns one for each point of the grid.
+    - seeds: an inclusive range such as "1-100" (the default), a list such as "1,5,9-12", or any iterable of seeds. A
+      tuple of two means two seeds, not a range, and causes a warning.
+    - grid: lists of values by Kafka configuration key or JSON pointer, or by the function's keyword argument. Every
+      combination runs with the same seeds. The tables get a column for each parameter. That of a pointer is named after
+      its last segment, or after the whole pointer if that name is taken.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
     - until: stop when quantiles reach a target precision in every mode and at every grid point.
@@ -97,15 +100,22 @@ def sweep(scenario: Source, seeds: Iterable[int] | str | None = None, *, grid: G
     Ctrl-C raises Interrupted, an executor failure Unfinished, and a failure of the Kafka engine EngineError. The
     `result` of each holds the completed runs and can be passed as `resume`.
     """
-    scenario = load_for(scenario, coordination)
-    if coordination is not None and coordination not in scenario.coordination:
-        raise ValueError(f"coordination: expected {' or '.join(scenario.coordination)}, got '{coordination}'")
-    [scenario] = choose([all_modes(scenario, coordination)], engine, kafka_home,
-                        engine_varies=any(pointer.endswith("/engine") for pointer in grid or ()))
+    def prepared(source: Source) -> Scenario:
+        loaded = load_for(source, coordination)
+        if coordination is not None and coordination not in loaded.coordination:
+            raise ValueError(f"coordination: expected {' or '.join(loaded.coordination)}, got '{coordination}'")
+        return choose([all_modes(loaded, coordination)], engine, kafka_home,
+                      engine_varies=any(pointer.endswith("/engine") for pointer in grid or ()))[0]
+
+    def built(**values: Any) -> Scenario:
+        assert callable(scenario)
+        return prepared(scenario(**values))
+
+    base = built if callable(scenario) else prepared(scenario)
     deprecated.warn_of_seed_pair(seeds)
     if until and shard:
         raise ValueError("expected either until or shard, got both; until needs the results of all seeds")
-    plan = Plan(scenario, grid, seeds if seeds is not None else "1-100000" if until else "1-100", coordination)
+    plan = Plan(base, grid, seeds if seeds is not None else "1-100000" if until else "1-100", coordination)
     if resume:
         plan.expect_same_simulator(resume.plan)
     if resume and not plan.goes_on_from(resume.plan):

@@ -3,8 +3,10 @@ from __future__ import annotations
 
 import json
 import re
+import warnings
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
+from datetime import timedelta
 from typing import Any, NamedTuple, TypeVar
 
 from . import _core
@@ -14,6 +16,7 @@ from .kafka_home import Directory
 from .plan import checked
 from .results import Run
 from .scenarios import Scenario, Source
+from .spec import Mode
 
 
 class Node(NamedTuple):
@@ -94,7 +97,7 @@ class Simulation:
     If the Kafka engine fails, this and every later call raise EngineError, except that `fork` continues the run.
     """
 
-    def __init__(self, scenario: Source, seed: int = 1, *, coordination: str | None = None, engine: str | None = None,
+    def __init__(self, scenario: Source, seed: int = 1, *, coordination: Mode | None = None, engine: str | None = None,
                  kafka_home: Directory | None = None, engine_log: str | None = None) -> None:
         self._scenario = scenario = load_to_run(scenario, coordination, engine, kafka_home)
         self.seed = checked(seed)
@@ -154,8 +157,9 @@ class Simulation:
         """Returns one of Kafka's metrics, or None if it is not reported at this moment.
 
         - name: the short name, such as "UnderReplicatedPartitions", or the full JMX or Prometheus name.
-        - node: the reporting node, such as "broker 1". By default ActiveControllerCount and the ReplicaManager metrics
-          are summed over the nodes that report them, and the others are read from the active controller.
+        - node: the reporting node, such as "broker 1". By default ActiveControllerCount, AvailableVoterCount and the
+          ReplicaManager metrics are summed over the nodes that report them, and the others are read from the active
+          controller.
 
         Raises ValueError for an unknown metric or node.
         """
@@ -198,6 +202,8 @@ class Simulation:
         if most is not None:
             raise ValueError(f"most: requires a predicate as end, got the time {end!r}")
         end_ns = nanoseconds("end", end)
+        if not isinstance(end, (str, timedelta)) and 1 < end_ns < 1000:
+            warnings.warn(f'run_until({end}) means {end} ns; write "{end}s" for seconds', stacklevel=2)
         self._live.run_until(end_ns)
         return self._told(self.time_ns >= end_ns)
 

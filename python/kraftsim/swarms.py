@@ -2,25 +2,28 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import nullcontext
 from typing import Any, NamedTuple
 
 from . import _core, engine_choice
 from .arguments import SECOND_NS, Duration, in_seconds, nanoseconds
 from .engine import EngineError
+from .failures import requested_replay
 from .kafka_home import Directory, KafkaHome, locate, selected
 from .plan import stretches
+from .properties import Predicate, Property
 from .results import Interrupted
 from .scenarios import Scenario, Source, load_for
 from .simulate import checked_jobs
+from .spec import Mode
 
 
 class Failure(NamedTuple):
-    """A seed whose run violated an invariant, or an expectation of the given scenario."""
+    """A seed whose run violated an invariant, an expectation of the given scenario, or the given property."""
 
     seed: int
-    invariant: str  #: the name of the violated invariant
+    invariant: str  #: the name of the violated invariant, "Expectation" or "Property"
     detail: str
     digest: str
     coordination: str = "kraft"
@@ -80,6 +83,7 @@ class Swarm:
     """The result of `swarm`. Runs that passed are only counted."""
 
     _engine = _Engine()  # in a swarm that an earlier release pickled
+    _property: Property | None = None
 
     def __init__(self, result: str, coordination: str = "kraft", engine: _Engine = _engine) -> None:
         self._result = json.loads(result)
@@ -136,14 +140,15 @@ class Swarm:
                 f"{first}>")
 
 
-def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
-          stop_at_first: bool = False, coordination: str | None = None,
+def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None = None, jobs: int | None = None,
+          stop_at_first: bool = False, coordination: Mode | None = None,
           progress: Callable[[int, int], object] | None = None, engine: str | None = None,
           kafka: str | None = None, kafka_home: Directory | None = None, scenario: Source | None = None,
-          overlap: int = 1, faults: Sequence[str] = (), settle: Duration = 60, keep_faults: bool = False) -> Swarm:
+          overlap: int = 1, faults: Sequence[str] = (), settle: Duration = 60, keep_faults: bool = False,
+          holds: Predicate | None = None, fails: Predicate | None = None) -> Swarm:
     """Generates and runs a random scenario for each seed to find invariant violations, as `kraftsim swarm` does.
 
-    - seeds: a range, or a string such as "1-10000". Default: "1-10000", or as many seeds as fit in `seconds`.
+    - seeds: as for `sweep`. Default: "1-10000", or as many seeds as fit in `seconds`.
     - seconds: the time limit.
     - stop_at_first: stop at the first violation.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: "kraft", or the modes of `scenario` in turn.
@@ -151,6 +156,7 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
     - engine: as for `run`, or "mixed" to choose an engine for each controller. Default: "native".
     - kafka: the Kafka release of that engine. Default: the newest, or the one in `kafka_home`.
     - kafka_home: as for `run`.
+    - holds, fails: your own property, as for `check`. It is evaluated on each run that passed, from several threads.
     - scenario: any source that `load` accepts. Only its faults are then generated, its expectations are checked too,
       and the default seeds are "1-200". The remaining arguments require it.
     - overlap: how many nodes, machines or racks may fail at the same time.
@@ -158,15 +164,18 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
     - settle: the simulated time to recover after each episode of faults.
     - keep_faults: inject the scenario's own faults as well. By default they are replaced.
 
-    `kraftsim.shrink(swarm.failures[0].scenario)` reduces a failure to a small scenario. Raises ValueError for an
-    invalid argument. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
+    `kraftsim.check(swarm)` reports the first failure, and `kraftsim.shrink(swarm.failures[0].scenario)`, with the same
+    property, reduces it. Raises ValueError for an invalid argument, and whatever the property raises other than
+    AssertionError. Ctrl-C raises Interrupted, and a failure of the Kafka engine EngineError, with the partial result.
     """
     seconds = in_seconds("seconds", seconds)
     if seeds is None:
         seeds = "1-100000000" if seconds is not None else "1-10000" if scenario is None else "1-200"
     some = list(stretches(seeds))
-    if len(some) != 1:
-        raise ValueError(f'seeds: expected one range such as "1-10000", got {seeds!r}')
+    if not some:
+        raise ValueError(f'seeds: expected a range such as "1-10000", got {seeds!r}')
+    checked = Property.of(holds, fails)
+    requested_replay.check(checked)
     if scenario is None:
         if (overlap, tuple(faults), settle, keep_faults) != (1, (), 60, False):
             raise ValueError("overlap, faults, settle and keep_faults require a scenario")
@@ -184,8 +193,10 @@ def swarm(seeds: range | str | None = None, *, seconds: Duration | None = None, 
         if chosen.release:
             _core.prepare_engine(chosen.release)
         result, runs_by_bug, bug_by_seed, stopped = _core.swarm(
-            *some[0], checked_jobs(jobs), seconds, stop_at_first, coordination, progress, *generator, chosen.search)
+            some, checked_jobs(jobs), seconds, stop_at_first, coordination, progress, *generator, chosen.search,
+            checked.for_core(chosen.home) if checked else None)
     swarm = Swarm(result, coordination, chosen._replace(runs_by_bug=runs_by_bug, bug_by_seed=bug_by_seed))
+    swarm._property = checked
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted(f"{len(swarm):,} runs completed", swarm) from stopped
     if isinstance(stopped, EngineError):

@@ -1,16 +1,17 @@
 """The results of sweeps, and merging of partial sweeps."""
 from __future__ import annotations
 
+import html
 import json
 import math
 from collections.abc import Iterable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
-from . import _core, deprecated, grid, precision, sides
+from . import _core, deprecated, grid, overview, precision, sides
 from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
 from .engine_choice import engine_for, one_mode
-from .plan import Gap, Plan
+from .plan import Gap, Part, Plan
 from .precision import Interval
 from .results import Shown
 from .scenarios import Scenario
@@ -32,13 +33,6 @@ class Unfinished(RuntimeError):
         return str(self.args[0])
 
 
-class Part(NamedTuple):
-    """A gap that is filled."""
-
-    gap: Gap
-    tables: list[Table]
-
-
 class Sweep:
     """The results of many runs, as tables.
 
@@ -58,12 +52,12 @@ class Sweep:
 
     @property
     def scenario(self) -> Scenario:
-        """The base scenario, without the grid's values."""
+        """The base scenario, without the grid's values. If a function built the scenarios, the first of them."""
         return self.plan.scenario
 
     @property
     def grid(self) -> dict[str, list[Any]]:
-        """The values of each grid parameter, by JSON pointer."""
+        """The values of each grid parameter, by JSON pointer or by the name of the function's argument."""
         return self.plan.grid
 
     @cached_property
@@ -77,6 +71,8 @@ class Sweep:
         public = {name: together(tables) for name, tables in by_name.items() if not name.startswith("_")}
         if any(point.scenario.engine != "native" for point in self.plan.points):
             public["runs"] = _with_engine_columns(public["runs"], together(by_name["_engines"]))
+        for table in public.values():
+            table._parameters = list(self.plan.points[0].labels)
         timeline = Timeline(public.values())
         if "run" not in timeline.failovers:
             timeline.failovers._deprecated = {"run": partial(deprecated.failover_runs, self)}
@@ -121,6 +117,11 @@ class Sweep:
     def caveats(self) -> list[str]:
         """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
         return sides.caveats((side.label, side) for side in sides.sides_of(self))
+
+    @property
+    def warnings(self) -> list[str]:
+        """The warnings of the scenario at every grid point, such as a timeout that is too short to work."""
+        return list(dict.fromkeys(text for side in sides.sides_of(self) for text in side.scenario.warnings))
 
     @property
     def _engine_notes(self) -> list[str]:
@@ -187,8 +188,8 @@ class Sweep:
     def interval(self, metric: str, quantile: float = 0.5, **where: Any) -> Interval:
         """Returns a quantile of a metric with its 95 % confidence interval.
 
-        `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid column (`count=5`). By default all
-        runs are used.
+        `where` filters the runs by metadata mode (`coordination="kraft"`) or by grid column (`count=5`, `for_="8s"`).
+        By default all runs are used.
 
         The interval accounts for correlation between values of the same run. A bound is None if there are too few runs.
         If unfinished outages could raise the quantile, the result's `lower_bound` is True and its `high` is None.
@@ -235,6 +236,7 @@ class Sweep:
 
     def _by_run(self, table: Table, values: Iterable[Any], where: Mapping[str, Any]) -> dict[tuple[Any, ...], list[Any]]:
         names = [*self.plan.points[0].labels, "coordination", "seed"]
+        where = self.plan.filters(where)
         for name in where:
             if name not in names[:-1]:
                 raise KeyError(f"expected a filter on {' or '.join(names[:-1])}, got '{name}'")
@@ -262,7 +264,18 @@ class Sweep:
         and ImportError if Matplotlib is not installed.
         """
         from .distributions import plot_sweep
-        return plot_sweep(self, metric, ax, where)
+        return plot_sweep(self, metric, ax, self.plan.filters(where))
+
+    def heatmap(self, metric: str, quantile: float = 0.5, *, ax: Axes | None = None, **where: Any) -> Axes:
+        """Plots a quantile of a metric over a two-parameter grid, with one panel per metadata mode.
+
+        Each cell has the value of `interval`, with ">" if it is a lower bound, and counts the runs that did not pass.
+        `where` selects a mode, or fixes the other parameters of a larger grid. `ax` requires a single mode.
+
+        Returns the first panel. Raises KeyError for an unknown metric, ValueError if there are no values or not two
+        parameters, and ImportError if Matplotlib is not installed.
+        """
+        return overview.heat_map(self, metric, quantile, ax, self.plan.filters(where))
 
     def to_html(self) -> str:
         """Returns a self-contained HTML report that plots every run and embeds example runs. Raises ValueError if the
@@ -275,7 +288,8 @@ class Sweep:
                 for side in found]
         notes = [*self._engine_notes, *self.caveats, *(result.text for result in self.expectations), *self.different_roles]
         with engine_for(*(one_mode(side.scenario, side.coordination) for side in found)):
-            return _core.sweep_page([side.data(side.label) for side in found], notes, code, None)
+            return _core.sweep_page([side.data(side.label) for side in found], notes, code, None,
+                                    points=[side.grid_values for side in found])
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -313,6 +327,11 @@ class Sweep:
         return "\n".join([
             *self._engine_notes, *self.caveats, *(result.text for result in self.expectations),
             f"<sweep of {self.scenario.name}: {len(self)}{of} runs, {held} {passed}, {self.failovers.rows} failovers>"])
+
+    def _repr_html_(self) -> str:
+        *notes, summary = repr(self).splitlines()
+        texts = "".join(f"<p>{html.escape(note)}</p>" for note in [*notes, *self.warnings])
+        return f"<p><b>{html.escape(summary[1:-1])}</b></p>{texts}{overview.table_html(self)}"
 
 
 def _with_engine_columns(runs: Table, engines: Table) -> Table:

@@ -9,16 +9,18 @@ from typing import TYPE_CHECKING, Any
 from . import _core
 from ._core import Column
 from .bounds import at_least_name, warn_of_lower_bounds
+from .frames import Durations, data_frame
 
 if TYPE_CHECKING:
     import pandas
 
 
-class Table(Mapping[str, Column]):
-    """An ordered mapping of names to columns of equal length.
+class Table(dict[str, Column]):  # a dict, because pandas reads no other mapping by columns
+    """A read-only, ordered mapping of names to columns of equal length.
 
         table["elected"]                     one column
-        table.to_pandas()                    a pandas.DataFrame
+        table.to_pandas("seconds")           a pandas.DataFrame, with durations in seconds
+        pandas.DataFrame(table)              the same in nanoseconds, with NaN for missing values
         polars.DataFrame(table)              no copy of numeric columns; also pyarrow.table(table) and DuckDB
 
     Times are nanoseconds since the scenario's time 0. If an outage had not ended when its run did, the metric is only a
@@ -27,62 +29,56 @@ class Table(Mapping[str, Column]):
 
     def __init__(self, name: str, what: str, columns: Iterable[Column]) -> None:
         self.name, self.what = name, what
-        self._columns = {column.name: column for column in columns}
+        dict.update(self, ((column.name, column) for column in columns))
 
     _deprecated: Mapping[str, Callable[[], Column]] = {}  # columns that are computed on request, and not listed
+    _parameters: Sequence[str] = ()  # the columns of a sweep's grid
 
-    def __getitem__(self, name: str) -> Column:
-        return self._columns[name] if name not in self._deprecated else self._deprecated[name]()
+    def __missing__(self, name: str) -> Column:
+        return self._deprecated[name]()
 
-    def __contains__(self, name: object) -> bool:
-        return name in self._columns
+    def _read_only(self, *arguments: Any, **keywords: Any) -> Any:
+        raise TypeError("a Table is read-only; to_pandas() returns a copy that can be changed")
 
-    def __getstate__(self) -> dict[str, Any]:
-        return {name: value for name, value in self.__dict__.items() if name != "_deprecated"}
+    __setitem__ = __delitem__ = __ior__ = clear = pop = popitem = setdefault = update = _read_only
 
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._columns)
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Table, (self.name, self.what, list(self.values())), {"_parameters": self._parameters}
 
-    def __len__(self) -> int:
-        return len(self._columns)
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        dict.update(self, state.pop("_columns", {}))  # of a table that an earlier release pickled
+        self.__dict__.update(state)
 
     @property
     def rows(self) -> int:
         """The number of rows."""
-        return len(next(iter(self._columns.values())))
+        return len(next(iter(self.values())))
 
     def to_dicts(self) -> list[dict[str, Any]]:
         """Returns the rows as a list of dicts."""
-        return [dict(zip(self._columns, row)) for row in zip(*self._columns.values())]
+        return [dict(zip(self, row)) for row in zip(*self.values())]
 
-    def to_pandas(self) -> pandas.DataFrame:
+    def to_pandas(self, durations: Durations = "nanoseconds") -> pandas.DataFrame:
         """Returns a pandas.DataFrame.
 
-        Numeric columns with missing values use Int64 and NA, because floats would round nanoseconds. Raises ImportError
-        if pandas is not installed.
+        `durations` is the unit of times and durations: "nanoseconds" (Int64 where values are missing), "milliseconds"
+        or "seconds" (floats), or "timedelta". The suffix "_ns" of a column's name becomes "_ms" or "_s", or is dropped.
+        A sum over partitions is not a time, so "timedelta" gives it in partition-seconds.
+
+        A grid parameter that is not an integer is an ordered categorical, so that "500ms" sorts before "3s". In any
+        unit but nanoseconds, one that consists of durations is converted too. Raises ImportError if pandas is not
+        installed.
         """
-        import numpy
-        import pandas
-
-        def values(column: Column) -> Any:
-            if column.dtype == "str":
-                return list(column)
-            plain = numpy.asarray(column)
-            if plain.dtype != float:
-                return plain
-            masked = column.to_masked()
-            return pandas.arrays.IntegerArray(masked.data.copy(), masked.mask.copy())
-
-        return pandas.DataFrame({name: values(column) for name, column in self._columns.items()})
+        return data_frame(self.values(), self._parameters, durations)
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:
-        return _core.arrow_stream(list(self._columns.values()))
+        return _core.arrow_stream(list(self.values()))
 
     def __repr__(self) -> str:
-        return f"<table {self.name}[{self.rows}]: {' '.join(self._columns)}>"
+        return f"<table {self.name}[{self.rows}]: {' '.join(self)}>"
 
     def _cell(self, column: Column, row: int) -> str:
-        bounds = self._columns.get(at_least_name(column.name))
+        bounds = self.get(at_least_name(column.name))
         if bounds is not None and bounds[row] is not None:
             return f"> {_shown(bounds[row], column.unit)}"
         return _shown(column[row], column.unit)

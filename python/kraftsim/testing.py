@@ -1,4 +1,4 @@
-"""`check` fails a test with a report unless a run or sweep passed.
+"""`check` fails a test with a report unless a run, sweep or swarm passed.
 
 It does not require pytest. The plugin (pytest_plugin.py) also shrinks the scenario and saves reports.
 """
@@ -6,76 +6,72 @@ from __future__ import annotations
 
 from typing import TypeVar, Union
 
+from . import _core
+from .commands import replay
+from .failures import CheckFailed, NotHeld, PropertyFailed, SweepNotHeld, requested_replay  # noqa: F401
+from .properties import Predicate, Property
 from .results import Run
-from .sides import Expectation, sides_of
+from .sides import sides_of
 from .simulate import run as run_once
+from .swarms import Swarm
 from .sweeps import Sweep
 
-Result = TypeVar("Result", bound=Union[Run, Sweep])
+Result = TypeVar("Result", bound=Union[Run, Sweep, Swarm])
 
 
-class NotHeld(AssertionError):
-    """Raised by `check` for an invariant violation, a failed expectation or an inconclusive run.
+def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | None = None) -> Result:
+    """Raises CheckFailed, an AssertionError, unless a run, sweep or swarm satisfies all invariants and expectations.
 
-    `run` is the failing run. `str()` gives the failure, the event narrative and a command that reproduces the run.
-    `CheckFailed` is an alias of this class.
-    """
+    - holds: your own property, as a function of a Run. The check fails if it returns a false value or raises
+      AssertionError. A function without a return value, like a test, fails only by raising.
+    - fails: the same with the opposite result, as `shrink` takes it.
 
-    __module__ = "kraftsim"
+    For a sweep, the error reports the first failing run, and each run is repeated to evaluate a property. Expectations
+    with `"over": "sweep"` must also pass, which is not possible for a single shard. A swarm gets its property from
+    `swarm`. Returns its argument, so that calls can be chained: `check(kraftsim.run(scenario)).failovers`.
 
-    def __init__(self, run: Run, others: str = "") -> None:
-        super().__init__(run, others)
-        self.run = run
-        self.others = others       #: for a sweep, text that gives the number of failed runs
-        self.shrunk = ""           #: the result of shrinking, as text
-        self.commands: list[str] = [run.reproduce]
-
-    def __str__(self) -> str:
-        run = self.run
-        mode = ", ".join(filter(None, [run.coordination, run._engine_text]))
-        lines = [_what_broke(run), f"in {run.scenario.name}, {mode}, seed {run.seed}{self.others}"]
-        lines += run._known_bug_texts
-        lines += run.scenario.warnings
-        lines += ["", f"Impact and timeline: {run._brief}"]
-        if self.shrunk:
-            lines += ["", self.shrunk]
-        return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
-
-
-CheckFailed = NotHeld
-
-
-class _SweepNotHeld(NotHeld):
-    """An expectation over a sweep failed or is inconclusive. `run` is the run with the largest sample."""
-
-    def __init__(self, run: Run, expectation: Expectation) -> None:
-        super().__init__(run)
-        self.args = run, expectation
-        self.expectation = expectation
-
-    def __str__(self) -> str:
-        verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
-        return "\n".join([f"{verdict}: {self.expectation.text}", f"in {self.run.scenario.name}",
-                          *filter(None, [self.run._engine_text]), *self.run._known_bug_texts, "",
-                          f"Impact and timeline of seed {self.run.seed}: {self.run._brief}", "",
-                          "To reproduce:", *(f"  {command}" for command in self.commands)])
-
-
-def check(result: Result) -> Result:
-    """Raises NotHeld, an AssertionError, unless the run or sweep satisfies all invariants and expectations.
-
-    For a sweep, the error reports the first failing run. Expectations with `"over": "sweep"` must also pass, which is
-    not possible for a single shard. Returns its argument, so that calls can be chained:
-    `check(kraftsim.run(scenario)).failovers`.
-
-    An inconclusive run also fails. To skip such runs in a property test, use
+    An inconclusive run also fails, except in a swarm with a run that passed. To skip such runs in a property test, use
     `hypothesis.assume(run.verdict != "inconclusive")`.
     """
     __tracebackhide__ = True  # pytest shows the line that called this
-    if isinstance(result, Run):
+    checked = Property.of(holds, fails)
+    requested_replay.check(checked)
+    if isinstance(result, Swarm):
+        if checked:
+            raise TypeError("a swarm keeps no runs; pass the property to kraftsim.swarm")
+        _check_swarm(result)
+    elif isinstance(result, Run):
         if result.verdict != "held":
             raise NotHeld(result)
-        return result
+        if checked and (detail := checked.failure(result)):
+            raise PropertyFailed(result, checked, detail)
+    else:
+        _check_sweep(result)
+        for row in range(len(result)) if checked else ():
+            if detail := checked.failure(run := _run_at(result, row)):
+                raise PropertyFailed(run, checked, detail, f"; run {row + 1} of {len(result)} is the first that fails")
+    return result
+
+
+def _run_at(sweep: Sweep, row: int) -> Run:
+    return run_once(sweep.scenario_at(row), sweep.runs["seed"][row], coordination=sweep.runs["coordination"][row])
+
+
+def _check_swarm(swarm: Swarm) -> None:
+    __tracebackhide__ = True
+    if not swarm.failures:
+        if not swarm.to_dict()["held"]:
+            raise AssertionError(f"Inconclusive: no run passed in {swarm!r}")
+        return
+    first = swarm.failures[0]
+    run, others = replay(first.scenario).run, f"; {len(swarm.failures)} of {len(swarm)} runs failed"
+    if swarm._property and first.invariant == _core.PROPERTY_FAILURE:
+        raise PropertyFailed(run, swarm._property, first.detail, others)
+    raise NotHeld(run, others)
+
+
+def _check_sweep(result: Sweep) -> None:
+    __tracebackhide__ = True
     verdicts = list(result.runs["verdict"])
     failed = [row for row, verdict in enumerate(verdicts) if verdict != "held"]
     missed = [(side, number, expectation) for side in sides_of(result)
@@ -85,18 +81,8 @@ def check(result: Result) -> Result:
         side, number, expectation = (violated or missed)[0]
         seed = side.worst_seed(number)
         seed = result.plan.stretches[0][0] if seed is None else seed
-        raise _SweepNotHeld(run_once(side.scenario, seed, coordination=side.coordination), expectation)
+        raise SweepNotHeld(run_once(side.scenario, seed, coordination=side.coordination), expectation)
     if failed:
         first = min(failed, key=lambda row: (verdicts[row] != "violated", row))
         others = f"; {len(failed)} of {len(verdicts)} runs failed" if len(verdicts) > 1 else ""
-        raise NotHeld(run_once(result.scenario_at(first), result.runs["seed"][first],
-                               coordination=result.runs["coordination"][first]), others)
-    return result
-
-
-def _what_broke(run: Run) -> str:
-    if run.verdict == "inconclusive":
-        return f"Inconclusive: {run.detail}"
-    if run.invariant == "Expectation":
-        return f"Expectation failed: {run.detail}"
-    return f"Invariant violated: {run.invariant}: {run.detail}"
+        raise NotHeld(_run_at(result, first), others)

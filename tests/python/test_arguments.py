@@ -60,7 +60,10 @@ def test_both_spellings_of_a_node(coordination: str, name: str, target: str) -> 
 
 def test_durations_of_a_simulation() -> None:
     simulation = kraftsim.Simulation(SMALL)
-    ends: list[tuple[Any, int]] = [(10, 10), (1e3, 1000), ("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000)]
+    with pytest.warns(UserWarning, match='means 10 ns; write "10s"'):
+        simulation.run_until(10)
+    assert simulation.time_ns == 10
+    ends: list[tuple[Any, int]] = [(1e3, 1000), ("2ms", 2_000_000), (timedelta(seconds=0.5), 500_000_000)]
     for end, expected in ends:
         simulation.run_until(end)
         assert simulation.time_ns == expected

@@ -1,4 +1,4 @@
-"""The modules of the package import each other without a cycle, including the imports inside functions."""
+"""The modules of the package import each other without a cycle, including those inside functions or only for types."""
 
 from __future__ import annotations
 
@@ -12,11 +12,10 @@ import pytest
 
 
 def imported(node: ast.AST) -> Iterator[str]:
-    """The sibling modules that the code imports at run time."""
+    """The sibling modules that the code imports."""
     if isinstance(node, ast.ImportFrom) and node.level == 1:
         yield from [node.module] if node.module else [alias.name for alias in node.names]
-    is_for_types = isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING"
-    for child in node.orelse if isinstance(node, ast.If) and is_for_types else ast.iter_child_nodes(node):
+    for child in ast.iter_child_nodes(node):
         yield from imported(child)
 
 
@@ -33,4 +32,3 @@ def test_the_package_has_no_import_cycle() -> None:
 def test_a_cycle_through_a_function_is_found() -> None:
     with pytest.raises(graphlib.CycleError):
         import_order({"a": "from . import b", "b": "def f():\n    from .a import g"})
-    assert import_order({"a": "from . import b", "b": "if TYPE_CHECKING:\n    from .a import g"}) == ["b", "a"]

@@ -4,6 +4,7 @@ not compared. KRAFTSIM_REWRITE=1 writes the outputs anew; read the difference be
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -45,3 +46,9 @@ def test_notebook(path: Path, command: Path, monkeypatch: pytest.MonkeyPatch):
 
 def test_there_is_a_notebook():
     assert NOTEBOOKS
+
+
+@pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.name)
+def test_a_notebook_has_no_json_pointer_and_converts_no_unit_by_hand(path: Path):
+    for cell in nbformat.read(path, as_version=4).cells:
+        assert cell.cell_type != "code" or not re.search(r"""["']/[a-z]|/ *(1e\d|10 *\*\*|1_?000)""", cell.source)

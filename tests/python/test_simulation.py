@@ -103,7 +103,7 @@ ACTS = st.sampled_from([
 def test_whatever_is_injected_is_made_again(coordination, seed, acts):
     sim = kraftsim.Simulation(SMALL, seed, coordination=coordination)
     for wait_ns, steps, act in acts:
-        sim.run_until(sim.time_ns + wait_ns)
+        sim.run_until(f"{sim.time_ns + wait_ns}ns")
         for _ in range(steps):
             sim.step()
         if not sim.over:

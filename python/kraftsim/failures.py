@@ -1,0 +1,148 @@
+"""The exceptions of `check`, and the commands that reproduce the failure of a user's property."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import shlex
+import sys
+
+from .commands import replay
+from .properties import Property
+from .results import Run
+from .scenarios import Scenario, load
+from .sides import Expectation
+
+REPLAY_VARIABLE = "KRAFTSIM_REPLAY"
+_EXIT_INCONCLUSIVE = 4
+
+
+class NotHeld(AssertionError):
+    """Raised by `check` for an invariant violation, a failed expectation or property, or an inconclusive run.
+
+    `run` is the failing run. `str()` gives the failure, the event narrative and a command that reproduces the run.
+    `CheckFailed` is an alias of this class.
+    """
+
+    __module__ = "kraftsim"
+
+    def __init__(self, run: Run, others: str = "") -> None:
+        super().__init__(run, others)
+        self.run = run
+        self.others = others  #: for a sweep, text that gives the number of failed runs
+        self.shrunk = ""  #: the result of shrinking, as text
+        self.commands: list[str] = [run.reproduce]
+
+    def _headline(self) -> str:
+        run = self.run
+        if run.verdict == "inconclusive":
+            return f"Inconclusive: {run.detail}"
+        if run.invariant == "Expectation":
+            return f"Expectation failed: {run.detail}"
+        return f"Invariant violated: {run.invariant}: {run.detail}"
+
+    def __str__(self) -> str:
+        run = self.run
+        mode = ", ".join(filter(None, [run.coordination, run._engine_text]))
+        lines = [self._headline(), f"in {run.scenario.name}, {mode}, seed {run.seed}{self.others}"]
+        lines += run._known_bug_texts
+        lines += run.scenario.warnings
+        lines += ["", f"Impact and timeline: {run._brief}"]
+        if self.shrunk:
+            lines += ["", self.shrunk]
+        return "\n".join([*lines, "", "To reproduce:", *(f"  {command}" for command in self.commands)])
+
+
+CheckFailed = NotHeld
+
+
+class SweepNotHeld(NotHeld):
+    """An expectation over a sweep failed or is inconclusive. `run` is the run with the largest sample."""
+
+    def __init__(self, run: Run, expectation: Expectation) -> None:
+        super().__init__(run)
+        self.args = run, expectation
+        self.expectation = expectation
+
+    def __str__(self) -> str:
+        verdict = "Inconclusive" if self.expectation.held is None else "Expectation failed"
+        return "\n".join(
+            [
+                f"{verdict}: {self.expectation.text}",
+                f"in {self.run.scenario.name}",
+                *filter(None, [self.run._engine_text]),
+                *self.run._known_bug_texts,
+                "",
+                f"Impact and timeline of seed {self.run.seed}: {self.run._brief}",
+                "",
+                "To reproduce:",
+                *(f"  {command}" for command in self.commands),
+            ]
+        )
+
+
+class PropertyFailed(NotHeld):
+    """A run lacks a user's property."""
+
+    def __init__(self, run: Run, checked: Property, detail: str, others: str = "") -> None:
+        super().__init__(run, others)
+        self.args = run, checked, detail, others
+        self.checked, self.detail = checked, detail
+        self.commands = [_this_program() or "# run this code again; the same seed gives the same run"]
+
+    def _headline(self) -> str:
+        return f"Property failed: {self.detail}"
+
+    def replay_scenario(self) -> Scenario:
+        """The run's scenario, with everything that a replay needs."""
+        run = self.run
+        modes = [run.coordination, *(mode for mode in run.scenario.coordination if mode != run.coordination)]
+        saved = {"seed": str(run.seed), "shuffle_ties": run._shuffle_ties, "property": self.checked.name}
+        return run.scenario.with_({"/coordination": modes, "/replay": saved})
+
+
+def _this_program() -> str:
+    """The command that started this process; empty in a notebook or at an interactive prompt."""
+    is_interactive = hasattr(sys, "ps1") or "IPython" in sys.modules and sys.modules["IPython"].get_ipython()
+    return "" if is_interactive or sys.argv[0] in ("", "-") else shlex.join(sys.orig_argv)
+
+
+def replay_command(path: str, name: str) -> str:
+    """Evaluates the property with this name on a saved run: a shell command, or a line of Python in a notebook."""
+    if program := _this_program():
+        return f"{REPLAY_VARIABLE}={shlex.quote(path)} {program}"
+    return f"kraftsim.check(kraftsim.replay({path!r}).run, ...)  # with the holds= or fails= argument for {name}"
+
+
+class _RequestedReplay:
+    """The file that KRAFTSIM_REPLAY names. A file cannot contain a predicate, so the program has to supply it."""
+
+    def __init__(self) -> None:
+        self._was_evaluated = False
+
+    def check(self, checked: Property | None) -> None:
+        """Raises PropertyFailed if the file was saved for this property, and its run still lacks it."""
+        __tracebackhide__ = True
+        if checked is None or not (path := os.environ.get(REPLAY_VARIABLE)):
+            return
+        scenario = load(path)
+        atexit.unregister(self._fail_at_exit)
+        if scenario._checked.replay_property != checked.name:
+            atexit.register(self._fail_at_exit, path, scenario._checked.replay_property)
+            return
+        self._was_evaluated = True
+        run = replay(scenario).run
+        if detail := checked.failure(run):
+            failure = PropertyFailed(run, checked, detail)
+            failure.commands = [replay_command(path, checked.name)]
+            raise failure
+
+    def _fail_at_exit(self, path: str, name: str) -> None:
+        if not self._was_evaluated:
+            print(f"kraftsim: {path} was not replayed: no checked property is named '{name}'", file=sys.stderr)
+            sys.stdout.flush()
+            sys.stderr.flush()
+            os._exit(_EXIT_INCONCLUSIVE)  # sys.exit has no effect in an exit handler
+
+
+requested_replay = _RequestedReplay()

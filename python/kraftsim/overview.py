@@ -1,0 +1,111 @@
+"""Overviews of a sweep with one figure per grid point: a heat map, and the table that a notebook displays."""
+
+from __future__ import annotations
+
+import html
+import math
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from .bounds import Observed
+from .distributions import METRIC_LABELS, unit_of
+from .frames import sorted_labels
+from .plots import TEXT, duration, pyplot
+from .precision import Interval, observed_interval
+from .sides import TITLES
+from .views import SweepView
+
+Key = tuple[Any, ...]  # the grid's values and the metadata mode
+_TABLE_METRICS = ("controller_failover", "unavailable_controller", "unavailable_partitions_longest")
+_MOST_ROWS = 40
+
+
+def _quantiles(sweep: SweepView, metric: str, quantile: float, where: Mapping[str, Any]) -> dict[Key, Interval]:
+    runs: dict[Key, list[list[Observed]]] = {}
+    for key, values in sweep.observed_by_run(metric, where).items():
+        runs.setdefault(key[:-1], []).append(values)
+    return {key: observed_interval(values, quantile) for key, values in runs.items()}
+
+
+def _verdicts(sweep: SweepView) -> dict[Key, list[str]]:
+    columns = [sweep.runs[name] for name in (*sweep.plan.points[0].labels, "coordination", "verdict")]
+    verdicts: dict[Key, list[str]] = {}
+    for *key, verdict in zip(*columns, strict=True):
+        verdicts.setdefault(tuple(key), []).append(verdict)
+    return verdicts
+
+
+def _text(found: Interval | None, unit: str) -> str:
+    if found is None or found.value is None:
+        return "not run" if found is None else "no sample"
+    value = duration(found.value / 1e9) if unit == "ns" else f"{found.value / (1 if unit == 'count' else 1e9):,.4g}"
+    return "> " * found.lower_bound + value
+
+
+def _label(metric: str) -> str:
+    return METRIC_LABELS.get(metric, metric.replace("_", " "))
+
+
+def heat_map(sweep: SweepView, metric: str, quantile: float, axes: Any, where: Mapping[str, Any]) -> Any:
+    """See `Sweep.heatmap`."""
+    plt = pyplot()
+    names = list(sweep.plan.points[0].labels)
+    free = [index for index, name in enumerate(names) if name not in where]
+    if len(free) != 2:
+        raise ValueError(f"expected two grid parameters that no filter fixes, got {[names[index] for index in free]}")
+    found = _quantiles(sweep, metric, quantile, where)
+    if all(interval.value is None for interval in found.values()):
+        raise ValueError(f"this sweep has no values of {metric}")
+    modes = list(dict.fromkeys(key[-1] for key in found))
+    if axes is not None and len(modes) > 1:
+        raise ValueError(f"ax: expected one metadata mode, got {modes}; select one, as in coordination={modes[0]!r}")
+    rows, columns = (sorted_labels(key[index] for key in found) for index in free)
+    keys = {(key[-1], key[free[0]], key[free[1]]): key for key in found}
+    unit = unit_of(metric)[0]
+    scale = 1e9 if unit.endswith("ns") else 1
+    most = max(interval.value or 0 for interval in found.values()) / scale or 1
+    verdicts = _verdicts(sweep)
+
+    def draw(panel: Any, mode: str) -> Any:
+        values = [[math.nan] * len(columns) for _ in rows]
+        for y, row in enumerate(rows):
+            for x, column in enumerate(columns):
+                key = keys.get((mode, row, column), ())
+                if key and (value := found[key].value) is not None:
+                    values[y][x] = value / scale
+                failed = sum(verdict != "held" for verdict in verdicts.get(key, ()))
+                text = _text(found.get(key), unit) + f"\n{failed} did not pass" * bool(failed)
+                panel.text(
+                    x, y, text, ha="center", va="center", color="white" if values[y][x] > 0.6 * most else "black"
+                )
+        panel.set(xticks=range(len(columns)), xticklabels=columns, xlabel=names[free[1]], title=TITLES[mode])
+        panel.set(yticks=range(len(rows)), yticklabels=rows, ylabel=names[free[0]])
+        return panel.imshow(values, cmap="Blues", vmin=0, vmax=most, origin="lower", aspect="auto")
+
+    with plt.rc_context({"font.size": TEXT}):
+        panels = [axes]
+        if axes is None:
+            size = (len(modes) * (0.8 * len(columns) + 0.8) + 0.8, max(2.4, 0.4 * len(rows) + 0.8))
+            panels = list(plt.subplots(1, len(modes), figsize=size, layout="constrained", squeeze=False)[1][0])
+        images = [draw(panel, mode) for panel, mode in zip(panels, modes, strict=True)]
+        statistic = "median" if quantile == 0.5 else f"p{100 * quantile:g}"
+        suffix = {"ns": " (s)", "partition ns": " (partition s)"}.get(unit, "")
+        panels[0].figure.colorbar(images[0], ax=panels, label=f"{statistic} {_label(metric)}{suffix}")
+    return panels[0]
+
+
+def _row_html(tag: str, cells: Iterable[object]) -> str:
+    return "<tr>" + "".join(f"<{tag}>{html.escape(str(cell))}</{tag}>" for cell in cells) + "</tr>"
+
+
+def table_html(sweep: SweepView) -> str:
+    """For each grid point and metadata mode: the runs that passed, and the medians of the main metrics."""
+    medians = {metric: _quantiles(sweep, metric, 0.5, {}) for metric in _TABLE_METRICS}
+    head = [*sweep.plan.points[0].labels, "metadata mode", "passed", *(f"median {_label(name)}" for name in medians)]
+    verdicts = _verdicts(sweep)
+    rows = [_row_html("th", head)]
+    for key, found in list(verdicts.items())[:_MOST_ROWS]:
+        figures = [_text(by_key[key], "ns") for by_key in medians.values()]
+        rows.append(_row_html("td", [*key[:-1], TITLES[key[-1]], f"{found.count('held')} of {len(found)}", *figures]))
+    more = f"<p>{len(verdicts) - _MOST_ROWS:,} more rows</p>" if len(verdicts) > _MOST_ROWS else ""
+    return f"<table>{''.join(rows)}</table>{more}"

@@ -1,0 +1,82 @@
+"""A user's own property of a run, given as a predicate."""
+
+from __future__ import annotations
+
+import dis
+import functools
+from collections.abc import Callable
+from itertools import pairwise
+from typing import Any
+
+from . import _core
+from .kafka_home import KafkaHome
+from .results import Run
+from .scenarios import Scenario
+
+Predicate = Callable[[Run], object]
+
+
+class Property:
+    """A predicate that is true of a good run, or with `detects_failure` of a bad one."""
+
+    def __init__(self, predicate: Predicate, detects_failure: bool) -> None:
+        if not callable(predicate):
+            raise TypeError(f"expected a function that takes a Run, got {predicate!r}")
+        function = predicate.func if isinstance(predicate, functools.partial) else predicate
+        code = getattr(function, "__code__", None)
+        self._predicate, self._detects_failure = predicate, detects_failure
+        self._only_asserts = code is not None and not _returns_a_value(code)
+        #: identifies the property in replay files
+        self.name: str = getattr(function, "__qualname__", type(function).__qualname__).replace(".<locals>", "")
+        if code is not None and code.co_name == "<lambda>":
+            self.name += f":{code.co_firstlineno}"
+
+    @staticmethod
+    def of(holds: Predicate | None, fails: Predicate | None) -> Property | None:
+        """From the arguments of `check`, `swarm` and `shrink`."""
+        if holds is not None and fails is not None:
+            raise TypeError("expected either holds or fails, got both")
+        if fails is not None:
+            return Property(fails, detects_failure=True)
+        return None if holds is None else Property(holds, detects_failure=False)
+
+    def failure(self, run: Run) -> str | None:
+        """Describes the failure, or returns None if the run has the property."""
+        try:
+            result = self._predicate(run)
+        except AssertionError as error:
+            return f"{self.name}: {str(error) or 'an assertion failed'}"
+        if isinstance(result, tuple) and result and isinstance(result[0], bool):
+            raise TypeError(f"{self.name}: expected a truth value, got the tuple {result!r}, which is always true")
+        if self._only_asserts or bool(result) != self._detects_failure:
+            return None
+        return f"{self.name} returned {result}"
+
+    @property
+    def arguments(self) -> dict[str, Predicate]:
+        """The inverse of `of`."""
+        return {"fails" if self._detects_failure else "holds": self._predicate}
+
+    def for_core(self, home: KafkaHome | None) -> _core.Property:
+        """As the compiled module calls it."""
+
+        def failure(text: str, path: str, data: _core.RunData) -> str | None:
+            scenario = Scenario(text, path, home=home)
+            return self.failure(Run(scenario, *data, shuffle_ties=scenario._checked.replay_shuffles_ties))
+
+        return self.name, failure
+
+    def __getstate__(self) -> dict[str, Any]:
+        """A result that refers to its property can be pickled, which a lambda cannot."""
+        return {"name": self.name}
+
+
+def _returns_a_value(code: Any) -> bool:
+    """False for a function like a test, whose result is always None and says nothing."""
+    for previous, instruction in pairwise(dis.get_instructions(code)):
+        if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
+            return True
+        is_none = previous.opname == "LOAD_CONST" and previous.argval is None and not instruction.is_jump_target
+        if instruction.opname == "RETURN_VALUE" and not is_none:
+            return True
+    return False

@@ -1,0 +1,132 @@
+"""Data frames, grids built by a function, and the overviews of a sweep."""
+
+from __future__ import annotations
+
+import json
+import pickle
+import re
+from datetime import timedelta
+
+import kraftsim
+import numpy
+import pandas
+import pytest
+from kraftsim import spec
+
+PAUSES = ["1500ms", timedelta(seconds=3), "500ms", "30s"]
+ASCENDING = ["500ms", "1500ms", "3s", "30s"]
+
+
+def paused(timeout, pause):
+    controllers = spec.Controllers(config={"controller.quorum.fetch.timeout.ms": timeout})
+    nodes = ["controller:1", "controller:2", "controller:3"] if pause == "30s" else "active_controller"
+    faults = [spec.Pause(node=nodes, at="1s", for_=pause)]
+    return kraftsim.Scenario(duration="8s", cluster=spec.Cluster(controllers=controllers), faults=faults)
+
+
+@pytest.fixture(scope="module")
+def sweep():
+    return kraftsim.sweep(paused, "1-3", grid={"timeout": [2000, 1000], "pause": PAUSES})
+
+
+@pytest.fixture(scope="module")
+def timeline():
+    return kraftsim.run("demo", coordination="kraft").timeline
+
+
+def test_pandas_reads_every_table(timeline):
+    for table in timeline.values():
+        direct, converted = pandas.DataFrame(table), table.to_pandas()
+        assert list(direct) == list(table) and len(direct) == table.rows
+        for name in table:
+            assert direct[name].dropna().tolist() == converted[name].dropna().tolist(), name
+
+
+def test_every_duration_has_the_same_value_in_each_unit(timeline):
+    for table in timeline.values():
+        frames = [table.to_pandas(unit) for unit in ("nanoseconds", "milliseconds", "seconds", "timedelta")]
+        for position, column in enumerate(table.values()):
+            nanos, millis, seconds, deltas = (frame.iloc[:, position] for frame in frames)
+            if not column.unit.endswith("ns"):
+                assert nanos.equals(seconds) and nanos.name == seconds.name
+                continue
+            expected = numpy.array([kraftsim.seconds(value) for value in column], dtype=float)
+            numpy.testing.assert_allclose(seconds, expected)
+            numpy.testing.assert_allclose(millis, expected * 1000)
+            numpy.testing.assert_allclose(deltas / pandas.Timedelta("1s") if column.unit == "ns" else deltas, expected)
+            assert not any(each.name.endswith("_ns") for each in (millis, seconds, deltas))
+    with pytest.raises(ValueError, match="expected one of nanoseconds, milliseconds, seconds, timedelta, got 's'"):
+        timeline.roles.to_pandas("s")
+
+
+def test_a_table_is_read_only_and_can_be_pickled(timeline):
+    with pytest.raises(TypeError, match="read-only"):
+        timeline.roles["node"] = []
+    assert pickle.loads(pickle.dumps(timeline.roles)) == timeline.roles
+    released = kraftsim.Table.__new__(kraftsim.Table)
+    released.__setstate__({"name": "roles", "what": "", "_columns": dict(timeline.roles)})
+    assert released == timeline.roles
+
+
+def test_grid_values_sort_numerically(sweep):
+    frame = sweep.runs.to_pandas()
+    assert list(frame.sort_values("pause").pause.unique()) == ASCENDING
+    assert (frame.pause == "3s").sum() == 6
+    assert sorted(set(sweep.runs.to_pandas("seconds").pause)) == [0.5, 1.5, 3, 30]
+
+
+def test_a_function_builds_each_point(sweep):
+    for row in sweep.runs.to_dicts():
+        assert kraftsim.run(paused(row["timeout"], row["pause"]), row["seed"]).digest == row["digest"]
+    assert pickle.loads(pickle.dumps(sweep)).digest == sweep.digest
+    with pytest.raises(ValueError, match="resume"):
+        kraftsim.sweep(lambda timeout, pause: paused(timeout, "1500ms"), "1-3", grid=sweep.grid, resume=sweep)
+    with pytest.raises(ValueError, match="grid seed: expected an argument name"):
+        kraftsim.sweep(lambda seed: "demo", "1", grid={"seed": [1]})
+
+
+def test_a_filter_can_name_a_python_keyword():
+    sweep = kraftsim.sweep(paused(1000, "1s"), "1-2", grid={"/faults/0/pause/for": ["10ms", "3s"]})
+    assert [len(sweep.samples("controller_failover", for_=pause)) for pause in ("10ms", timedelta(seconds=3))] == [0, 2]
+
+
+def test_the_heat_map_shows_each_point_in_its_place(sweep):
+    pyplot = pytest.importorskip("matplotlib.pyplot")
+    axes = sweep.heatmap("unavailable_controller")
+    assert [label.get_text() for label in axes.get_xticklabels()] == ASCENDING
+    texts = {text.get_position(): text.get_text() for text in axes.texts}
+    for y, timeout in enumerate([1000, 2000]):
+        for x, pause in enumerate(ASCENDING):
+            median = sweep.interval("unavailable_controller", timeout=timeout, pause=pause)
+            assert axes.images[0].get_array()[y, x] == pytest.approx(kraftsim.seconds(median.value))
+            assert texts[x, y].startswith(">") == median.lower_bound == (pause == "30s")
+    with pytest.raises(ValueError, match="expected two grid parameters"):
+        sweep.heatmap("unavailable_controller", timeout=1000)
+    pyplot.close("all")
+
+
+def test_a_sweep_displays_itself(sweep):
+    table = sweep._repr_html_()
+    assert table.count("<tr>") == 9 and table.count("<td>&gt; ") >= 2
+    marked_up = kraftsim.sweep("demo", "1", grid={"/description": ["<img>"]}, coordination="kraft")
+    assert "<img>" not in marked_up._repr_html_()
+    sides = json.loads(re.search(r'id="many">(.*?)</script>', sweep.to_html(), re.S)[1])["sides"]
+    assert sides[1]["point"] == [{"name": "timeout", "value": "2000"}, {"name": "pause", "value": "3s"}]
+
+
+def test_a_sweep_has_the_warnings_of_its_points():
+    grid = {"controller.quorum.fetch.timeout.ms": [400, 2000]}
+    swept = kraftsim.sweep(kraftsim.Scenario(duration="1s"), "1", grid=grid)
+    (warning,) = [text for text in swept.warnings if "fetch.timeout" in text]
+    assert "400" in warning and "400" in swept._repr_html_().partition("<table>")[0]
+
+
+def test_seeds_can_be_listed_but_not_counted():
+    assert list(kraftsim.sweep(paused(1000, "1s"), "9,1,4-5,5").runs["seed"]) == [1, 4, 5, 9]
+    with pytest.raises(TypeError, match='"1-10"'):
+        kraftsim.sweep("demo", 10)
+
+
+def test_a_small_bare_time_is_probably_not_meant_in_nanoseconds():
+    with pytest.warns(UserWarning, match='write "10s"'):
+        kraftsim.Simulation("demo").run_until(10)
