@@ -56,7 +56,7 @@ try: ## after a protocol change: build, search for violations for TIME=60 second
 	@tools/setup build
 	@tools/try $(or $(TIME),60)
 
-mutants: ## run mutation testing and update docs/mutants.md; SAMPLE=2 only tests two, chosen by commit hash
+mutants: ## run mutation testing and update tests/mutants/README.md; SAMPLE=2 only tests two, chosen by commit hash
 	@tools/setup test
 	@tools/validation/mutants $(if $(SAMPLE),--sample $(SAMPLE) --key "$$(git rev-parse HEAD)",--save)
 
