@@ -27,7 +27,7 @@ def test_a_fault_hits_the_partitions_present_leader(mode):
 
 @pytest.mark.parametrize(
     ("name", "message"),
-    [("order-0", "such as 'partition_leader:orders-0'"), ("orders-3", "0 to 2"), ("orders", "0 to 2")],
+    [("order-0", "such as 'partition_leader:orders-0'"), ("orders-3", "0 to 2"), ("orders", "a partition index")],
 )
 def test_an_unknown_partition_is_an_error(name, message):
     with pytest.raises(kraftsim.ScenarioError, match=f"/faults/0/crash/node.*{message}"):
