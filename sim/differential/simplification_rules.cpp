@@ -65,6 +65,23 @@ bool repeated_result(Comparison& c) {
   return erase(c.native);
 }
 
+/// Kafka resolves a name at the last committed offset, so the ID can be that of a topic that has been deleted since.
+bool deletion_after_lookup(Comparison& c) {
+  auto* kafka = c.kafka.as<DeleteTopicsResponse>();
+  const auto* native = c.native.as<DeleteTopicsResponse>();
+  if (kafka == nullptr || native == nullptr) return false;
+  bool found = false;
+  for (auto& result : kafka->responses) {
+    if (!result.name || result.error_code != Error::kUnknownTopicId) continue;
+    for (const auto& expected : native->responses) {
+      if (expected.name != result.name || expected.error_code != Error::kUnknownTopicOrPartition) continue;
+      result = expected;
+      found = true;
+    }
+  }
+  return found;
+}
+
 bool feature_levels(Comparison& c) {
   const auto depends_on_release = [](const std::string& name) {
     return name == "metadata.version" || name == "share.version" || name == "streams.version";
@@ -143,6 +160,7 @@ std::vector<KnownDifference> simplifications() {
       {"repeated-fencing", repeated_fencing},
       {"repeated-controller-registration", repeated_controller_registration},
       {"repeated-result", repeated_result},
+      {"deletion-after-lookup", deletion_after_lookup},
       {"feature-levels", feature_levels},
       {"controller-config", controller_config},
       {"mixed-replication-factor", mixed_replication_factor},

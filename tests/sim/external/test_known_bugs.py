@@ -202,6 +202,7 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
         (706346, None),  # a ClearElrRecord clears a last known leader of -1
         (706499, "failed_directory_leads"),
         (707955, "failed_directory_leads"),
+        (900327, None),  # a topic is deleted between the lookup of its name and a second deletion
     ],
 )
 def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, bug: str | None) -> None:
