@@ -7,16 +7,22 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "python/bindings/arrow.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/seed_list.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::python {
 
 using ScenarioPtr = std::shared_ptr<const scenario::Scenario>;
+
+/// Ranges of seeds as Python passes them, both ends included.
+using SeedRanges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+[[nodiscard]] std::vector<scenario::SeedRange> ranges_of(const SeedRanges& seeds);
 
 struct Column {
   ColumnData data;

@@ -26,7 +26,6 @@ namespace {
 namespace py = pybind11;
 using OptionalText = std::optional<std::string>;
 using Going = const std::atomic<bool>&;
-using SeedStretch = std::pair<std::uint64_t, std::uint64_t>;
 
 scenario::RunResult run_released(const scenario::Scenario& subject, scenario::Coordination coordination,
                                  std::uint64_t seed, bool shuffle_ties, bool trace,
@@ -99,13 +98,11 @@ std::string export_trace(const ScenarioPtr& source, const std::string& coordinat
   return perfetto ? report::perfetto({&result, 1}) : report::openmetrics({&result, 1});
 }
 
-py::tuple explain_seeds(const ScenarioPtr& source, const std::vector<SeedStretch>& seeds,
-                        const OptionalText& coordination, const OptionalText& metric_name, int jobs) {
+py::tuple explain_seeds(const ScenarioPtr& source, const SeedRanges& seeds, const OptionalText& coordination,
+                        const OptionalText& metric_name, int jobs) {
   const scenario::Scenario subject = only(*source, choose(*source, coordination));
   const measure::Metric* metric = metric_name ? &metric_named(*metric_name) : nullptr;
-  std::vector<scenario::SeedRange> ranges;
-  ranges.reserve(seeds.size());
-  for (const auto& [first, last] : seeds) ranges.push_back({first, last});
+  const std::vector<scenario::SeedRange> ranges = ranges_of(seeds);
   const scenario::SweepResult result = away_from_python(
       [&](Going going) { return scenario::sweep(subject, ranges, jobs, {.keep_going = [&] { return going.load(); }}); },
       [] {});
@@ -157,7 +154,7 @@ py::tuple calibrate_profile(const OptionalText& rtt, const OptionalText& fsync, 
 }
 
 py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t controllers, bool static_quorum,
-                       const std::string& restart_text, const std::optional<SeedStretch>& seeds, int jobs) {
+                       const std::string& restart_text, const std::optional<SeedRanges>& seeds, int jobs) {
   if (controllers < 1 || controllers > tools::kMostPlannedControllers) {
     throw py::value_error(
         fmt::format("controllers: expected 1 to {}, got {}", tools::kMostPlannedControllers, controllers));
@@ -176,7 +173,7 @@ py::tuple plan_cluster(const std::vector<std::string>& paths, std::int32_t contr
         if (!seeds) return planned;
         failed = tools::simulate_plan(planned, input, options,
                                       {.restart = *restart,
-                                       .seeds = {seeds->first, seeds->second},
+                                       .seeds = scenario::SeedList::of(ranges_of(*seeds)),
                                        .jobs = jobs,
                                        .keep_going = [&] { return going.load(); },
                                        .on_run = {}});

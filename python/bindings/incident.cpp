@@ -14,7 +14,7 @@ namespace {
 /// `seeds` is the first seed and their number, or none for no replay.
 std::vector<std::string> read_incident(const std::vector<std::string>& paths, const std::string& since,
                                        const std::string& until, const std::string& time_zone,
-                                       const std::optional<std::pair<std::uint64_t, std::uint64_t>>& seeds, int jobs) {
+                                       const std::optional<SeedRanges>& seeds, int jobs) {
   const incident::Request request{paths, since, until, time_zone};
   incident::ReadOptions options = incident::read_options(request);
   scenario::forget_inputs();
@@ -27,7 +27,7 @@ std::vector<std::string> read_incident(const std::vector<std::string>& paths, co
     if (seeds) {
       report.replay =
           incident::replay(found, incident::scenario_of(found),
-                           {.first_seed = seeds->first, .seeds = seeds->second, .jobs = jobs, .keep_going = [&] {
+                           {.seeds = scenario::SeedList::of(ranges_of(*seeds)), .jobs = jobs, .keep_going = [&] {
                               return going.load();
                             }});
     }

@@ -60,14 +60,11 @@ scenario::FaultSearch fault_search(const SearchArguments& arguments) {
   return {text, path, options, settings};
 }
 
-py::tuple swarm(const std::vector<std::pair<std::uint64_t, std::uint64_t>>& stretches, int jobs,
-                const std::optional<double>& seconds,
+py::tuple swarm(const SeedRanges& stretches, int jobs, const std::optional<double>& seconds,
                 bool stop_at_first, const std::string& coordination, const py::object& told,
                 const std::string& engine_name, const std::string& release,
                 const std::optional<SearchArguments>& given, const PropertyArguments& predicate) {
-  std::vector<scenario::SeedRange> ranges;
-  for (const auto& [first, last] : stretches) ranges.push_back({first, last});
-  const auto seeds = scenario::SeedList::of(std::move(ranges));
+  const auto seeds = scenario::SeedList::of(ranges_of(stretches));
   const auto search = given ? std::optional(fault_search(*given)) : std::nullopt;
   using Clock = std::chrono::steady_clock;
   const auto began = Clock::now();

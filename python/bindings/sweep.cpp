@@ -26,7 +26,6 @@ std::vector<RunResult> whole_seeds(scenario::SweepResult result, std::size_t coo
   return std::move(result.runs);
 }
 
-using Stretches = std::vector<std::pair<std::uint64_t, std::uint64_t>>;  // of seeds, both ends included
 using Gap = std::tuple<std::size_t, std::uint64_t, std::uint64_t>;  // a point, its first seed's index, and the end
 
 std::vector<const scenario::Scenario*> addresses_of(const std::vector<ScenarioPtr>& scenarios) {
@@ -49,16 +48,15 @@ std::vector<report::Frame> sweep_frames(const scenario::Scenario& subject, scena
   return tables;
 }
 
-py::tuple sweep_variants(std::vector<ScenarioPtr> subjects, const Stretches& seeds, int jobs,
+py::tuple sweep_variants(std::vector<ScenarioPtr> subjects, const SeedRanges& seeds, int jobs,
                          const std::optional<std::string>& coordination, const py::object& told) {
   for (ScenarioPtr& subject : subjects) {
     if (coordination) subject = std::make_shared<scenario::Scenario>(only(*subject, choose(*subject, coordination)));
   }
-  std::vector<SeedRange> ranges;
+  const std::vector<SeedRange> ranges = ranges_of(seeds);
   std::uint64_t planned = 0;
-  for (const auto& [first, last] : seeds) {
-    ranges.push_back({first, last});
-    planned += ranges.back().count() * subjects.at(0)->coordination.size() * subjects.size();
+  for (const SeedRange& range : ranges) {
+    planned += range.count() * subjects.at(0)->coordination.size() * subjects.size();
   }
 
   Progress progress(told, planned);
@@ -83,7 +81,7 @@ py::tuple sweep_variants(std::vector<ScenarioPtr> subjects, const Stretches& see
   return py::make_tuple(by_variant, exception_of(stopped, engine_error));
 }
 
-py::tuple sweep(const ScenarioPtr& scenario, const Stretches& seeds, int jobs,
+py::tuple sweep(const ScenarioPtr& scenario, const SeedRanges& seeds, int jobs,
                 const std::optional<std::string>& coordination, const py::object& told) {
   const py::tuple result = sweep_variants({scenario}, seeds, jobs, coordination, told);
   return py::make_tuple(result[0].cast<py::list>()[0], result[1]);
@@ -133,6 +131,12 @@ const measure::Metric& metric_named(const std::string& name) {
   const measure::Metric* metric = measure::find_metric(name);
   if (metric == nullptr) throw py::key_error("unknown metric '" + name + "'; kraftsim.metrics() lists them");
   return *metric;
+}
+
+std::vector<scenario::SeedRange> ranges_of(const SeedRanges& seeds) {
+  std::vector<scenario::SeedRange> ranges;
+  for (const auto& [first, last] : seeds) ranges.push_back({first, last});
+  return ranges;
 }
 
 void bind_sweep(py::module_& module) {

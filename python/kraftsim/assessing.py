@@ -11,7 +11,7 @@ from . import _core
 from .arguments import SECOND_NS, Duration, nanoseconds, plain
 from .assessments import Assessment
 from .commands import FilePath
-from .plan import stretches
+from .plan import seed_ranges
 from .results import Interrupted
 from .scenarios import Source, load
 from .simulate import checked_jobs
@@ -99,10 +99,7 @@ def assess(
 
 
 def _seed_list(seeds: Iterable[int] | str) -> list[int]:
-    ranges = list(stretches(seeds))
-    count = sum(last - first + 1 for first, last in ranges)
-    if not 1 <= count <= _core.MOST_ASSESSMENT_SEEDS:
-        raise ValueError(f"seeds: expected 1 to {_core.MOST_ASSESSMENT_SEEDS} seeds, got {count}")
+    ranges = seed_ranges(seeds, _core.MOST_ASSESSMENT_SEEDS)
     return [seed for first, last in ranges for seed in range(first, last + 1)]
 
 

@@ -13,7 +13,7 @@ from .arguments import SECOND_NS, Duration, nanoseconds
 from .engine import EngineError
 from .engine_choice import choose, engine_for, load_to_run, one_mode, with_result
 from .kafka_home import Directory
-from .plan import checked, stretches
+from .plan import checked, seed_ranges
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source, load_for
 from .simulate import checked_jobs
@@ -184,9 +184,7 @@ def explain_sweep(
     `metric` ranks the runs; the default is the type of outage that lasted longest. Raises KeyError for an unknown
     metric.
     """
-    ranges = list(stretches(seeds))
-    if not ranges:
-        raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
+    ranges = seed_ranges(seeds)
     loaded = load_to_run(scenario, coordination, engine, kafka_home)
     with engine_for(one_mode(loaded, coordination)):
         return Report(*_core.explain_sweep(loaded._checked, ranges, coordination, metric, checked_jobs(jobs)))
@@ -249,7 +247,7 @@ def plan_migration(
     *more: FilePath,
     controllers: int = 3,
     static_quorum: bool = False,
-    seeds: range | str | None = "1-20",
+    seeds: Iterable[int] | str | None = "1-20",
     restart: Duration = "10s-30s",
     jobs: int | None = None,
 ) -> MigrationPlan:
@@ -261,14 +259,12 @@ def plan_migration(
 
     Raises OSError if a file cannot be used, and ValueError for an invalid argument. Warns if some runs do not pass.
     """
-    ranges = [None] if seeds is None else list(stretches(seeds))
-    if len(ranges) != 1:
-        raise ValueError(f'seeds: expected one range such as "1-20", got {seeds!r}')
+    ranges = None if seeds is None else seed_ranges(seeds)
     if not isinstance(restart, str):
         restart = f"{nanoseconds('restart', restart, SECOND_NS)}ns"
     paths = [os.fspath(one) for one in (path, *more)]
     text, result, markdown, failed = _core.plan_migration(
-        paths, controllers, static_quorum, restart, ranges[0], checked_jobs(jobs)
+        paths, controllers, static_quorum, restart, ranges, checked_jobs(jobs)
     )
     if failed:
         warnings.warn(f"{failed} runs did not pass; the durations of the steps do not include them", stacklevel=2)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _core
 from .commands import FilePath, Report
-from .plan import stretches
+from .plan import seed_ranges
 from .results import Shown
 from .scenarios import Scenario, load
 from .simulate import checked_jobs
@@ -114,17 +114,14 @@ def incident(
     - time_zone: of times without an offset, such as "Europe/Berlin" or "+02:00".
     - replay: also simulate the inferred faults, and compare the runs with the logs.
     - out: write the scenario to this file; implies `replay`.
-    - seeds: one range of consecutive seeds for the replay.
+    - seeds: the seeds of the replay.
     - jobs: the number of threads. Default: one per CPU.
 
     Raises OSError if a file cannot be read, no line is recognised or the incident cannot be a scenario, and ValueError
     for an invalid argument.
     """
-    ranges = list(stretches(seeds))
-    if len(ranges) != 1 or ranges[0][1] - ranges[0][0] >= _core.MOST_REPLAY_SEEDS:
-        raise ValueError(f"seeds: expected one range of at most {_core.MOST_REPLAY_SEEDS} seeds, got {seeds!r}")
-    first, last = ranges[0]
-    wanted = (first, last - first + 1) if replay or out is not None else None
+    ranges = seed_ranges(seeds, _core.MOST_REPLAY_SEEDS)
+    wanted = ranges if replay or out is not None else None
     given = [path] if isinstance(path, str | os.PathLike) else list(path)
     paths = [os.fspath(each) for each in (*given, *more)]
     text, result, page, scenario = _core.incident(

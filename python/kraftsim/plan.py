@@ -182,6 +182,17 @@ def stretches(seeds: Iterable[int] | str) -> Iterator[Stretch]:
         yield first, last
 
 
+def seed_ranges(seeds: Iterable[int] | str, most: int | None = None) -> list[Stretch]:
+    """The ranges of consecutive seeds. Raises ValueError if there are no seeds, or more than `most`."""
+    ranges = list(stretches(seeds))
+    count = sum(last - first + 1 for first, last in ranges)
+    if most is not None and not 1 <= count <= most:
+        raise ValueError(f"seeds: expected 1 to {most} seeds, got {count}")
+    if not count:
+        raise ValueError(f"seeds: expected at least one seed, got {seeds!r}")
+    return ranges
+
+
 def checked(seed: int) -> int:
     """The seed. Raises ValueError for one out of range."""
     if not isinstance(seed, numbers.Integral):

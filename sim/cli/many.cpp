@@ -80,12 +80,12 @@ int jobs(const Arguments& arguments) {
 
 scenario::SeedList seed_list(const Arguments& arguments) { return arguments["seeds"].as<Seeds>().list; }
 
-scenario::SeedRange seeds(const Arguments& arguments) {
-  const scenario::SeedList list = seed_list(arguments);
-  if (!list.gaps.empty()) {
-    throw UsageError(fmt::format("--seeds: expected one range such as 1-20, got the list '{}'", line(list)));
+scenario::SeedList seed_list(const Arguments& arguments, std::uint64_t most) {
+  scenario::SeedList seeds = seed_list(arguments);
+  if (seeds.count() > most) {
+    throw UsageError(fmt::format("--seeds: expected at most {} seeds, got {}", most, line(seeds)));
   }
-  return {list.first, list.last};
+  return seeds;
 }
 
 void Tally::add(const scenario::RunResult& run) {

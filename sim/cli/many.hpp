@@ -26,8 +26,8 @@ void add_metric_option(Options& options, const char* what);
 void announce_missing_samples(const std::vector<report::Summary>& sides,
                               const std::vector<const measure::Metric*>& metrics, const Arguments& arguments);
 [[nodiscard]] scenario::SeedList seed_list(const Arguments& arguments);
-/// For a command that takes no list. Throws UsageError.
-[[nodiscard]] scenario::SeedRange seeds(const Arguments& arguments);
+/// Throws UsageError if there are more than `most`.
+[[nodiscard]] scenario::SeedList seed_list(const Arguments& arguments, std::uint64_t most);
 /// What --jobs says.
 [[nodiscard]] int jobs(const Arguments& arguments);
 

@@ -123,9 +123,9 @@ def test_plan_migration_without_runs(cli: Cli) -> None:
 
 def test_plan_migration_with_runs(cli: Cli) -> None:
     Path("zk.json").write_text(json.dumps(SMALL | {"coordination": "zookeeper"}))
-    plan = kraftsim.plan_migration("zk.json", seeds="1", restart=2).to_dict()
+    plan = kraftsim.plan_migration("zk.json", seeds=[3, 1], restart=2).to_dict()
     assert plan == json.loads(
-        cli("plan", "migration", "zk.json", "--seeds", "1", "--restart", "2s", "--format", "json")
+        cli("plan", "migration", "zk.json", "--seeds", "1,3", "--restart", "2s", "--format", "json")
     )
     assert plan != kraftsim.plan_migration("zk.json", seeds=None).to_dict()
 

@@ -32,6 +32,14 @@ def test_the_scenario_runs(logs, tmp_path):
     assert kraftsim.run(found.scenario, seed=1).digest == kraftsim.run(tmp_path / "incident.json", seed=1).digest
 
 
+def test_a_seed_list_replays_exactly_its_seeds(logs):
+    def replay(seeds):
+        return kraftsim.incident(logs, replay=True, seeds=seeds).to_dict()["replay"]
+
+    assert replay("2,7")["runs"] == replay([2])["runs"] + replay([7])["runs"] > 0
+    assert replay("2,7") == replay([7, 2]) != replay("2-3")
+
+
 def test_errors(logs):
     with pytest.raises(OSError, match="in the selected period"):
         kraftsim.incident(logs, since=datetime.datetime(2027, 1, 1, tzinfo=datetime.UTC))

@@ -46,7 +46,7 @@ void add_options(Options& options) {
   add("show", po::value<std::string>()->value_name("CASE"),
       "assess only this case, such as crash:broker:1, and print the timeline of its worst run");
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 3}}, "1-3")->value_name("A-B"),
-      "seed range, inclusive; every failure runs with each seed");
+      "seed range or list; every failure runs with each seed");
   add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
       "number of parallel runs; does not affect the result");
   add("no-suggestions", po::bool_switch(), "skip the reruns that look for a helpful change");
@@ -72,13 +72,9 @@ assess::Options options_from(const Arguments& arguments) {
     return arguments.contains(option) ? std::optional(duration(arguments, option)) : std::nullopt;
   };
   assess::Options options;
-  const scenario::SeedRange range = seeds(arguments);
-  if (range.last - range.first >= report::kMostAssessmentSeeds) {
-    throw UsageError(fmt::format("--seeds: expected at most {} seeds, got {}-{}", report::kMostAssessmentSeeds,
-                                 range.first, range.last));
-  }
+  const scenario::SeedList seeds = seed_list(arguments, report::kMostAssessmentSeeds);
   options.seeds.clear();
-  for (std::uint64_t i = 0; i < range.count(); ++i) options.seeds.push_back(range.first + i);
+  for (std::uint64_t i = 0; i < seeds.count(); ++i) options.seeds.push_back(seeds.at(i));
   options.depth = arguments["depth"].as<int>();
   if (arguments.contains("only")) options.kinds = parse_kinds(arguments["only"].as<std::vector<std::string>>());
   if (arguments.contains("show")) {

@@ -26,7 +26,7 @@ void add_options(Options& options) {
   add("replay", po::bool_switch(), "simulate the inferred faults, and compare the runs with the logs");
   add("out,o", po::value<std::string>()->value_name("FILE"), "write the scenario to this file; implies --replay");
   add("seeds", po::value<Seeds>()->default_value(Seeds{{1, 100}}, "1-100")->value_name("A-B"),
-      "seed range of the replay, inclusive");
+      "seed range or list of the replay");
   add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
       "number of parallel runs; does not affect the result");
   add("verbose,v", po::bool_switch(), "list every fault, election round and timeline entry");
@@ -51,10 +51,7 @@ int read_and_report(const Arguments& arguments) {
     return arguments.contains(option) ? arguments[option].as<std::string>() : "";
   };
   const incident::Request request{operands(arguments), text("since"), text("until"), text("time-zone")};
-  const scenario::SeedRange range = seeds(arguments);
-  if (range.last - range.first >= incident::kMostReplaySeeds)
-    throw UsageError(fmt::format("--seeds: expected at most {} seeds, got {}-{}", incident::kMostReplaySeeds,
-                                 range.first, range.last));
+  const scenario::SeedList seeds = seed_list(arguments, incident::kMostReplaySeeds);
   const bool quiet = flag(arguments, "quiet");
   const bool replays = flag(arguments, "replay") || arguments.contains("out");
   const std::optional<OutputFile> out = output(arguments, "out");
@@ -68,11 +65,10 @@ int read_and_report(const Arguments& arguments) {
     incident::IncidentScenario scenario = incident::scenario_of(found);
     if (out) out->write(scenario.text);
     report.scenario_path = text("out");
-    Progress progress("runs", range.count(), quiet);
+    Progress progress("runs", seeds.count(), quiet);
     watch_for_interrupt();
     report.replay = incident::replay(found, std::move(scenario),
-                                     {.first_seed = range.first,
-                                      .seeds = range.count(),
+                                     {.seeds = seeds,
                                       .jobs = jobs(arguments),
                                       .keep_going = [] { return !interrupted(); },
                                       .on_run = [&](std::uint64_t done) { progress.update(done); }});

@@ -39,7 +39,7 @@ void plan_options(Options& options) {
       }),
       "output format: text, markdown or json")(
       "seeds", po::value<Seeds>()->default_value(Seeds{{1, 20}}, "1-20")->value_name("A-B"),
-      "seed range of the runs that estimate each step's duration")(
+      "seed range or list of the runs that estimate each step's duration")(
       "no-runs", po::bool_switch(), "skip the simulations; the plan then has no durations")(
       "jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
       "number of parallel runs; does not affect the result")(
@@ -53,8 +53,8 @@ void plan_options(Options& options) {
 
 void simulate(const tools::MigrationInput& input, const tools::PlanOptions& options, const Arguments& arguments,
               tools::PlannedMigration& plan) {
-  const scenario::SeedRange range = seeds(arguments);
-  Tally tally(range.count(), arguments);
+  const scenario::SeedList seeds = seed_list(arguments);
+  Tally tally(seeds.count(), arguments);
   watch_for_interrupt();
   const auto keep_going = [&] {
     tally.show();
@@ -62,12 +62,12 @@ void simulate(const tools::MigrationInput& input, const tools::PlanOptions& opti
   };
   const std::uint64_t broken = tools::simulate_plan(plan, input, options,
                                                     {.restart = pause_of(arguments["restart"].as<std::string>()),
-                                                     .seeds = range,
+                                                     .seeds = seeds,
                                                      .jobs = jobs(arguments),
                                                      .keep_going = keep_going,
                                                      .on_run = [&](const auto& run) { tally.add(run); }});
   if (broken > 0)
-    fmt::print(stderr, "kraftsim: {} of {} runs did not pass and are excluded\n", broken, range.count());
+    fmt::print(stderr, "kraftsim: {} of {} runs did not pass and are excluded\n", broken, seeds.count());
 }
 
 int plan_main(const Arguments& arguments) {
@@ -92,7 +92,7 @@ int plan_main(const Arguments& arguments) {
         : format == "markdown" ? report::migration_markdown(plan)
                                : report::migration_text(plan));
   if (interrupted()) {
-    fmt::print(stderr, "kraftsim: interrupted after {} of {} runs\n", plan.runs, seeds(arguments).count());
+    fmt::print(stderr, "kraftsim: interrupted after {} of {} runs\n", plan.runs, seed_list(arguments).count());
     return kInterrupted;
   }
   const bool problems = std::ranges::any_of(

@@ -116,13 +116,13 @@ std::optional<Replay> replay(const Incident& incident, IncidentScenario scenario
   const Millis first = incident.faults.front().at;
   const kraft::Duration horizon = std::min<kraft::Duration>(std::chrono::milliseconds(incident.logs.to - first),
                                                             kraft::Time(subject.duration) - subject.faults.front().at);
-  std::vector<std::optional<Consequences>> runs(options.seeds);
+  std::vector<std::optional<Consequences>> runs(options.seeds.count());
   std::atomic<std::uint64_t> done = 0;
-  scenario::Workers workers(options.seeds, options.keep_going);
+  scenario::Workers workers(runs.size(), options.keep_going);
   workers.work(options.jobs, [&](std::uint64_t i) {
     scenario::RunOptions how;
     how.keep_going = [&](std::uint64_t, kraft::Time) { return workers.keep_going(); };
-    const scenario::RunResult run = scenario::run(subject, incident.nodes.mode(), options.first_seed + i, how);
+    const scenario::RunResult run = scenario::run(subject, incident.nodes.mode(), options.seeds.at(i), how);
     if (!run.measures.cut_short && has_same_roles(incident, run.measures))
       runs[i] = consequences_in(run.measures, horizon);
     if (options.on_run) options.on_run(++done);

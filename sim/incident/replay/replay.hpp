@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/incident/replay/incident_scenario.hpp"
+#include "sim/run/seed_list.hpp"
 #include "sim/stats/statistics.hpp"
 
 namespace kraftsim::incident {
@@ -38,8 +39,7 @@ struct Replay {
 [[nodiscard]] std::string line(Replay::Verdict verdict);
 
 struct ReplayOptions {
-  std::uint64_t first_seed = 1;
-  std::uint64_t seeds = 100;
+  scenario::SeedList seeds{.first = 1, .last = 100};
   int jobs = 1;
   std::function<bool()> keep_going{};           // called from every thread
   std::function<void(std::uint64_t)> on_run{};  // with the number of completed runs

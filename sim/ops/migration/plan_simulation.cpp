@@ -110,7 +110,7 @@ std::uint64_t simulate_plan(PlannedMigration& plan, const MigrationInput& input,
                      {"/workload", R"([{"clients": {"producers": 1}}])"},
                      {"/expect", "[]"}},
        .only = scenario::Coordination::kMigration});
-  scenario::SweepResult result = scenario::sweep(scenario, simulation.seeds, simulation.jobs,
+  scenario::SweepResult result = scenario::sweep(scenario, simulation.seeds.ranges(), simulation.jobs,
                                                  {.keep_going = simulation.keep_going}, simulation.on_run);
   const auto broken = std::erase_if(
       result.runs, [](const scenario::RunResult& run) { return run.verdict != scenario::Verdict::kHeld; });

@@ -33,7 +33,7 @@ struct RestartTime {
 
 struct PlanSimulation {
   RestartTime restart;
-  scenario::SeedRange seeds;
+  scenario::SeedList seeds;
   int jobs = 1;
   std::function<bool()> keep_going;  // as in SweepOptions
   std::function<void(const scenario::RunResult&)> on_run;

@@ -92,13 +92,14 @@ def test_a_seed_list_runs_exactly_its_seeds(saved):
         assert digests("merge", *parts) == [(each, everything[each]) for each in wanted]
 
 
-def test_other_commands_take_or_refuse_a_seed_list(saved):
+def test_other_commands_take_a_seed_list(saved):
     swarm = json.loads(kraftsim("swarm", "--seeds", "9,1,5", "--format", "json").stdout)
     assert (swarm["runs"], swarm["seeds"]) == (3, {"first": "1", "last": "9", "list": "1,5,9"})
     options = ("--seeds", "1,5,9", "--set", f"{FETCH_TIMEOUT}=1500", "--format", "json")
     assert json.loads(kraftsim("compare", saved(CRASH), *options).stdout)["seeds"]["list"] == "1,5,9"
-    for arguments in (("assess", "demo", "--seeds", "1,5"), ("sweep", "demo", "--seeds", "1,,5")):
-        assert kraftsim(*arguments).returncode == 2
+    assessed = kraftsim("assess", "clients_broker_killed", "--only", "crash", "--seeds", "5,1", "--format", "json")
+    assert json.loads(assessed.stdout)["seeds"] == ["1", "5"]
+    assert kraftsim("sweep", "demo", "--seeds", "1,,5").returncode == 2
 
 
 def test_a_bare_key_means_its_pointer(saved):
