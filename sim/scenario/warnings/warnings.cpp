@@ -174,6 +174,8 @@ Wrong heartbeat_answer(const Cluster& cluster, const NodeSpec& node) {
 
 Wrong session(const Cluster& cluster, const NodeSpec& node) {
   if (!cluster::is_broker(node.id)) return {};
+  const bool is_read = keys::kBrokerHeartbeatTimeout.duration(node.config) < Duration::zero();
+  if (!is_read && !node.config.contains(keys::kBrokerSessionTimeout.name)) return {};
   const Duration own = keys::kBrokerSessionTimeout.duration(node.config);
   for (const NodeSpec& controller : cluster.spec().coordinators) {
     const Duration decides = keys::kBrokerSessionTimeout.duration(controller.config);

@@ -105,7 +105,9 @@ TEST_CASE("a session time-out that differs between brokers and controllers") {
   CHECK(reports(warnings_in(brokers(R"("broker.session.timeout.ms": 18000)")),
                 {2, 65, "/cluster/brokers/config/broker.session.timeout.ms"},
                 {"broker:1", "18s", "controller:1 has 9s", "the controllers' value"}));
-  CHECK(reports(warnings_in(controllers(R"("broker.session.timeout.ms": 18000)")),
+  // Before Kafka 4.1, a broker derives the timeout of its heartbeats from its own value.
+  CHECK(said(controllers(R"("broker.session.timeout.ms": 18000)")).empty());
+  CHECK(reports(warnings_in(controllers(R"("broker.session.timeout.ms": 18000)") + R"(, "kafka": "4.0")"),
                 {2, 69, "/cluster/controllers/config/broker.session.timeout.ms"},
                 {"broker:1 has a session timeout of 9s"}));
   CHECK(said(R"("cluster": {"controllers": {"config": {"broker.session.timeout.ms": 18000}},
