@@ -97,8 +97,31 @@ const std::vector<Card>& invariants() {
 
 std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cluster,
                                               const world::Happening& happening) {
-  const kraft_host::Host* host = cluster.touched();
-  if (host == nullptr) return {};
+  if (cluster.touched() == nullptr) return {};
+  if (!cluster.also_touched().empty()) return after_shared_event(cluster, happening);
+  return after_step(cluster, cluster.touched(), happening, cluster.sent(), cluster.votes_cast());
+}
+
+/// Each node gets a step of its own, with the messages that it sent. The event itself happened to the first.
+[[gnu::noinline]] std::optional<Violation> Checker::after_shared_event(const kraft_host::KraftCluster& cluster,
+                                                                       const world::Happening& happening) {
+  const auto step_of = [&](const kraft_host::Host* host, const world::Happening& event) {
+    std::vector<const Message*> sent = cluster.sent();
+    std::vector<VoteCast> votes = cluster.votes_cast();
+    std::erase_if(sent, [&](const Message* message) { return message->from != host->id; });
+    std::erase_if(votes, [&](const VoteCast& vote) { return vote.voter != host->id; });
+    return after_step(cluster, host, event, sent, votes);
+  };
+  std::optional<Violation> violation = step_of(cluster.touched(), happening);
+  for (const std::size_t index : cluster.also_touched()) {
+    if (!violation) violation = step_of(&cluster.hosts()[index], {.at = happening.at, .what = world::Due{}});
+  }
+  return violation;
+}
+
+std::optional<Violation> Checker::after_step(const kraft_host::KraftCluster& cluster, const kraft_host::Host* host,
+                                             const world::Happening& happening, std::span<const Message* const> sent,
+                                             std::span<const VoteCast> votes) {
   const auto& hosts = cluster.hosts();
   const auto index = static_cast<std::size_t>(host - hosts.data());
   if (nodes_.empty() || nodes_[index].disk_log != &host->disk.contents().log) look_at_all(cluster);
@@ -119,11 +142,11 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
             .before = &before,
             .after = &node,
             .nodes = nodes_,
-            .votes = cluster.votes_cast(),
+            .votes = votes,
             .index = index,
             .disconnected = holds_alternative<world::ConnectionLost>(happening.what) || cluster.dropped_connections(),
             .received = received == nullptr ? nullptr : get_if<Message>(received),
-            .sent = cluster.sent()};
+            .sent = sent};
   if (node.is_external()) {
     step.busy_loop = cluster.busy_loop() ? &*cluster.busy_loop() : nullptr;
     step.fatal_fault = cluster.fatal_fault() ? &*cluster.fatal_fault() : nullptr;
@@ -131,11 +154,11 @@ std::optional<Violation> Checker::after_event(const kraft_host::KraftCluster& cl
   note_facets(step, changes);
   if (node.is_external()) observe_external(step, received);
   // An exception makes the controller resign, so it is reported before the consequences for Raft.
-  const bool has_thrown = cluster.controller_fault().has_value();
+  const bool has_thrown = cluster.controller_fault().has_value() && host == cluster.touched();
   bool violated = has_thrown && check_controller(cluster, arrived, step);
   violated = violated || (step.facets != 0 && (step.fatal_fault == nullptr ? check(step) : check_halt(step)));
   if (step.is_about(about::kLog | about::kDisk | about::kSnapshots)) held_[index].update(node);
-  if (!violated && !has_thrown && !cluster.controller_steps().empty()) {
+  if (!violated && !has_thrown && !cluster.controller_steps().empty() && host == cluster.touched()) {
     violated = check_controller(cluster, arrived, step);
   }
   if (!violated && step.is_about(about::kSnapshots) && node.is_external()) violated = check_kafka_snapshot(*host, step);

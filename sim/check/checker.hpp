@@ -6,6 +6,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -96,6 +97,12 @@ class Checker {
     kraft::records::SnapshotRef snapshot;
     void update(const NodeState& node);
   };
+  [[nodiscard]] std::optional<Violation> after_shared_event(const kraft_host::KraftCluster& cluster,
+                                                            const world::Happening& happening);
+  [[nodiscard]] std::optional<Violation> after_step(const kraft_host::KraftCluster& cluster,
+                                                    const kraft_host::Host* host, const world::Happening& happening,
+                                                    std::span<const Message* const> sent,
+                                                    std::span<const VoteCast> votes);
   void look_at_all(const kraft_host::KraftCluster& cluster);
   /// Shows a step of a node on an external engine to the known-bug detector.
   void observe_external(const Step& step, const kraft::node::Message* received);

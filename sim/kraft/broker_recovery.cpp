@@ -50,7 +50,7 @@ void KraftCluster::advance_recovery() {
 void KraftCluster::logs_loaded(NodeId broker) {
   Host& host = *find(broker);
   if (host.broker() == nullptr) return;
-  touched_ = index_of(broker);
+  touch(broker);
   host.process.logs = Host::Logs::kLoaded;
   tell_main(host, kMainThread, kraft::node::Tick{});
 }
@@ -65,7 +65,7 @@ void KraftCluster::request_isrs(NodeId leader, const std::vector<data::IsrReques
     wanted.partitions.emplace_back(kraft::metadata::TopicPartition{*topic, kraft::PartitionId(request.partition)},
                                    request.isr);
   }
-  touched_ = index_of(leader);
+  touch(leader);
   tell_main(host, kMainThread, std::move(wanted));
 }
 

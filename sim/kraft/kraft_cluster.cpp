@@ -154,8 +154,16 @@ Host* KraftCluster::find(NodeId id) {
 
 // ---- one happening ----
 
+Host& KraftCluster::touch(NodeId id) {
+  const std::size_t index = index_of(id);
+  if (touched_ == SIZE_MAX) touched_ = index;
+  if (index != touched_ && std::ranges::count(also_touched_, index) == 0) also_touched_.push_back(index);
+  return hosts_[index];
+}
+
 void KraftCluster::forget_last_event() {
   touched_ = SIZE_MAX;
+  also_touched_.clear();
   votes_cast_.clear();
   dropped_connections_ = false;
   sent_.clear();
@@ -254,7 +262,7 @@ void KraftCluster::on_due(const world::Due& due) {
   }
   if (due.kind == kDueExit) return world_->stop(host->id);
   if (host->replica() == nullptr) return;
-  touched_ = index_of(host->id);
+  touch(host->id);
   due.kind == kDueLogDirFailure ? lose_log_dirs(*host) : shut_down(*host);
 }
 
@@ -512,23 +520,19 @@ void KraftCluster::settle_data() {
 }
 
 void KraftCluster::want_isr(data::DataPlane::WantedIsr&& wanted) {
-  touched_ = index_of(wanted.leader);
   node::IsrsWanted isrs;
   isrs.partitions.emplace_back(in_use_[wanted.partition], std::move(wanted.isr));
-  tell_main(hosts_[touched_], data::DataPlane::kThread, std::move(isrs));
+  tell_main(touch(wanted.leader), data::DataPlane::kThread, std::move(isrs));
 }
 
 // ---- beside ZooKeeper ----
 
-void KraftCluster::start(NodeId node) {
-  touched_ = index_of(node);
-  start_process(hosts_[touched_]);
-}
+void KraftCluster::start(NodeId node) { start_process(touch(node)); }
 
 void KraftCluster::end(NodeId broker) {
   Host& host = *find(broker);
   if (host.replica() == nullptr) return;
-  touched_ = index_of(broker);
+  touch(broker);
   host.disk.perform({}, true, world_->now());
   end_process(host);
 }
@@ -537,14 +541,13 @@ void KraftCluster::format(NodeId controller) {
   active_epoch_ = writable_epoch_ = served_epoch_ = kraft::Epoch(-1);  // of the quorum that was
   partition_events_ = {};
   propagation_.restart_positions();
-  touched_ = index_of(controller);
-  hosts_[touched_].disk = StoredReplica(initial_disk(*spec_, touched_));
-  hosts_[touched_].space_is_replaced = true;
+  Host& host = touch(controller);
+  host.disk = StoredReplica(initial_disk(*spec_, index_of(controller)));
+  host.space_is_replaced = true;
 }
 
 void KraftCluster::migrate(NodeId controller, world::ThreadNumber from, node::Migrate&& records) {
-  touched_ = index_of(controller);
-  tell_main(hosts_[touched_], from, std::move(records));
+  tell_main(touch(controller), from, std::move(records));
 }
 
 bool KraftCluster::ready() const {

@@ -139,8 +139,10 @@ class KraftCluster final : public cluster::ControlPlane {
   /// controller.quorum.voters, which names no directories. Under kraft.version 1 nobody is configured.
   [[nodiscard]] kraft::raft::VoterSet configured_voters() const;
   void set_clocks();
-  /// The host whose state the last `handle` may have changed; none if it changed none.
+  /// The first host whose state the last event may have changed; none if it changed none.
   [[nodiscard]] const Host* touched() const { return touched_ != SIZE_MAX ? &hosts_[touched_] : nullptr; }
+  /// The indexes in `hosts` of the others, such as a process that a migration starts or ends during the same event.
+  [[nodiscard]] const std::vector<std::size_t>& also_touched() const { return also_touched_; }
 
   /// False if the node's disk lacks something or holds something damaged: its next process may end at once.
   [[nodiscard]] bool disk_is_sound(const Host& host) const {
@@ -186,6 +188,8 @@ class KraftCluster final : public cluster::ControlPlane {
   void on_connection_lost(Host& host, const world::ConnectionLost& lost);
   void on_crashed(Host& host, Time at);
   void on_due(const world::Due& due);
+  /// Records that the current event may change this node.
+  Host& touch(NodeId id);
   void start_process(Host& host);
   void end_process(Host& host);
   void ask_to_stop(const Host& host, kraft::Duration delay);
@@ -323,6 +327,7 @@ class KraftCluster final : public cluster::ControlPlane {
   std::vector<ForMigration> for_migration_;
   std::vector<NodeId> left_;
   std::size_t touched_ = SIZE_MAX;
+  std::vector<std::size_t> also_touched_;
   std::vector<VoteCast> votes_cast_;
   bool dropped_connections_ = false;
   std::vector<world::PayloadRef> sent_payloads_;  // keep alive what `sent_` points to

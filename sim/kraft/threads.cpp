@@ -421,7 +421,7 @@ std::vector<kraft::metadata::TopicPartition> KraftCluster::lacking(const Host& h
 void KraftCluster::told_by(NodeId broker, bool kraft) {
   Host& host = *find(broker);
   if (host.broker() == nullptr || std::exchange(host.process.obeys_kraft, kraft) == kraft || !kraft) return;
-  touched_ = index_of(broker);
+  touch(broker);
   if (auto found = lacking(host); !found.empty()) tell_main(host, kLoaderThread, node::Returned{std::move(found)});
 }
 
