@@ -52,7 +52,7 @@ zookeeper::BrokerConfig client_config(const cluster::ClusterSpec& spec) {
 }
 
 std::string has_a_part_of(const std::string& topic) {
-  return "topic " + topic + " is incomplete in ZooKeeper because its creation was interrupted";
+  return "topic " + topic + " is incomplete in ZooKeeper, because its creation or extension was interrupted";
 }
 
 cluster::MigrationStuck stuck(const node::ChangeLeftOut& change) {

@@ -105,9 +105,9 @@ class Migration:
         log = self.folder / f"{CONTROLLER}.log"
         wait_for(f"the controller logs '{pattern}'", lambda: re.search(pattern, log.read_text()))
 
-    def has_leaders(self, topic: str) -> None:
+    def has_leaders(self, topic: str, partitions: int = 2) -> None:
         describe = f"{TOPICS} --describe --topic {topic}"
-        wait_for(f"topic {topic} has leaders", lambda: self.host.tool(describe).count("Leader: 1001") == 2)
+        wait_for(f"topic {topic} has leaders", lambda: self.host.tool(describe).count("Leader: 1001") == partitions)
 
     def creates_topic(self, topic: str) -> None:
         self.host.tool(f"{TOPICS} --create --topic {topic}")
@@ -152,10 +152,14 @@ def missing_broker(migration: Migration) -> None:
     migration.creates_topic("second")
 
 
-def dual_write_stalls(migration: Migration) -> None:
+def stall_writes(migration: Migration) -> None:
     """A write whose response is lost leaves /migration with a version that the controller does not know."""
     migration.shell(f"set /migration {migration.znode('/migration')}")
     migration.controller_logs("Conditional update on KRaft Migration ZNode failed|Encountered ZooKeeper error")
+
+
+def dual_write_stalls(migration: Migration) -> None:
+    stall_writes(migration)
     migration.host.tool(f"{TOPICS} --create --topic third")
     assert "third" not in migration.shell("ls /brokers/topics")
     migration.printed_remedy("restart-active-controller")
@@ -165,13 +169,17 @@ def dual_write_stalls(migration: Migration) -> None:
 
 
 def incomplete_topic(migration: Migration) -> None:
+    """The next controller writes the assignment of an added partition, but does not create its znodes."""
     topic_id = json.loads(migration.znode("/brokers/topics/second"))["topic_id"]
-    migration.shell("deleteall /brokers/topics/second/partitions/0")
-    migration.start_controller("(?i)error.*SyncKRaftMetadataEvent")
+    stall_writes(migration)
+    migration.host.tool(f"{TOPICS} --alter --topic second --partitions 3")
+    for _ in range(2):
+        migration.start_controller("(?i)error.*SyncKRaftMetadataEvent")
+    assert "[0, 1]" in migration.shell("ls /brokers/topics/second/partitions")
     migration.run_deletions(migration.printed_remedy("rewrite-incomplete-topic").replace("TOPIC", "second"))
     migration.start_controller("to DUAL_WRITE state")
     assert topic_id in migration.znode("/brokers/topics/second")
-    migration.has_leaders("second")
+    migration.has_leaders("second", partitions=3)
 
 
 def migration_znode_left_behind(migration: Migration) -> None:

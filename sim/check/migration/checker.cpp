@@ -33,7 +33,7 @@ constexpr Card kCatchesUp{
     "ZookeeperCatchesUp",
     "While the KRaft controller can reach ZooKeeper and has all metadata, the offset in /migration advances at least "
     "once a minute, plus two seconds per 1,000 partitions. Does not apply to a controller that has lost a ZooKeeper "
-    "response, or that finds a topic in ZooKeeper that a broker was creating when KRaft took over.",
+    "response, or that finds a topic in ZooKeeper whose creation or new partitions a controller change interrupted.",
     "KAFKA-16171, KAFKA-16667", PromiseKind::kLiveness, assumes::kContinuousMetadata};
 constexpr Card kEpochs{"ControllerEpochsRise",
                        "A broker that has accepted a controller's request accepts none with a lower controller epoch.",
@@ -71,6 +71,19 @@ bool is_incomplete(const zookeeper::ZnodeTree& tree, zookeeper::TopicNumber topi
     if (tree.find(zookeeper::state_path({topic, static_cast<std::int32_t>(i)})) == nullptr) return true;
   }
   return false;
+}
+
+/// A new controller writes a topic's whole assignment, but does not create the znodes of partitions that its
+/// predecessor had not written yet (KRaftMigrationZkWriter.handleTopicsSnapshot).
+std::optional<zookeeper::TopicNumber> topic_set_by_sync(const MigrationCluster& cluster,
+                                                        const zookeeper::Changes* changes) {
+  const auto* set = changes == nullptr || changes->empty() ? nullptr : get_if<zookeeper::SetData>(changes->end() - 1);
+  if (set == nullptr || set->path.kind != PathKind::kTopic) return std::nullopt;
+  const auto controller = cluster.zookeeper_part().truth().controller();
+  const auto host = controller ? cluster.migration_drivers().find(*controller) : cluster.migration_drivers().end();
+  if (host == cluster.migration_drivers().end() || host->second.driver() == nullptr) return std::nullopt;
+  if (host->second.driver()->state() != kraft::node::MigrationState::kSyncKraftToZk) return std::nullopt;
+  return zookeeper::TopicNumber(set->path.first);
 }
 
 const metadata::Image* image_of(const MigrationCluster& cluster, kraft::NodeId controller) {
@@ -217,6 +230,9 @@ void MigrationChecker::note_interrupted_topics(const MigrationCluster& cluster,
     }
   }
   const auto* changes = get_if<zookeeper::Changes>(&committed.txn->body);
+  if (const auto extended = topic_set_by_sync(cluster, changes); extended && is_incomplete(tree, *extended)) {
+    interrupted_topics_.insert(extended->value());
+  }
   const auto* create = changes == nullptr || changes->empty() ? nullptr : get_if<zookeeper::Create>(&changes->front());
   if (create == nullptr) return;  // KRaft's controllers check something first
   const std::int32_t topic = create->path.first;

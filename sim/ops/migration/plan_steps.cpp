@@ -268,7 +268,8 @@ class StepPlanner : PlanContext {
              "response was lost while it claimed /controller, and no controller can commit changes. Apply the previous "
              "fix.",
              "A controller remains in SYNC_KRAFT_TO_ZK and logs SyncKRaftMetadataEvent errors. A topic in ZooKeeper is "
-             "incomplete because its creation was interrupted. " +
+             "incomplete, because a controller change interrupted its creation or came before its new partitions were "
+             "written. " +
                  write_incomplete_topic_anew(),
              "The active controller logs a MetadataChangeEvent error, but kraft_metadata_offset still increases. The "
              "controller has dropped a change, even if it logs that it will retry, and ZooKeeper-mode brokers do not "
