@@ -21,7 +21,7 @@ enum class Assumption : std::uint8_t {
   kDurableQuorum,        // any two majorities share a voter that has kept its synced writes
   kQuorumStateKept,      // no controller's quorum-state file was deleted
   kDurableControllers,   // every controller has kept its synced writes
-  kCurrentLeaderEpochs,  // the broker has not accepted leader epochs from a former KRaft controller
+  kCurrentLeaderEpochs,  // no leader has reused an epoch, or accepted one from a former KRaft controller
 };
 
 class Assumptions {

@@ -92,15 +92,22 @@ std::vector<BrokenAssumption> broken_assumptions(const cluster::ControlPlane& pl
   return broken;
 }
 
-/// Kafka's broker checks the broker epoch of a request only once it has one (ZkBrokerEpochManager). It can then append
-/// in an earlier leader epoch than its log has, which the simulated log cannot represent. Records are appended only
-/// when a Produce request or a Fetch response arrives.
+/// A broker can append in an earlier leader epoch than its log has, which the simulated log cannot represent. It checks
+/// the broker epoch of a request only once it has one (ZkBrokerEpochManager), and a follower cannot detect that logs
+/// diverge within one epoch. Records are appended only when a Produce request or a Fetch response arrives.
 std::vector<BrokenAssumption> broken_for_event(const world::Happening& event, const cluster::ControlPlane& plane,
-                                               const cluster::ClusterSpec& spec) {
-  if (spec.coordination != cluster::Coordination::kMigration) return {};
+                                               const cluster::ClusterSpec& spec,
+                                               std::optional<kraft::NodeId> returned_leader) {
   const auto* arrived = get_if<world::Arrived>(&event.what);
   if (arrived == nullptr || !cluster::channel::is_data(arrived->channel)) return {};
   if (!cluster::is_broker(arrived->node)) return {};
+  if (returned_leader && cluster::is_broker(arrived->from)) {
+    return {{.assumption = Assumption::kCurrentLeaderEpochs,
+             .message = "not modelled: replicas have diverged, because " +
+                        cluster::name(*returned_leader, spec.naming()) +
+                        " lost records and then led again in the same leader epoch"}};
+  }
+  if (spec.coordination != cluster::Coordination::kMigration) return {};
   const auto& zookeeper = static_cast<const migration::MigrationCluster&>(plane).zookeeper_part();
   const auto epoch = zookeeper.broker(arrived->node).unverified_controller_epoch();
   if (!epoch || *epoch >= zookeeper.truth().controller_epoch()) return {};

@@ -85,7 +85,7 @@ void Judge::end_inconclusive(std::string reason) {
 }
 
 void Judge::failed_to_handle(const world::Happening& event, const cluster::ControlPlane& plane) {
-  promises_->broken_for_failed_event = check::broken_for_event(event, plane, *spec_);
+  promises_->broken_for_failed_event = check::broken_for_event(event, plane, *spec_, promises_->data.returned_leader());
 }
 
 void Judge::assertion_failed(std::string detail, const cluster::ControlPlane& plane) {

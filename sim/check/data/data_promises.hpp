@@ -30,10 +30,16 @@ class DataPromises {
   [[nodiscard]] std::optional<Violation> judge(const cluster::Fact& fact, const cluster::ControlPlane& plane,
                                                const cluster::ClusterSpec& spec) {
     if (const auto* elected = get_if<cluster::LeadersElected>(&fact)) unclean_.observe(*elected, plane, spec);
-    if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) return check(*lost, plane, spec);
+    if (const auto* lost = get_if<cluster::RecordsLost>(&fact)) {
+      if (lost->returned_leader && lost->disks_forgot) returned_leader_ = lost->returned_leader;
+      return check(*lost, plane, spec);
+    }
     if (const auto* led = get_if<cluster::PartitionLed>(&fact)) return check(*led);
     return std::nullopt;
   }
+
+  /// The latest broker that lost records with its power, and then led again in the same leader epoch.
+  [[nodiscard]] std::optional<kraft::NodeId> returned_leader() const { return returned_leader_; }
 
  private:
   std::optional<Violation> check(const cluster::RecordsLost& lost, const cluster::ControlPlane& plane,
@@ -54,6 +60,7 @@ class DataPromises {
   }
 
   UncleanElections unclean_;
+  std::optional<kraft::NodeId> returned_leader_;
   std::map<std::pair<std::int32_t, std::int64_t>, kraft::NodeId> leaders_;  // by partition and epoch
 };
 

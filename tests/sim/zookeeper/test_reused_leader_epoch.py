@@ -1,0 +1,13 @@
+"""A leader that loses its records with its power, and returns before any controller has replaced it."""
+
+import json
+from pathlib import Path
+
+from scenario_cli import run
+
+
+def test_logs_that_diverge_within_an_epoch_are_not_modelled():
+    scenario = json.loads(Path(__file__).with_name("leader_reuses_its_epoch.json").read_text())
+    result = run(scenario, "--seed", scenario.pop("replay")["seed"])
+    assert result["verdict"] == "inconclusive"
+    assert result["detail"].startswith("not modelled: replicas have diverged, because broker 2 lost records")
