@@ -17,6 +17,7 @@
 #include "sim/migration/cluster.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
+#include "sim/run/timeline_check.hpp"
 #include "sim/run/variants.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/zookeeper/cluster.hpp"
@@ -421,6 +422,7 @@ RunResult Run::result() const {
   for (check::KnownBugHit& hit : result.known_bugs) hit.first_at -= zero;
   result.violated_at -= zero;
   if (result.liveness) result.liveness->began -= zero;
+  if (scenario_->replay.invariant == check::kAssertion.name) check_timeline(result);  // as the swarm that saved it did
   return result;
 }
 

@@ -14,11 +14,11 @@
 #include "core/base/digest.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/run/epoch_lockout.hpp"
+#include "sim/run/timeline_check.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
-#include "sim/swarm/timeline_check.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -198,11 +198,7 @@ SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
       return;
     }
     if (stopped) return;
-    if (const auto error = timeline_error(run.measures); error && !total.of_file && run.verdict == Verdict::kHeld) {
-      run.verdict = Verdict::kViolated;
-      run.invariant = "Assertion";
-      run.detail = *error;
-    }
+    if (!total.of_file) check_timeline(run);
     if (!total.of_file) exempt_epoch_lockout(run);
     if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->mark_failure(document, run);
     const auto loss = total.of_file ? data_loss(run.measures) : std::nullopt;

@@ -37,6 +37,8 @@ void Truth::sessions_expired(NodeId leader, const std::vector<SessionId>& sessio
   for (const SessionId session : sessions) {
     if (const auto open = tree_.sessions().find(session); open != tree_.sessions().end()) {
       expired.timeout = std::max(expired.timeout, open->second);
+    } else {
+      ++expired.open;  // the leader tracks a session before its creation commits
     }
   }
   for (const std::int32_t broker : tree_.children(path(Path::Kind::kBrokerIds))) {

@@ -1,5 +1,7 @@
 // A wait can begin before the fault that prolongs it, so a cause only has to precede the end of its effect.
-#include "sim/swarm/timeline_check.hpp"
+#include "sim/run/timeline_check.hpp"
+
+#include <string>
 
 namespace kraftsim::scenario {
 namespace {
@@ -18,13 +20,17 @@ const char* entry_error(const measure::Entry& entry, const measure::Measures& me
 
 }  // namespace
 
-std::optional<std::string> timeline_error(const measure::Measures& measures) {
-  for (const measure::Entry& entry : measures.story) {
-    if (const char* const error = entry_error(entry, measures)) {
-      return "the timeline entry '" + entry.text + "' is inconsistent: " + error;
+void check_timeline(RunResult& run) {
+  if (run.verdict != Verdict::kHeld) return;
+  for (const measure::Entry& entry : run.measures.story) {
+    if (const char* const error = entry_error(entry, run.measures)) {
+      run.verdict = Verdict::kViolated;
+      run.invariant = "Assertion";
+      run.violated_at = entry.at;
+      run.detail = std::string("the timeline check failed for '") + entry.text + "': " + error;
+      return;
     }
   }
-  return std::nullopt;
 }
 
 }  // namespace kraftsim::scenario

@@ -2,14 +2,11 @@
 // An error is a defect of the simulator's measurements, not of the simulated protocol.
 #pragma once
 
-#include <optional>
-#include <string>
-
-#include "sim/measure/measures.hpp"
+#include "sim/run/run.hpp"
 
 namespace kraftsim::scenario {
 
-/// The first entry whose time, count or cause is impossible.
-[[nodiscard]] std::optional<std::string> timeline_error(const measure::Measures& measures);
+/// Turns a pass into a failed assertion if the time, count or cause of an entry is impossible.
+void check_timeline(RunResult& run);
 
 }  // namespace kraftsim::scenario
