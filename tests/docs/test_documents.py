@@ -13,7 +13,8 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
-DOCUMENTS = [*PAGES, *(ROOT / name for name in ("ARCHITECTURE.md", "HACKING.md", "CHANGELOG.md", "scenarios/README.md"))]
+DOCUMENTS = [*PAGES, *(ROOT / name for name in ("ARCHITECTURE.md", "HACKING.md", "CHANGELOG.md", "scenarios/README.md")),
+             *(path for top in ("cmake", "sim", "tools") for path in sorted((ROOT / top).rglob("README.md")))]
 NAMES = [path.relative_to(ROOT).as_posix() for path in DOCUMENTS]
 BIN = os.environ.get("KRAFTSIM_BIN", str(ROOT / "build/release/sim/cli/kraftsim"))
 

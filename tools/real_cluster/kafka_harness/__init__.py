@@ -1,1 +1,1 @@
-"""Starts, controls and observes real Kafka and ZooKeeper processes; see docs/real_cluster.md."""
+"""Starts, controls and observes real Kafka and ZooKeeper processes; see tools/real_cluster/README.md."""

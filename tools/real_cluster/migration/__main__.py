@@ -9,7 +9,7 @@
 The cluster is Kafka 3.9.1 with three brokers and three ZooKeeper servers; three controllers join it. Each trial begins with
 a new copy of it and goes through the procedure of Kafka's own documentation (3.9, "ZooKeeper to KRaft Migration") with
 Kafka's own tools: controllers, a first roll of the brokers, the metadata, a second roll, the end. It needs what
-docs/real_cluster.md lists, 6 GB of memory, and a machine that does nothing else; how much else it did stands in the result. A trial with
+tools/real_cluster/README.md lists, 6 GB of memory, and a machine that does nothing else; how much else it did stands in the result. A trial with
 1,200 partitions takes some four minutes. Exit code 1: a trial failed, and its logs stay in the folder.
 
 What it writes has the form of data/kafka_migration.json, and trials are added to those that are there.

@@ -1,6 +1,6 @@
 """Times log recovery, replica catch-up and rolling restarts on a real Kafka cluster under load.
 
-Needs what docs/real_cluster.md lists, 10 GB of disk and an otherwise idle machine. A trial takes
+Needs what tools/real_cluster/README.md lists, 10 GB of disk and an otherwise idle machine. A trial takes
 about four minutes, and the output file is rewritten after each. The cluster is unreachable from outside its namespaces.
 """
 
