@@ -135,7 +135,9 @@ bool leader_has_everything(const Changed& p) {
   if (p.is_new() || !p.in_one_step() || p.after.leader == kNoLeader || p.after.leader == p.before.leader) return true;
   // It may have joined the ISR by the very change that ended a reassignment.
   const bool moved = p.before.reassignment && !p.after.reassignment;
-  return moved || p.after.is_recovering || contains(p.before.isr, p.after.leader) ||
+  // Or by the AlterPartition request of a leader whose registration no longer lists the replica's log directory.
+  const bool replaced = contains(p.after.isr, p.before.leader) && !p.image.is_online(p.after, p.before.leader);
+  return moved || replaced || p.after.is_recovering || contains(p.before.isr, p.after.leader) ||
          contains(p.before.eligible_leader_replicas, p.after.leader);
 }
 

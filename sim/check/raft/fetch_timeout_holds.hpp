@@ -58,8 +58,9 @@ class FetchTimeoutHolds {
     }
     if (node.role != Role::kFollower) return {};
     timer.clock = std::max(timer.clock, step.local);
-    if (from_leader && step.is_about(about::kLog) &&
-        holds_alternative<kraft::raft::FetchResponse>(step.received->body)) {
+    const auto* fetched = from_leader ? get_if<kraft::raft::FetchResponse>(&step.received->body) : nullptr;
+    // Retention can change the log in the same step as an error response.
+    if (fetched != nullptr && fetched->error == kraft::Error::kNone && step.is_about(about::kLog)) {
       timer.last_records = step.local;
     }
     if (from_leader || !node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory})) {
