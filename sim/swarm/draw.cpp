@@ -146,7 +146,9 @@ class Drawing : private Dice {
     if (bytes < 1 << 20) quorum[keys::kQuorumFetchMaxBytes.name] = bytes;
     // A broker heartbeats and is fenced at a pace that fits, or nothing of it would be seen in a short run.
     Document controllers = quorum;
-    controllers[keys::kMetadataMaxIdleInterval.name] = weighted<std::int64_t>({{fetch / 8, 2}, {fetch / 2, 1}});
+    const std::int64_t idle = weighted<std::int64_t>({{fetch / 8, 2}, {fetch / 2, 1}});
+    // If every Fetch of an idle quorum times out, no leader may last, and liveness cannot be demanded.
+    controllers[keys::kMetadataMaxIdleInterval.name] = std::min(wait, idle) < request ? idle : fetch / 8;
     controllers[keys::kBrokerSessionTimeout.name] = fetch * 4;
     Document brokers = quorum;
     brokers[keys::kBrokerHeartbeatInterval.name] = fetch;

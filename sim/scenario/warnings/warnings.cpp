@@ -103,13 +103,17 @@ struct Wrong {
   std::int64_t right = 0;  // the nearest value with which nothing is, in the key's own unit
 };
 
+/// How long an idle leader holds a Fetch.
+Duration idle_fetch_wait(const Cluster& cluster) {
+  const NodeSpec& leader = cluster.spec().coordinators.front();
+  const Duration wait = keys::kQuorumFetchMaxWait.duration(leader.config);
+  const Duration idle = keys::kMetadataMaxIdleInterval.duration(leader.config);
+  return idle > Duration{} ? std::min(wait, idle + keys::kQuorumAppendLinger.duration(leader.config)) : wait;
+}
+
 /// Followers and observers hear of their leader by the answers to their fetches alone.
 Wrong fetch_timeout(const Cluster& cluster, const NodeSpec& node) {
-  const NodeSpec& leader = cluster.spec().coordinators.front();
-  Duration silence = keys::kQuorumFetchMaxWait.duration(leader.config);
-  if (const Duration idle = keys::kMetadataMaxIdleInterval.duration(leader.config); idle > Duration{}) {
-    silence = std::min(silence, idle + keys::kQuorumAppendLinger.duration(leader.config));
-  }
+  const Duration silence = idle_fetch_wait(cluster);
   const Duration timeout = keys::kQuorumFetchTimeout.duration(node.config);
   const Duration needed = silence + cluster.round_trip(node);
   if (timeout > needed) return {};
@@ -147,6 +151,17 @@ Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
                       "controller.quorum.request.timeout.ms above {}",
                       cluster.name(node), line(timeout), line(connecting), line(answer), in_ms(connecting + answer)),
           in_ms(connecting + answer) + 1};
+}
+
+/// A Fetch that times out closes its connection, and the reconnect backoff can outlast the fetch timeout.
+Wrong idle_fetch(const Cluster& cluster, const NodeSpec& node) {
+  const Duration needed = idle_fetch_wait(cluster) + cluster.round_trip(node);
+  const Duration timeout = keys::kQuorumRequestTimeout.duration(node.config);
+  if (timeout > needed) return {};
+  return {fmt::format("{} has a request timeout of {}, but an idle leader's Fetch response takes {}, so it keeps "
+                      "disconnecting; set controller.quorum.request.timeout.ms above {}",
+                      cluster.name(node), line(timeout), line(needed), in_ms(needed)),
+          in_ms(needed) + 1};
 }
 
 /// Kafka warns of it as well (KAFKA-19432).
@@ -235,6 +250,7 @@ constexpr std::array kKraftSettings{
     Setting{keys::kQuorumFetchTimeout.name, fetch_timeout, kNetwork, true},
     Setting{keys::kQuorumElectionTimeout.name, election_timeout, kNetwork, true},
     Setting{keys::kQuorumRequestTimeout.name, request_timeout, kNetwork, true},
+    Setting{keys::kQuorumRequestTimeout.name, idle_fetch, kNetwork, true},
     Setting{keys::kBrokerHeartbeatInterval.name, heartbeats, "/cluster/controllers/config/broker.session.timeout.ms",
             true},
     Setting{keys::kBrokerHeartbeatInterval.name, heartbeat_answer, kNetwork, true},

@@ -85,6 +85,13 @@ TEST_CASE("a request time-out below the time that a connection and an answer tak
     "brokers": {"config": {"controller.quorum.request.timeout.ms": 2001}}})").empty());
 }
 
+TEST_CASE("a request timeout that an idle Fetch outlasts") {
+  CHECK(reports(warnings_in(controllers(R"("controller.quorum.request.timeout.ms": 500)")),
+                {2, 80, "/cluster/controllers/config/controller.quorum.request.timeout.ms"},
+                {"controller:1", "of 500ms", "500.27ms", "controller.quorum.request.timeout.ms above 501"}));
+  CHECK(said(controllers(R"("controller.quorum.request.timeout.ms": 501)")).empty());
+}
+
 TEST_CASE("two heartbeats longer than a session") {
   CHECK(reports(warnings_in(brokers(R"("broker.heartbeat.interval.ms": 4501)")),
                 {2, 68, "/cluster/brokers/config/broker.heartbeat.interval.ms"},
