@@ -11,7 +11,7 @@ namespace kraftsim::python {
 namespace incident_binding {
 namespace {
 
-/// `seeds` is the first seed and their number, or none for no replay.
+/// Without `seeds`, there is no replay.
 std::vector<std::string> read_incident(const std::vector<std::string>& paths, const std::string& since,
                                        const std::string& until, const std::string& time_zone,
                                        const std::optional<SeedRanges>& seeds, int jobs) {

@@ -8,6 +8,7 @@
 #include <chrono>
 
 #include "core/base/check.hpp"
+#include "sim/check/card.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
