@@ -88,6 +88,7 @@ class PropertyFailed(NotHeld):
         super().__init__(run, others)
         self.args = run, checked, detail, others
         self.checked, self.detail = checked, detail
+        self.replayed_from = ""  #: the file that KRAFTSIM_REPLAY named, if the run is that of the file
         self.commands = [_this_program() or "# run this code again; the same seed gives the same run"]
 
     def _headline(self) -> str:
@@ -134,7 +135,7 @@ class _RequestedReplay:
         run = replay(scenario).run
         if detail := checked.failure(run):
             failure = PropertyFailed(run, checked, detail)
-            failure.commands = [replay_command(path, checked.name)]
+            failure.commands, failure.replayed_from = [replay_command(path, checked.name)], path
             raise failure
 
     def _fail_at_exit(self, path: str, name: str) -> None:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import dis
 import functools
-from collections.abc import Callable
+import inspect
+import reprlib
+from collections.abc import Awaitable, Callable, Iterator
 from itertools import pairwise
 from typing import Any
 
@@ -46,8 +48,9 @@ class Property:
             result = self._predicate(run)
         except AssertionError as error:
             return f"{self.name}: {str(error) or 'an assertion failed'}"
-        if isinstance(result, tuple) and result and isinstance(result[0], bool):
-            raise TypeError(f"{self.name}: expected a truth value, got the tuple {result!r}, which is always true")
+        if _is_always_true(result):
+            found = f"the {type(result).__name__} {reprlib.repr(result)}"
+            raise TypeError(f"{self.name}: expected a truth value, got {found}, which is always true")
         if self._only_asserts or bool(result) != self._detects_failure:
             return None
         return f"{self.name} returned {result}"
@@ -69,6 +72,14 @@ class Property:
     def __getstate__(self) -> dict[str, Any]:
         """A result that refers to its property can be pickled, which a lambda cannot."""
         return {"name": self.name}
+
+
+def _is_always_true(result: object) -> bool:
+    """Detects a missing `all`, `any` or call. A collection of findings, such as `run.failovers`, is a valid result."""
+    if isinstance(result, (tuple, list, set, dict)):
+        first = next(iter(result.values() if isinstance(result, dict) else result), None)
+        return type(first).__name__ in ("bool", "bool_")  # NumPy's too
+    return isinstance(result, (Iterator, Awaitable)) or inspect.isroutine(result)
 
 
 def _returns_a_value(code: Any) -> bool:

@@ -119,6 +119,10 @@ class Session:
     def keep(self, item: pytest.Item, failure: kraftsim.NotHeld) -> None:
         """Looks for a smaller scenario that fails in the same way, and writes down what there is to see. Of a folder that
         cannot be written the failure itself tells."""
+        test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
+        if isinstance(failure, PropertyFailed) and failure.replayed_from:  # keep the files of the original failure
+            failure.commands = [f"{REPLAY_VARIABLE}={shlex.quote(failure.replayed_from)} {test}"]
+            return
         run = failure.run
         folder = self._out / _file_name(item.nodeid)
         shrunk = self._shrunk(failure)
@@ -127,7 +131,6 @@ class Session:
             files[self._out / ".gitignore"] = "*\n"
         commands = failure.commands
         if isinstance(failure, PropertyFailed):  # only its test can evaluate it
-            test = shlex.join([sys.executable, "-m", "pytest", item.config.cwd_relative_nodeid(item.nodeid)])
             saved = {"shrunk.json": shrunk, "failed.json": failure.replay_scenario()}
             failure.commands = [f"{REPLAY_VARIABLE}={_add(files, folder / name, scenario)} {test}"
                                 for name, scenario in saved.items() if scenario]

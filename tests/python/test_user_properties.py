@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import kraftsim
+import numpy
 import pytest
 from kraftsim import spec
 
@@ -126,9 +127,23 @@ def test_the_command_of_a_script_reproduces_the_failure(tmp_path, command):
     assert moved.returncode == 4 and "small.json was not replayed" in moved.stderr
 
 
-def test_a_verdict_with_a_message_is_refused():
+@pytest.mark.parametrize("role", ["holds", "fails"])
+@pytest.mark.parametrize(
+    "predicate",
+    [
+        lambda run: (False, "why"),
+        lambda run: [False],
+        lambda run: {False},
+        lambda run: {"fast": False},
+        lambda run: [each < 0 for each in numpy.arange(2)],
+        lambda run: (each for each in [False]),
+        lambda run: filter(None, []),
+        lambda run: run.to_dict,
+    ],
+)
+def test_a_result_that_is_always_true_is_refused(role, predicate):
     with pytest.raises(TypeError, match="always true"):
-        kraftsim.check(kraftsim.run(kraftsim.Scenario(duration="1s")), lambda run: (False, "why"))
+        kraftsim.check(kraftsim.run(kraftsim.Scenario(duration="1s")), **{role: predicate})
 
 
 @pytest.mark.parametrize(
@@ -151,6 +166,8 @@ def test_the_plugin_saves_a_shrunk_file_and_a_command_that_fails_on_it(tmp_path,
     assert ["shrunk.json" in each for each in commands] == [True, False]
     test.write_text(test.read_text().replace('for_="4s"', 'for_="100ms"'))  # only the saved runs fail now
     assert shell(f"{sys.executable} -m pytest -q", tmp_path).returncode == 0
+    saved = {path: path.read_bytes() for path in tmp_path.glob(".kraftsim/*/*")}
     for each in commands:
         again = shell(each, tmp_path)
-        assert again.returncode == 1 and "Property failed" in again.stdout
+        assert again.returncode == 1 and "Property failed" in again.stdout and each in again.stdout
+        assert {path: path.read_bytes() for path in tmp_path.glob(".kraftsim/*/*")} == saved
