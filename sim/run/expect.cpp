@@ -2,6 +2,7 @@
 #include "sim/run/expect.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "sim/measure/lower_bounds.hpp"
@@ -26,7 +27,8 @@ std::string words(const Expectation& expected) {
 }
 
 /// "it fires at 21.0 s and stands for 4.0 s; the value is 0".
-std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule, cluster::Naming naming) {
+std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule, Duration every,
+                  cluster::Naming naming) {
   const std::vector<measure::Alert>& fired = alerts.fired;
   if (fired.empty() && alerts.undecided) {
     return "not fired yet, but the condition had been true for " + measure::about(*alerts.undecided) +
@@ -35,6 +37,9 @@ std::string words(const measure::Alerts& alerts, const measure::AlertRule& rule,
   if (fired.empty() && alerts.blind >= std::max(rule.lasts, measure::kNoticed)) {
     return "not fired, because no node reported this metric for " + measure::about(alerts.blind) +
            "; only a rule with absent() detects that";
+  }
+  if (fired.empty() && every > std::max<Duration>(rule.lasts, std::chrono::seconds(1))) {
+    return "not fired, but the metric was sampled only every " + measure::about(every) + " (\"jmx\")";
   }
   if (fired.empty()) return "none";
   const measure::Alert& first = fired.front();
@@ -50,7 +55,7 @@ void judge_alert(const measure::AlertRule& rule, Duration every, const RunResult
   const Time end(run.simulated - run.began->time_since_epoch());
   const measure::Alerts alerts = measure::alerts(rule, run.measures.jmx, every, end);
   if (!alerts.fired.empty() || !alerts.undecided) result.held = alerts.fired.empty();
-  result.observed = words(alerts, rule, run.measures.naming());
+  result.observed = words(alerts, rule, every, run.measures.naming());
 }
 
 ExpectationResult judge(const Expectation& expected, std::optional<kraft::Duration> recovery, kraft::Duration watched,

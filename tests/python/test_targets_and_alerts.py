@@ -59,3 +59,10 @@ def test_alerts_on_the_voters(faults, too_few, lagging):
             kraftsim.run(scenario.with_(expect=[spec.Expectation(no_alert=rule)]), seed).verdict for rule in rules
         ]
         assert verdicts == ["violated" if fires else "held" for fires in (too_few, lagging)]
+
+
+@pytest.mark.parametrize(("interval", "is_noted"), [("1s", False), ("2s", False), ("20s", True)])
+def test_a_silent_rule_notes_samples_that_are_too_far_apart(interval, is_noted):
+    rule = spec.Expectation(no_alert=spec.Alert(metric="VoterLag", above=10, for_="2s"))
+    [result] = kraftsim.run(kraftsim.Scenario(duration="30s", jmx=interval, expect=[rule])).to_dict()["runs"]
+    assert ("sampled only every 20" in str(result["expect"])) == is_noted
