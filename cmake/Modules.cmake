@@ -46,7 +46,7 @@ function(kraftsim_library name)
 endfunction()
 
 # g++ compiles a quarter faster with -Og than with -O1. Clang does not.
-set(kraftsim_cold_options $<$<CONFIG:Release>:$<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O1>>)
+set(kraftsim_cold_options $<$<CONFIG:Release>:$<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O1>> ${KRAFTSIM_COLD_FLAGS})
 
 # kraftsim_objects(<target> <library> <files per unit> <source>...)
 function(kraftsim_objects objects library files)

@@ -1,5 +1,7 @@
 # Test programs, benchmarks and fuzz targets: one folder, one program. Sources are found by globbing.
 
+set(kraftsim_test_options $<$<CONFIG:Release>:-O0> ${KRAFTSIM_COLD_FLAGS})  # half to compile; what it tests is optimised
+
 # kraftsim_tests(<dir> [LABELS <label>...] [MODULES <module>...] [DEFINE <macro>...] [TIMEOUT <seconds>] [EACH_CASE])
 #
 # tests/<dir>/*.cpp become the doctest program test_<dir>, linked with the library of the module of the same name unless
@@ -24,7 +26,7 @@ function(kraftsim_tests dir)
   string(REPLACE "/" "_" name "test_${dir}")
   add_executable(${name} ${sources})
   kraftsim_together(${name} 0)
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>)  # half to compile; what it tests is optimised
+  target_compile_options(${name} PRIVATE ${kraftsim_test_options})
   target_compile_definitions(${name} PRIVATE ${ARG_DEFINE})
   kraftsim_link(${name} ${ARG_MODULES})
   target_link_libraries(${name} PRIVATE kraftsim_test_main rapidcheck kraftsim_allocator)
