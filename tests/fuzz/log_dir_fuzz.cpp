@@ -68,7 +68,12 @@ void show(const char* name, std::string_view text) {
   if (path.has_extension() && path.extension() != ".properties") {
     demand(tools::dump_log(path.string(), out, errors) == errors.str().empty());
   }
-  tools::QuorumNode node = tools::read_log_dir(folder);
+  tools::QuorumNode node;
+  try {
+    node = tools::read_log_dir(folder);
+  } catch (const tools::FileError& error) {  // errors in the other files are part of the result
+    demand(path.extension() == ".properties" && std::string_view(error.what()).starts_with(path.string()));
+  }
   if (node.metadata) {
     static_cast<void>(tools::topic_checkpoint(*node.metadata, true));
     tools::MetadataShell shell(tools::metadata_tree(std::make_shared<tools::ClusterState>(*node.metadata)));
