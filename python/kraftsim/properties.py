@@ -6,7 +6,7 @@ import dis
 import functools
 import inspect
 import reprlib
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Set, ValuesView
 from itertools import pairwise
 from typing import Any
 
@@ -76,9 +76,12 @@ class Property:
 
 def _is_always_true(result: object) -> bool:
     """Detects a missing `all`, `any` or call. A collection of findings, such as `run.failovers`, is a valid result."""
-    if isinstance(result, (tuple, list, set, dict)):
-        first = next(iter(result.values() if isinstance(result, dict) else result), None)
-        return type(first).__name__ in ("bool", "bool_")  # NumPy's too
+    if isinstance(result, (tuple, list, Set, ValuesView, dict)):
+        elements = result.values() if isinstance(result, dict) else result
+        return any(
+            _is_always_true(each) if isinstance(each, list) else type(each).__name__ in ("bool", "bool_")  # NumPy's too
+            for each in elements
+        )
     return isinstance(result, (Iterator, Awaitable)) or inspect.isroutine(result)
 
 
