@@ -59,7 +59,10 @@ std::optional<KnownBugId> signature(const std::string& fault, const api::Image& 
 std::optional<Finding> check_controller_fault(kraft::NodeId node, const std::string& fault,
                                               const kraft::metadata::Image* before, const kraft::node::Body* request,
                                               const kraft::differential::StaleIndexes& stale) {
-  if (fault.starts_with("org.apache.kafka.common.errors.RecordBatchTooLargeException")) return std::nullopt;
+  // QuorumController.appendRecords wraps the exception in a RuntimeException.
+  if (fault.find("org.apache.kafka.common.errors.RecordBatchTooLargeException") != std::string::npos) {
+    return std::nullopt;
+  }
   return Finding{
       .card = &kNoControllerFault,
       .detail = *failure("the controller of n", node, " threw ", fault),

@@ -149,6 +149,13 @@ TEST_CASE("NoControllerFault names the exception, and a known bug needs its caus
   CHECK_FALSE(finding_of("java.lang.NullPointerException", padded).signature);
 }
 
+TEST_CASE("NoControllerFault exempts a batch that is too large, even if the exception is wrapped") {
+  const std::string too_large = "org.apache.kafka.common.errors.RecordBatchTooLargeException: The total record(s) size";
+  for (const std::string& fault : {too_large, "java.lang.RuntimeException: " + too_large}) {
+    CHECK_FALSE(check_controller_fault(NodeId(1), fault, nullptr, nullptr, {}));
+  }
+}
+
 TEST_CASE("DecisionsMatchModel reports a missing record of a request and of a periodic task") {
   const ImageRef image = led_by(kFirst);
   const kraft::node::ControllerConfig config;
