@@ -56,24 +56,50 @@ std::string describe(const Image& image) {
   return text;
 }
 
+/// Kafka 4.0.1 to 4.1.2 halt if one MetadataDelta creates a topic, deletes it and then clears every ELR, because
+/// TopicsDelta keeps the topic in createdTopics. A restart loads the whole log as one delta.
+class ClearElrAfterDeletion {
+ public:
+  void update(const MetadataRecords& records) {
+    for (const MetadataRecord& record : records) {
+      const auto* clearing = get_if<ClearElrRecord>(&record);
+      has_deletion_ = has_deletion_ || holds_alternative<RemoveTopicRecord>(record);
+      is_in_log_ = is_in_log_ || (has_deletion_ && clearing != nullptr && clearing->topic_name.empty());
+    }
+  }
+
+  [[nodiscard]] bool explains(const Comparison& comparison, std::string_view failure) const {
+    constexpr std::int32_t kFixedIn = 402;
+    return is_in_log_ && comparison.step.kind == Step::Kind::kRestart && comparison.series < kFixedIn &&
+           failure.find("java.lang.NullPointerException") != std::string_view::npos &&
+           failure.find("TopicsDelta.maybeReplayClearElrRecord") != std::string_view::npos;
+  }
+
+ private:
+  bool has_deletion_ = false;
+  bool is_in_log_ = false;
+};
+
 }  // namespace
 
 std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOptions& options, Coverage& coverage) {
+  const node::ControllerConfig config = config_of(seed, options.release, {});
   SingleVoter native(config_of(seed, options.release, options.native_config), seed, nullptr);
-  SingleVoter kafka(config_of(seed, options.release, {}), ~seed,
-                    options.without_kafka ? nullptr : kraftsim::external::open_session(options.release));
+  SingleVoter kafka(config, ~seed, options.without_kafka ? nullptr : kraftsim::external::open_session(options.release));
   Generator generator(seed);
   IdMap ids;
   Ref<Image> before = share<Image>();
   Ref<Image> kafka_before = before;
   StaleIndexes stale;
+  ClearElrAfterDeletion replay_bug;
   for (int number = 0; number <= options.steps; ++number) {
     const Step step = number == 0 ? Step{.kind = Step::Kind::kRestart} : generator.next(*before);
     Comparison comparison{.step = step,
                           .before = *before,
                           .kafka_before = *kafka_before,
                           .stale = stale,
-                          .series = kraftsim::scenario::version_number(options.release)};
+                          .series = kraftsim::scenario::version_number(options.release),
+                          .elections = config.elections};
     const auto report = [&] {
       return fmt::format("seed {}, step {}: {}\n{}{}", seed, number, describe(step),
                          describe("native", comparison.native), describe("Kafka", comparison.kafka));
@@ -82,7 +108,12 @@ std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOption
       comparison.native = native.take(step);
       comparison.kafka = kafka.take(ids.to_kafka(step));
     } catch (const NodeFailure& failure) {
-      return report() + failure.what() + "\nstate before the step:\n" + describe(*before);
+      if (!replay_bug.explains(comparison, failure.what())) {
+        return report() + failure.what() + "\nstate before the step:\n" + describe(*before);
+      }
+      coverage.count_difference("clear-elr-after-deletion");
+      coverage.count_sequence(true);
+      return std::nullopt;
     }
     ids.to_native(comparison.native, comparison.kafka);
     ids.align(native.last_offset(), kafka.last_offset());
@@ -98,6 +129,7 @@ std::optional<std::string> run_sequence(std::uint64_t seed, const SequenceOption
     }
     generator.observe(step, comparison.native, *native.image());
     stale.update(*before, comparison.native.records);
+    replay_bug.update(comparison.native.records);
     before = native.image();
     kafka_before = kafka.image();
   }
