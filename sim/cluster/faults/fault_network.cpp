@@ -130,20 +130,33 @@ std::string joined(const Groups& groups, std::string_view separator) {
   return text;
 }
 
+bool is_one_node(const Target& target) {
+  return target.kind == Target::Kind::kController || target.kind == Target::Kind::kZookeeper ||
+         target.kind == Target::Kind::kBroker;
+}
+
 /// Who no longer reaches whom: all of them each other, or pair by pair.
-std::string links_cut(const Groups& links, const Telling& of) {
+std::string links_cut(const Groups& stated, const Telling& of) {
+  Groups links;  // each once, and none from a node to itself
+  for (const auto& link : stated) {
+    const bool is_loop = link[0] == link[1] && is_one_node(link[0]);
+    const auto is_same = [&](const auto& other) { return std::ranges::is_permutation(link, other); };
+    if (!is_loop && std::ranges::none_of(links, is_same)) links.push_back(link);
+  }
   std::vector<Target> ends;
   for (const auto& link : links) {
     for (const Target& end : link) {
       if (std::ranges::find(ends, end) == ends.end()) ends.push_back(end);
     }
   }
-  if (links.size() > 1 && links.size() == ends.size() * (ends.size() - 1) / 2) {
+  if (links.size() > 1 && links.size() == ends.size() * (ends.size() - 1) / 2 &&
+      std::ranges::all_of(ends, is_one_node)) {
     return of.names(ends) + " are isolated from each other";
   }
   std::string pairs;
   for (const auto& link : links) {
-    pairs += (pairs.empty() ? "" : ", ") + of.names({link[0]}) + " from " + of.names({link[1]});
+    const std::string other = link[0] == link[1] ? "each other" : of.names({link[1]});
+    pairs += (pairs.empty() ? "" : ", ") + of.names({link[0]}) + " from " + other;
   }
   return "a network partition separates " + pairs;
 }
@@ -220,9 +233,12 @@ void PartitionFault::settle(Hand& hand) {
 void PartitionFault::strike(Hand& hand) const {
   LinkSet set;
   for (const auto& ends : links) {
-    const Nodes nodes = named(hand, ends);
-    set.add(nodes, nodes);
-    hand.stroke().nodes = join(hand.stroke().nodes, nodes);
+    const Nodes first = hand.plane().resolve(ends.front(), hand.rng());
+    const Nodes second = hand.plane().resolve(ends.back(), hand.rng());
+    if (first.empty() || second.empty() || join(first, second).size() < 2) continue;
+    set.add(std::min(first, second), std::max(first, second));
+    set.add(std::max(first, second), std::min(first, second));
+    hand.stroke().nodes = join(hand.stroke().nodes, join(first, second));
   }
   const std::vector<Nodes> sides = members(hand, groups);
   for (const Nodes& from : sides) {

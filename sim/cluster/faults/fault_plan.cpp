@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace kraftsim::cluster {
 namespace {
@@ -35,6 +36,16 @@ class SettlesTargets final : public Keys {
   void groups(const Key& key, std::vector<std::vector<Target>>& groups) override {
     for (auto& group : groups) targets(key, group);
   }
+  /// Every link keeps two ends, even if they are the same node. A role with several holders gives several links.
+  void links(std::vector<std::vector<Target>>& links) {
+    for (const std::vector<Target>& link : std::exchange(links, {})) {
+      std::vector<std::vector<Target>> ends{{link.front()}, {link.back()}};
+      groups({}, ends);
+      for (const Target& first : ends.front()) {
+        for (const Target& second : ends.back()) links.push_back({first, second});
+      }
+    }
+  }
 
  private:
   Hand& hand_;
@@ -58,7 +69,11 @@ class SettlesLength final : public Keys {
 
 void settle(Hand& hand, FaultAction& action, Duration most) {
   SettlesTargets targets(hand);
-  go_over(action, targets);
+  if (auto* partition = get_if<PartitionFault>(&action); partition != nullptr && !partition->links.empty()) {
+    targets.links(partition->links);
+  } else {
+    go_over(action, targets);
+  }
   visit(
       [&](auto& fault) {
         if constexpr (requires { fault.settle(hand); }) fault.settle(hand);

@@ -105,6 +105,49 @@ std::string cuts_of(const World& world) {
   return cuts;
 }
 
+TEST_CASE("a link is cut between its two ends and nowhere else, whatever they resolve to") {
+  const std::vector<Target> ends{to(Kind::kController, 1), to(Kind::kCoordinator, 1), to(Kind::kZookeeper, 1),
+                                 to(Kind::kLeader),        to(Kind::kAnyFollower),    to(Kind::kMajority),
+                                 to(Kind::kAnyBroker),     to(Kind::kAllBrokers),     to(Kind::kAllCoordinators),
+                                 to(Kind::kEverything)};
+  std::uint64_t seed = 0;
+  for (const Target& first : ends) {
+    for (const Target& second : ends) {
+      FakePlane plane, expected;
+      kraft::Rng rng(++seed), same_rng(seed);
+      const Nodes first_nodes = expected.resolve(first, same_rng);
+      for (const NodeId b : expected.resolve(second, same_rng)) {
+        for (const NodeId a : first_nodes) {
+          if (a == b) continue;
+          expected.world().cut(a, b);
+          expected.world().cut(b, a);
+        }
+      }
+      const Injected injected = inject(plane, PartitionFault{.links = {{first, second}}}, rng);
+      INFO(line(first), " and ", line(second));
+      CHECK(cuts_of(plane.world()) == cuts_of(expected.world()));
+      for (const auto& link : get<PartitionFault>(injected.action).links) CHECK(link.size() == 2);
+    }
+  }
+}
+
+TEST_CASE("the description of cut links omits repeated links and those from a node to itself") {
+  const auto described = [](std::vector<std::vector<Target>> links) {
+    FakePlane plane;
+    kraft::Rng rng(1);
+    const Injected injected = inject(plane, PartitionFault{.links = std::move(links)}, rng);
+    const NodeIds ids;
+    return tell(injected.action, Telling(injected.nodes, {Coordination::kKraft, ids}));
+  };
+  const Target one = to(Kind::kController, 1), two = to(Kind::kController, 2), three = to(Kind::kController, 3);
+  CHECK(described({{one, two}, {two, to(Kind::kCoordinator, 2)}}) ==
+        "a network partition separates controller 1 from controller 2");
+  CHECK(described({{one, two}, {two, one}, {two, three}}) ==
+        "a network partition separates controller 1 from controller 2, controller 2 from controller 3");
+  CHECK(described({{to(Kind::kAllBrokers), to(Kind::kAllBrokers)}}) ==
+        "a network partition separates the brokers from each other");
+}
+
 TEST_CASE("a crash of a role is told with the name of the node that held it") {
   FakePlane plane;
   plane.leader = plane.active = kC2;
