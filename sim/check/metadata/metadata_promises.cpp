@@ -167,8 +167,9 @@ bool replicas_go_last(const Changed& p) {
   return !lowers_replication_factor && (subset(added, p.after.isr) || p.after.is_recovering);
 }
 
-/// A record changed the partition, and a later one unregistered its broker.
-bool is_unregistered_since(const Changed& p, NodeId broker) {
+/// Whether a record changed the partition and a later one, of type `Record`, concerns the broker.
+template <class Record>
+bool is_followed_by(const Changed& p, NodeId broker) {
   bool is_assigned = false;
   const auto assigns = [&](const auto* record) {
     return record != nullptr && record->topic_id == p.id.topic_id && record->partition_id == p.id.partition_id;
@@ -177,8 +178,8 @@ bool is_unregistered_since(const Changed& p, NodeId broker) {
     for (const MetadataRecord& record : records) {
       is_assigned =
           is_assigned || assigns(get_if<PartitionRecord>(&record)) || assigns(get_if<PartitionChangeRecord>(&record));
-      const auto* const gone = get_if<UnregisterBrokerRecord>(&record);
-      if (gone != nullptr && gone->broker_id == broker) return is_assigned;
+      const auto* const later = get_if<Record>(&record);
+      if (is_assigned && later != nullptr && later->broker_id == broker) return true;
     }
   }
   return false;
@@ -186,7 +187,7 @@ bool is_unregistered_since(const Changed& p, NodeId broker) {
 
 bool replicas_are_brokers(const Changed& p) {
   return all_gained(p.after.replicas, p.before.replicas, [&](NodeId id) {
-    return p.is_active(id) || p.image.brokers.contains(id) || is_unregistered_since(p, id);
+    return p.is_active(id) || p.image.brokers.contains(id) || is_followed_by<UnregisterBrokerRecord>(p, id);
   });
 }
 
@@ -200,8 +201,11 @@ bool numbers_have_no_gaps(const Changed& p) {
   return !p.is_new() || p.id.partition_id.value() < static_cast<std::int64_t>(p.topic.partitions.size());
 }
 
+/// A broker may amend its registration with other log directories, which moves no leader
+/// (ClusterControlManager.registerBroker).
 bool can_read(const Changed& p) {
-  return p.after.leader == kNoLeader || p.image.is_online(p.after, p.after.leader);
+  return p.after.leader == kNoLeader || p.image.is_online(p.after, p.after.leader) ||
+         is_followed_by<RegisterBrokerRecord>(p, p.after.leader);
 }
 
 bool each_has_a_place(const Changed& p) {
@@ -403,11 +407,13 @@ bool has_no_work_left(const UnregisterBrokerRecord& record, const Image& /*befor
   });
 }
 
-bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& /*before*/, const Image& after) {
+bool leads_nothing(const BrokerRegistrationChangeRecord& record, const Image& before, const Image& after) {
   if (record.log_dirs.empty()) return true;
   return std::ranges::none_of(after.replicas_on(record.broker_id), [&](const TopicPartition& id) {
     const Partition& partition = *after.partition(id);
-    return partition.leader == record.broker_id && !after.is_online(partition, record.broker_id);
+    if (partition.leader != record.broker_id || after.is_online(partition, record.broker_id)) return false;
+    // A directory that an amended registration dropped earlier is not among those that failed.
+    return !before.brokers.contains(record.broker_id) || before.is_online(partition, record.broker_id);
   });
 }
 

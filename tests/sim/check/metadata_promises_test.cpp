@@ -220,6 +220,46 @@ TEST_CASE("NobodyWaitsInVain counts where a replica lay when its broker came bac
   CHECK_FALSE(judge_metadata(*returned, {fails}, *metadata::apply(returned, fails, Epoch(1))));
 }
 
+TEST_CASE("a registration may drop the log directory of a leader, which stays until its partition changes") {
+  const Uuid topic{7, 7}, kept{8, 1}, dropped{8, 2}, other{8, 3};
+  const NodeId broker(101);
+  const auto registration = [&](Array<Uuid> log_dirs) {
+    return RegisterBrokerRecord{
+        .broker_id = broker, .broker_epoch = BrokerEpoch(1), .fenced = false, .log_dirs = std::move(log_dirs)};
+  };
+  const MetadataRecords created{registration({kept, dropped, other}), TopicRecord{"t", topic},
+                                PartitionRecord{.partition_id = PartitionId(0),
+                                                .topic_id = topic,
+                                                .replicas = {broker},
+                                                .isr = {broker},
+                                                .leader = kNoLeader,
+                                                .directories = {dropped}}};
+  const Ref<Image> before = metadata::apply(share<Image>(), created, Epoch(1));
+  const MetadataRecords elected{
+      PartitionChangeRecord{.partition_id = PartitionId(0), .topic_id = topic, .leader = broker}};
+  const MetadataRecords amended{registration({kept, other})};
+  const auto judged = [&](const MetadataRecords& first, const MetadataRecords& second) {
+    return judge_metadata(*before, {first, second},
+                          *metadata::apply(metadata::apply(before, first, Epoch(1)), second, Epoch(1)));
+  };
+  CHECK_FALSE(judged(elected, amended));
+  const auto broken = judged(amended, elected);
+  REQUIRE(broken);
+  CHECK(broken->invariant == "LeaderHasItsLog");
+
+  // A later failure concerns only the partitions of the directory that fails.
+  const Ref<Image> leading = metadata::apply(before, elected, Epoch(1));
+  const MetadataRecords only_one_left{
+      BrokerRegistrationChangeRecord{.broker_id = broker, .broker_epoch = BrokerEpoch(1), .log_dirs = {kept}}};
+  const auto after_failure = [&](const Ref<Image>& image) {
+    return judge_metadata(*image, {only_one_left}, *metadata::apply(image, only_one_left, Epoch(1)));
+  };
+  CHECK_FALSE(after_failure(metadata::apply(leading, amended, Epoch(1))));
+  const auto not_moved = after_failure(leading);
+  REQUIRE(not_moved);
+  CHECK(not_moved->invariant == "FailedDirectoryLeadsNothing");
+}
+
 TEST_CASE("before Kafka 4.3, a reassignment also waits for the replicas that it keeps") {
   const Uuid topic{7, 7};
   const NodeId kept(101), removed(102), added(103);
