@@ -1,6 +1,7 @@
 """The planted bugs: every patch applies to the code as it is, and says what it expects."""
 from __future__ import annotations
 
+import fcntl
 import importlib.machinery
 import importlib.util
 import json
@@ -60,3 +61,11 @@ def test_another_assertion_than_the_one_meant_is_not_as_expected():
 def test_the_program_knows_what_was_caught():
     mutants = tool()
     assert mutants.BUGS.read_text() == mutants.source(json.loads(TABLE.read_text()))
+
+
+def test_a_run_locks_its_tree(tmp_path):
+    mutants = tool()
+    mutants.TREE = tmp_path / "tree"
+    mutants.lock_tree()
+    with (mutants.TREE / "lock").open() as other_run, pytest.raises(BlockingIOError):
+        fcntl.flock(other_run, fcntl.LOCK_EX | fcntl.LOCK_NB)
