@@ -32,7 +32,7 @@ constexpr PlantedBug kPlantedBugs[] = {
     {"25_leader_not_counted_by_check_quorum", "MajorityKeepsLeader"},
     {"26_check_quorum_counts_once", "MajorityKeepsLeader"},
     {"27_vote_not_said_again", "VoteRepeated"},
-    {"28_election_by_committed_voters", "LeaderElected"},
+    {"28_election_by_committed_voters", "RestartNeverLeads"},
     {"29_strangers_get_no_vote", "LeaderElected"},
     {"30_pre_vote_bumps_epoch", "PreVoteChangesNothing"},
     {"31_pre_vote_persisted", "PreVoteChangesNothing"},
