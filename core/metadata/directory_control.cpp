@@ -20,7 +20,10 @@ Error assign(const Image& image, const AssignReplicasToDirsRequest& request, con
   if (!contains(partition->replicas, broker)) return Error::kNotLeaderOrFollower;
   const PartitionWish wish{.directory = std::pair(broker, directory)};
   rules.heeds_unclean = false;
-  if (auto record = change_partition(image, id, *partition, wish, rules)) records.push_back(std::move(*record));
+  // Unlike Kafka, which looks at the replica's previous directory, never elect it into an offline one.
+  BrokerShift shift;
+  if (partition->leader != broker && !image.brokers.find(broker)->has_online(directory)) shift.leaving = broker;
+  if (auto record = change_partition(image, id, *partition, wish, rules, shift)) records.push_back(std::move(*record));
   return Error::kNone;
 }
 

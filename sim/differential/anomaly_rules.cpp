@@ -105,6 +105,21 @@ bool directory_failure_with_state_change(Comparison& c) {
   });
 }
 
+/// handleAssignReplicasToDirs accepts a leader by the directory that the replica had before the request.
+bool election_in_offline_directory(Comparison& c) {
+  const auto* request = c.step.as<AssignReplicasToDirsRequest>();
+  if (request == nullptr) return false;
+  const NodeId broker = request->broker_id;
+  std::set<TopicPartition> elected;
+  for (const PartitionChangeRecord* change : records_of<PartitionChangeRecord>(c.kafka)) {
+    if (change->leader != broker || !change->directories) continue;
+    Partition assigned = *c.before.partition(id_of(*change));
+    assigned.directories.emplace(change->directories->begin(), change->directories->end());
+    if (!c.before.is_online(assigned, broker)) elected.insert(id_of(*change));
+  }
+  return erase_changes(c, [&](const TopicPartition& id) { return elected.contains(id); });
+}
+
 /// Before Kafka 4.3, handleAssignReplicasToDirs builds its change as if ELR were disabled.
 bool directory_assignment_clears_elr(Comparison& c) {
   constexpr std::int32_t kFixedIn = 403;
@@ -204,6 +219,7 @@ std::vector<KnownDifference> anomalies() {
       {"removed-replica-in-elr", removed_replica_in_elr},
       {"directory-failure-with-state-change", directory_failure_with_state_change},
       {"directory-assignment-clears-elr", directory_assignment_clears_elr},
+      {"election-in-offline-directory", election_in_offline_directory},
       {"stale-elr-index", stale_elr_index},
       {"stale-directory-index", stale_directory_index},
       {"untrimmed-min-isr", untrimmed_min_isr},

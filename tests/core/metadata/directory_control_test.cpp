@@ -119,6 +119,21 @@ TEST_CASE("a replica that turns out to lie in a failed directory neither leads n
   CHECK_FALSE(contains(partition(image).isr, NodeId(101)));
 }
 
+TEST_CASE("assigning a replica to an offline directory does not elect it") {
+  Ref<Image> image = with_topic(cluster());
+  const TopicPartition id = the_one(*image);
+  image = after(image, MetadataRecords{PartitionChangeRecord{.partition_id = id.partition_id,
+                                                             .topic_id = id.topic_id,
+                                                             .isr = Array<NodeId>{NodeId(101)},
+                                                             .leader = kNoLeader}});
+  const auto leader_after = [&](const DirectoryId& directory) {
+    const Ref<Image> assigned = after(image, decide(*image, assignment(*image, directory)).records);
+    return partition(assigned).leader;
+  };
+  CHECK(leader_after(kB) == NodeId(101));
+  CHECK(leader_after(DirectoryId{8, 9}) == kNoLeader);
+}
+
 TEST_CASE("what a broker says of replicas that it has not is refused, one by one") {
   const Ref<Image> image = with_topic(cluster());
   AssignReplicasToDirsRequest request = assignment(*image, kA);
