@@ -148,7 +148,9 @@ class ClientsNeverGoBack {
   }
   [[nodiscard]] Broken check(const Step& step) {
     for (const auto* response : step.heard<zookeeper::ConnectResponse>()) {
-      clients_[client(step.node, response->socket)].socket = response->socket;
+      // A server that resumes after a pause may answer on a socket that the client has since replaced.
+      std::int64_t& present = clients_[client(step.node, response->socket)].socket;
+      present = std::max(present, response->socket);
     }
     for (const auto* reply : step.heard<zookeeper::ClientReply>()) {
       Seen& seen = clients_[client(step.node, reply->socket)];
