@@ -102,8 +102,8 @@ RemedyText remedy_text(Remedy remedy) {
               "zookeeper.metadata.migration.enable=true"};
     case Remedy::kRestartActiveController:
       return {"restart-active-controller",
-              "ZooKeeper has a leader, and all controllers are running with "
-              "zookeeper.metadata.migration.enable=true",
+              "ZooKeeper has a leader, kraft_metadata_offset in /migration is positive or ZkMigrationState is not 1, "
+              "and all controllers are running with zookeeper.metadata.migration.enable=true",
               "restart the active controller; the next active controller writes the missing changes to ZooKeeper"};
     case Remedy::kRewriteIncompleteTopic:
       return {"rewrite-incomplete-topic",

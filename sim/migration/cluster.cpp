@@ -63,9 +63,19 @@ cluster::MigrationStuck stuck(const node::ChangeLeftOut& change) {
   return told;
 }
 
+/// Whether the last write to /migration came from another controller. One that is paused just after it claims
+/// /controller writes it unconditionally when it resumes (KRaftMigrationDriver.BecomeZkControllerEvent).
+bool is_overwritten(const zookeeper::ZnodeTree& tree, NodeId controller) {
+  const zookeeper::Znode* const znode = tree.find(zookeeper::path(zookeeper::Path::Kind::kMigration));
+  if (znode == nullptr) return false;
+  const NodeId writer = zookeeper::as<zookeeper::MigrationData>(znode->data).controller;
+  return writer != controller && writer != NodeId(-1);
+}
+
 /// A topic that is there already may be its own work, if it had no answer to that.
-cluster::MigrationStuck stuck(const node::MigrationStuck& how, bool has_lost_answers) {
+cluster::MigrationStuck stuck(const node::MigrationStuck& how, bool has_lost_answers, bool overwritten) {
   using Why = node::MigrationStuck::Why;
+  if (how.why == Why::kWritten && overwritten) return {.why = "a former controller overwrote /migration"};
   switch (how.why == Why::kTopicExisted && has_lost_answers ? Why::kWritten : how.why) {
     case Why::kNotRead: return {.why = "its ZooKeeper session expired just after it was elected"};
     case Why::kClaimed: return {.why = "it claimed /controller, but ZooKeeper's response was lost"};
@@ -377,7 +387,8 @@ void MigrationCluster::note(NodeId controller, const node::MigrationNotice& noti
             },
             [&](const node::MigrationStuck& n) {
               if (commands() || n.why == node::MigrationStuck::Why::kNotRead) {
-                observe(controller, stuck(n, drivers_.at(controller).has_lost_answers()));
+                const bool overwritten = is_overwritten(zookeeper_.truth().tree(), controller);
+                observe(controller, stuck(n, drivers_.at(controller).has_lost_answers(), overwritten));
               }
             },
         },

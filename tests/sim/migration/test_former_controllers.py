@@ -40,3 +40,12 @@ def test_appends_in_an_outdated_leader_epoch_are_not_modelled():
     result = run(scenario, "--seed", seed)
     assert result["verdict"] == "inconclusive"
     assert result["detail"].startswith("not modelled: broker 1 restarted")
+
+
+def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause():
+    scenario, seed = load(Path(__file__).with_name("former_controller_overwrites_migration.json"))
+    result = run(scenario, "--seed", seed)
+    assert (result["verdict"], result["invariant"]) == ("violated", "ZookeeperCatchesUp")
+    (stall,) = [entry["text"] for entry in result["story"] if entry["kind"] == "move_stuck"]
+    assert "a former controller overwrote /migration" in stall
+    assert "kraft_metadata_offset in /migration is positive" in stall
