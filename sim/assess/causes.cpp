@@ -12,8 +12,8 @@
 #include "sim/assess/procedure.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
-#include "sim/measure/narrative/narrative.hpp"
-#include "sim/measure/narrative/reason_text.hpp"
+#include "sim/narrative/narrative.hpp"
+#include "sim/narrative/reason_text.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::assess {
@@ -86,7 +86,7 @@ class CauseFinder {
   }
 
   [[nodiscard]] const measure::Entry* longest_entry(measure::Kind kind) const {
-    return tally(measures_.story, kind).longest;
+    return tally(measures_.events, kind).longest;
   }
 
   void add_entry(CauseKind kind, measure::Kind of) {
@@ -95,7 +95,7 @@ class CauseFinder {
 
   /// Brokers that were fenced because of a fault on other nodes.
   void explain_collateral_fencing() {
-    for (const measure::Entry& entry : measures_.story) {
+    for (const measure::Entry& entry : measures_.events) {
       if (entry.kind != measure::Kind::kBrokersFenced || entry.faults.empty()) continue;
       const auto hit_them = [&](std::size_t fault) {
         return measure::share_a_node(measures_.faults[fault].nodes, entry.nodes);
@@ -253,7 +253,7 @@ class CauseFinder {
 
   /// The first matching reason that was recorded for an episode of this kind.
   template <class Matches> [[nodiscard]] const cluster::Reason* reason_of(measure::Kind kind, Matches matches) const {
-    for (const measure::Entry& entry : measures_.story) {
+    for (const measure::Entry& entry : measures_.events) {
       const auto found = std::ranges::find_if(entry.reasons, matches);
       if (entry.kind == kind && found != entry.reasons.end()) return &*found;
     }
@@ -267,7 +267,7 @@ class CauseFinder {
     const measure::Entry* const outage = longest_entry(of_controller ? Kind::kControllerLost : Kind::kWritingStood);
     if (outage == nullptr) return;
     for (const std::size_t index : outage->obstructions) {
-      const measure::Entry& cause = measures_.story[index];
+      const measure::Entry& cause = measures_.events[index];
       if (cause.kind == Kind::kNameFailure) return add(CauseKind::kStaleAddress, cause.text);
       if (cause.kind == Kind::kCatchUp)
         add(CauseKind::kSlowRecovery, "acks=all writes wait while a restarted follower catches up");
@@ -277,7 +277,7 @@ class CauseFinder {
   /// Work that was still going on when the run ended.
   void explain_missing_recovery() {
     for (const measure::Kind kind : {measure::Kind::kLogLoading, measure::Kind::kCatchUp}) {
-      if (const auto work = tally(measures_.story, kind, /*open=*/true))
+      if (const auto work = tally(measures_.events, kind, /*open=*/true))
         return add(CauseKind::kSlowRecovery, work.longest->text);
     }
   }

@@ -246,9 +246,10 @@ Outcome evaluate(const Evidence& evidence) {
   }
   figures.recovery = recovery_time(evidence, outcome);
   if (!figures.recovery) outcome.lost_voters = cluster::names(evidence.run.witnessed.lost_voters, naming);
-  for (const measure::Entry& entry : measures.story) {
-    const bool is_endless =
-        (entry.kind == measure::Kind::kCrashLoop && entry.open) || entry.kind == measure::Kind::kStartLimitReached;
+  for (const measure::Entry& entry : measures.events) {
+    // A start limit that the timeline does not show is part of a crash loop, whose text names it.
+    const bool is_endless = (entry.kind == measure::Kind::kCrashLoop && entry.open) ||
+                            (entry.kind == measure::Kind::kStartLimitReached && entry.visibility.is_shown());
     if (is_endless && !figures.recovery) outcome.endless_restarts = entry.text;
   }
   outcome.trial.severity = severity_of(outcome);

@@ -209,6 +209,7 @@ struct OperatorActed {
   std::string what;  // "broker 1 restarts, ready for the move"
   std::int64_t topics_lost = 0;  // that clients had created, and ZooKeeper never got
   bool done = false;  // nothing is left to be done
+  bool is_repeated = false;  // it repeats an interrupted step, and is not a step of the plan
 };
 /// A commit anywhere: who leads can.
 struct CommitAdvanced {};

@@ -1,5 +1,5 @@
 // What a KRaft cluster reports when releases, feature levels or static voter sets do not fit together. The events
-// travel as the fact UpgradeObserved; sim/measure/narrative/upgrade_entries.cpp puts them into words.
+// travel as the fact UpgradeObserved; sim/narrative/upgrade_entries.cpp puts them into words.
 #pragma once
 
 #include <cstdint>

@@ -69,7 +69,7 @@ std::vector<Caveat> caveats_of(const measure::Measures& measures, std::uint64_t 
   for (const LossMetric& loss : kLossMetrics) {
     const auto sample = measure::find_metric(loss.metric)->sample(measures, 0);
     const auto amount = sample && sample->value > 0 ? std::optional(sample->value) : std::nullopt;
-    const bool narrated = loss.entry && std::ranges::count(measures.story, *loss.entry, &measure::Entry::kind) > 0;
+    const bool narrated = loss.entry && std::ranges::count(measures.events, *loss.entry, &measure::Entry::kind) > 0;
     if (amount || narrated) caveats.push_back({true, std::string(loss.metric), std::string(loss.text), amount, seed});
   }
   for (const measure::NotModelled& gap : measures.not_modelled) {

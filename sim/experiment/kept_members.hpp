@@ -39,7 +39,8 @@ KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
 KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);
 KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total, faults,
-              obstructions);
+              obstructions, planned, visibility);
+KRAFTSIM_KEPT(measure::Visibility, state, into);
 KRAFTSIM_KEPT(measure::ElectionRound, type, at, candidate, epoch, trigger, won, votes);
 KRAFTSIM_KEPT(measure::RoundVote, voter, result, after);
 KRAFTSIM_KEPT(measure::Failover, fault, fault_at, cause, epochs, elections, leader, phases, brokers, previous_leader,
@@ -70,8 +71,8 @@ KRAFTSIM_KEPT(measure::Unfinished, shutdown, ensemble_failover, zookeeper_write,
 KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cut_short, not_recorded, failovers,
               ensemble, commit, propagations, operations, unavailable, data, sessions, recovery, admin_changes_failed,
               voters_behind, shutdown_ns, terms, roles, processes, faults, rolls, fencings, missed, disks, jmx,
-              migration, zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary, story,
-              availability, ids);
+              migration, zookeeper_behind, topics_lost, metadata_lost, supervisor_restarts, probe_kills, summary,
+              events, story, availability, ids);
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,

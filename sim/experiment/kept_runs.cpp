@@ -14,6 +14,7 @@
 #include "sim/experiment/kept_format1.hpp"
 #include "sim/experiment/kept_members.hpp"
 #include "sim/measure/jmx.hpp"
+#include "sim/narrative/timeline.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::report {
@@ -65,6 +66,9 @@ template <class T> Json encoded(const T& value) {
   } else if constexpr (KeptStruct<T>) {
     Json json = Json::object();
     KeptMembers<T>::visit(value, [&]<class Member>(const char* name, const Member& member) {
+      if constexpr (std::same_as<T, measure::Measures> && std::same_as<Member, decltype(measure::Measures::story)>) {
+        if (&member == &value.story) return;  // derived when the result is read
+      }
       if constexpr (!NotKept<Member>) json[name] = encoded(member);
     });
     if constexpr (std::same_as<T, measure::JmxSample>) json["metric"] = measure::jmx_metrics()[value.metric].name;
@@ -133,7 +137,7 @@ void derive_typed_members(measure::Measures& measures) {
     const auto fault = std::ranges::find(measures.faults, failover.fault_at, &measure::Struck::at);
     if (fault != measures.faults.end()) failover.faults = {static_cast<std::size_t>(fault - measures.faults.begin())};
   }
-  for (const measure::Entry& entry : measures.story) {
+  for (const measure::Entry& entry : measures.events) {
     if (entry.kind == measure::Kind::kVotersChange || entry.kind == measure::Kind::kAdminChange) {
       measures.admin_changes_failed += entry.count.value_or(0);
     }
@@ -162,6 +166,9 @@ RunResult kept_run(std::string_view text, int format) {
   if (format == 1) json = from_format1(json);
   RunResult run;
   decode(json, run);
+  // Releases up to 0.4.0 saved only the timeline.
+  if (!json.at("measures").contains("events")) run.measures.events = run.measures.story;
+  run.measures.story = measure::timeline(run.measures.events);
   if (!json.at("measures").contains("admin_changes_failed")) derive_typed_members(run.measures);
   return run;
 }

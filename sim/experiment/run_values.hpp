@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/impact.hpp"
 #include "sim/measure/metrics.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/run/run.hpp"
 #include "sim/stats/paired.hpp"
 

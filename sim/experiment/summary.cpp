@@ -93,7 +93,8 @@ std::vector<Happened> happened_on(const Side& side) {
   std::array<std::uint64_t, measure::kKinds> most{};
   for (const scenario::RunResult* run : side.runs) {
     std::array<std::uint64_t, measure::kKinds> times{};
-    for (const measure::Entry& entry : run->measures.story) {
+    for (const measure::Entry& entry : run->measures.events) {
+      if (!entry.visibility.has_occurred()) continue;
       const auto kind = static_cast<std::size_t>(entry.kind);
       Happened& happened = all[kind];
       ++times[kind];

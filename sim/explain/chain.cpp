@@ -8,9 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "sim/measure/narrative/round_text.hpp"
-#include "sim/measure/narrative/narrative.hpp"
-#include "sim/measure/narrative/reason_text.hpp"
+#include "sim/narrative/fault_words.hpp"
+#include "sim/narrative/round_text.hpp"
+#include "sim/narrative/narrative.hpp"
+#include "sim/narrative/reason_text.hpp"
 #include "sim/measure/fault_seen.hpp"
 
 namespace kraftsim::scenario {
@@ -186,7 +187,7 @@ bool is_about_partitions(const Entry& effect) {
 
 const Entry& origin_of(const measure::Measures& measures, const Entry& entry) {
   const Entry* origin = &entry;
-  for (std::size_t i = 0; origin->cause && i < measures.story.size(); ++i) origin = &measures.story[*origin->cause];
+  for (std::size_t i = 0; origin->cause && i < measures.events.size(); ++i) origin = &measures.events[*origin->cause];
   return *origin;
 }
 
@@ -200,7 +201,9 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Entry&
   const Time since =
       effect.faults.empty() ? origin_of(measures, effect).at : measures.faults[std::ranges::max(effect.faults)].at;
   std::vector<Entry> entries;
-  for (const Entry& entry : measures.story) {
+  for (const Entry& entry : measures.events) {
+    const bool is_direct_cause = effect.cause && &entry == &measures.events[*effect.cause];
+    if (!entry.visibility.is_shown() && !is_direct_cause) continue;
     if (entry.at > until || (start_of(entry) == effect.at && entry.kind == effect.kind)) continue;
     if (entry.faults.empty() ? entry.at < since : !intersect(entry.faults, effect.faults)) continue;
     const measure::Affects affects = descriptor(entry.kind).affects;

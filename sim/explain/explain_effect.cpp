@@ -40,17 +40,17 @@ int rank(measure::Kind kind) {
 }
 
 /// With each entry at the time when it began.
-std::vector<Entry> by_start(std::vector<Entry> story) {
-  for (Entry& entry : story) entry.at = start_of(entry);
-  return story;
+std::vector<Entry> by_start(std::vector<Entry> events) {
+  for (Entry& entry : events) entry.at = start_of(entry);
+  return events;
 }
 
-bool follows_rebalance(const Entry& entry, const std::vector<Entry>& story) {
+bool follows_rebalance(const Entry& entry, const std::vector<Entry>& events) {
   return entry.kind == measure::Kind::kPreferredElection ||
-         (entry.cause && story[*entry.cause].kind == measure::Kind::kPreferredElection);
+         (entry.cause && events[*entry.cause].kind == measure::Kind::kPreferredElection);
 }
 
-Effect effect_of(const Entry& entry, const std::vector<Entry>& story) {
+Effect effect_of(const Entry& entry, const std::vector<Entry>& events) {
   const bool is_time = entry.duration > Duration{};
   Effect effect{.what = Effect::What::kEntry,
                 .text = entry.text,
@@ -58,8 +58,8 @@ Effect effect_of(const Entry& entry, const std::vector<Entry>& story) {
                 .size = is_time ? entry.duration->count() : 1,
                 .is_time = is_time,
                 .open = entry.open,
-                .follows_rebalance = follows_rebalance(entry, story)};
-  for (const Entry& other : story) {
+                .follows_rebalance = follows_rebalance(entry, events)};
+  for (const Entry& other : events) {
     if (other.kind != entry.kind || other.client != entry.client) continue;
     if (other.at != entry.at || other.open != entry.open) effect.others.push_back(other);
   }
@@ -79,11 +79,10 @@ std::vector<Time> fault_times(const RunResult& run, const Entry& entry) {
 
 /// The number of the migration step that initiated the entry, and the kind of its direct cause. Steps come at different
 /// times with each seed, but in the same order.
-std::optional<std::pair<std::ptrdiff_t, measure::Kind>> migration_step(const RunResult& run, const Entry& entry) {
-  const std::vector<Entry>& story = run.measures.story;
+std::optional<std::pair<std::size_t, measure::Kind>> migration_step(const RunResult& run, const Entry& entry) {
   const Entry& origin = origin_of(run.measures, entry);
-  if (!entry.cause || origin.kind != measure::Kind::kMove) return std::nullopt;
-  return std::pair(std::ranges::count(story.data(), &origin, origin.kind, &Entry::kind), story[*entry.cause].kind);
+  if (!entry.cause || origin.kind != measure::Kind::kMove || !origin.planned) return std::nullopt;
+  return std::pair(*origin.planned, run.measures.events[*entry.cause].kind);
 }
 
 /// The entry of the original run that a rerun's entry repeats: one with a common cause, and then the nearest.
@@ -112,26 +111,28 @@ Entry as_entry(Time at, std::optional<Duration> duration, std::string text, std:
           .faults = std::move(faults)};
 }
 
-std::int64_t records_lost(const std::vector<Entry>& story) {
+std::int64_t records_lost(const std::vector<Entry>& events) {
   std::int64_t total = 0;
-  for (const Entry& entry : story) {
+  for (const Entry& entry : events) {
     if (entry.kind == measure::Kind::kRecordsLost) total += entry.count.value_or(0);
   }
   return total;
 }
 
-const Entry* worst(const std::vector<Entry>& story) {
+/// The default effect, which is among the events that the timeline shows.
+const Entry* worst(const std::vector<Entry>& events) {
   const Entry* found = nullptr;
   const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
-  for (const Entry& entry : story) {
-    if (std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
+  for (const Entry& entry : events) {
+    if (!entry.visibility.is_shown() || std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
     // What follows from something else lasts a little longer than that.
     const Duration margin = found != nullptr ? length(*found) / 5 : Duration{};
     const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
     if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
   }
   if (found != nullptr) return found;
-  for (const Entry& entry : story) {
+  for (const Entry& entry : events) {
+    if (!entry.visibility.is_shown()) continue;
     if (rank(entry.kind) >= 0 && (found == nullptr || rank(entry.kind) < rank(found->kind))) found = &entry;
   }
   return found;
@@ -143,11 +144,12 @@ bool is_asked_for(const Entry& entry, measure::Kind kind) {
 }
 
 /// What was going on at that time; failing that, what began next to it.
-const Entry* closest(const std::vector<Entry>& story, const Question& question) {
+const Entry* closest(const std::vector<Entry>& events, const Question& question) {
   const Entry* found = nullptr;
   Duration found_away{};
-  for (const Entry& entry : story) {
-    if (question.kind ? !is_asked_for(entry, *question.kind) : rank(entry.kind) < 0) continue;
+  for (const Entry& entry : events) {
+    const bool is_default = rank(entry.kind) >= 0 && entry.visibility.is_shown();
+    if (question.kind ? !is_asked_for(entry, *question.kind) : !is_default) continue;
     const Time at = question.at.value_or(entry.at);
     const Time over = end_of(entry);
     const Duration away = at < entry.at ? entry.at - at : at > over ? at - over : Duration{};
@@ -192,9 +194,9 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
     }
     return effect;
   }
-  const std::vector<Entry> story = by_start(run.measures.story);
+  const std::vector<Entry> events = by_start(run.measures.events);
   if (question.kind || question.at) {
-    const Entry* entry = closest(story, question);
+    const Entry* entry = closest(events, question);
     if (entry == nullptr) {
       throw std::invalid_argument(question.kind
                                       ? fmt::format("this run has no event of type '{}'", line(*question.kind))
@@ -206,7 +208,7 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
           fmt::format("no symptom at {}; the nearest is at {}: {}",
                       about(question.at->time_since_epoch()), about(entry->at.time_since_epoch()), entry->text));
     }
-    return effect_of(*entry, story);
+    return effect_of(*entry, events);
   }
   if (run.invariant) {
     Effect effect{.what = Effect::What::kPromise,
@@ -223,20 +225,20 @@ std::optional<Effect> choose_effect(const RunResult& run, const Question& questi
     return effect;
   }
   for (const measure::Kind loss : {measure::Kind::kMetadataLost, measure::Kind::kRecordsLost}) {
-    const auto lost = std::ranges::find(story, loss, &Entry::kind);
-    if (lost == story.end()) continue;
-    Effect effect = effect_of(*lost, story);
+    const auto lost = std::ranges::find(events, loss, &Entry::kind);
+    if (lost == events.end()) continue;
+    Effect effect = effect_of(*lost, events);
     if (loss == measure::Kind::kRecordsLost && !effect.others.empty()) {
-      effect.text += fmt::format("; the run loses {} in total", measure::grouped(records_lost(story)));
+      effect.text += fmt::format("; the run loses {} in total", measure::grouped(records_lost(events)));
     }
     return effect;
   }
   const auto gave_up = [](const Entry& entry) { return entry.kind == measure::Kind::kRollIncomplete && !entry.open; };
-  if (const auto roll = std::ranges::find_if(story, gave_up); roll != story.end()) return effect_of(*roll, story);
+  if (const auto roll = std::ranges::find_if(events, gave_up); roll != events.end()) return effect_of(*roll, events);
   if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
     return Effect{.what = Effect::What::kPromise, .text = "the run is inconclusive: " + run.detail, .size = 1};
   }
-  if (const Entry* entry = worst(story)) return effect_of(*entry, story);
+  if (const Entry* entry = worst(events)) return effect_of(*entry, events);
   return {};
 }
 
@@ -261,7 +263,7 @@ std::int64_t size_in(const RunResult& run, const Explanation& original, const Pa
     return size;
   }
   const Entry& wanted = *effect.entry;
-  std::vector<Entry> alike = by_start(run.measures.story);
+  std::vector<Entry> alike = by_start(run.measures.events);
   std::erase_if(alike, [&](const Entry& entry) { return entry.kind != wanted.kind || entry.client != wanted.client; });
   const bool of_any_node = whenever || effect.is_time || wanted.nodes.empty() ||
                            wanted.kind == measure::Kind::kController || wanted.kind == measure::Kind::kEnsembleLeader;
@@ -269,7 +271,7 @@ std::int64_t size_in(const RunResult& run, const Explanation& original, const Pa
   std::int64_t size = 0;
   std::int64_t moved = 0;
   for (const Entry& entry : alike) {
-    if (effect.follows_rebalance && !follows_rebalance(entry, run.measures.story)) continue;
+    if (effect.follows_rebalance && !follows_rebalance(entry, run.measures.events)) continue;
     const std::int64_t whole = effect.is_time ? entry.duration.value_or(Duration{}).count() : 1;
     const bool is_ordered = !whenever || run.coordination == Coordination::kMigration;
     const Entry& repeated = is_ordered ? counterpart(run, entry, original) : wanted;

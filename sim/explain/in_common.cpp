@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/measure/narrative/narrative.hpp"
+#include "sim/narrative/narrative.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -74,7 +74,8 @@ Noted note(const RunResult& run) {
   Noted noted;
   note_faults(run, noted);
   note_failover(run, noted);
-  for (const measure::Entry& entry : run.measures.story) {
+  for (const measure::Entry& entry : run.measures.events) {
+    if (!entry.visibility.has_occurred()) continue;
     if (entry.kind != measure::Kind::kFault && entry.kind != measure::Kind::kFaultOver) {
       noted.has.insert("the run includes: " + title(entry.kind));
     }

@@ -110,7 +110,7 @@ std::vector<Tried> chain_settings_to_try(const Document& document, const cluster
 
 void add_supervision(const Document& document, const RunResult& run, std::vector<Tried>& tried) {
   std::set<std::string_view> recorded;
-  for (const measure::Entry& entry : run.measures.story) {
+  for (const measure::Entry& entry : run.measures.events) {
     for (const cluster::Reason& reason : entry.reasons) recorded.insert(reason.key);
   }
   std::vector<Stated> objects;  // all are changed, so that no override survives

@@ -171,9 +171,10 @@ class TimelineBuilder {
       } else if (!entry.faults.empty() && fault_entries.contains(entry.faults.front())) {
         entry.cause = fault_entries[entry.faults.front()];
       }
-      observed_.measures.story.push_back(std::move(entry));
+      observed_.measures.events.push_back(std::move(entry));
       observed_.sources.push_back(source);
     }
+    observed_.measures.story = observed_.measures.events;  // all are shown, so `sources` has the same indexes
   }
 
  private:

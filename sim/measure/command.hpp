@@ -16,7 +16,7 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/quorum_mistakes.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/narrative/story.hpp"
+#include "sim/measure/entry.hpp"
 #include "sim/measure/presence.hpp"
 
 namespace kraftsim::measure {

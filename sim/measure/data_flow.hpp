@@ -11,7 +11,7 @@
 #include "core/base/time.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 

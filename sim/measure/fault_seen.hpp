@@ -1,4 +1,4 @@
-// FaultSeen: a fault as the measures know it, with who held which role when it struck; and what people would call it.
+// FaultSeen: a fault as the measures know it, with who held which role when it struck.
 // What it does to a world is sim/cluster's.
 #pragma once
 
@@ -35,11 +35,5 @@ struct FaultSeen {
   }
 };
 using FaultsSeen = std::vector<FaultSeen>;  // in order of time
-
-/// "controller 2, the active controller, is killed; it starts again after 30 s".
-/// A supervisor restarts a killed process even if the fault has no `restart_after`.
-[[nodiscard]] std::string words(const FaultSeen& fault, cluster::Naming naming, bool supervised = false);
-/// "controller 2 starts again"; empty where there is nothing to say.
-[[nodiscard]] std::string words_of_end(const FaultSeen& fault, cluster::Naming naming);
 
 }  // namespace kraftsim::measure

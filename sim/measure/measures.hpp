@@ -16,7 +16,7 @@
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/availability/availability.hpp"
-#include "sim/measure/narrative/story.hpp"
+#include "sim/measure/entry.hpp"
 #include "sim/measure/roll_result.hpp"
 
 namespace kraftsim::measure {
@@ -280,7 +280,8 @@ struct Measures {
   std::optional<std::int64_t> supervisor_restarts{};  // none: no node is supervised
   std::optional<std::int64_t> probe_kills{};          // likewise
   std::string summary;                    // one sentence: what clients went through
-  std::vector<Entry> story;               // in order of time
+  std::vector<Entry> events;              // all of them, in order of time; analysis reads these
+  std::vector<Entry> story;               // the timeline: the visible events, for renderers only
   std::optional<Availability> availability;  // results that an older release saved may lack it
   cluster::NodeIds ids{};
 

@@ -1,75 +1,21 @@
-// The row about metadata disks describes the one that is closest to filling.
-#include "sim/measure/impact_effects.hpp"
-
-#include <fmt/format.h>
+// The forecast describes the disk that is closest to filling.
+#include "sim/measure/metadata_disk.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <tuple>
 
-#include "sim/measure/narrative/narrative.hpp"
+#include "core/base/check.hpp"
 
 namespace kraftsim::measure {
-namespace {
 
-using cluster::about_bytes;
 using cluster::DiskUsage;
 
-/// A forecast is not exact, so it is given in one unit.
-std::string forecast_time_text(Duration time) {
-  using std::chrono::hours;
-  using std::chrono::round;
-  if (time < std::chrono::minutes(2)) return about(round<std::chrono::seconds>(time));
-  if (time < hours(3)) return fmt::format("{} min", round<std::chrono::minutes>(time).count());
-  if (time < hours(72)) return fmt::format("{} h", round<hours>(time).count());
-  return grouped(round<std::chrono::days>(time).count()) + " days";
-}
-
-std::string disk_forecast_text(const DiskUsage& disk) {
-  if (disk.log_bytes_per_hour == 0) return "no forecast, because the run observed too little growth";
-  const std::string basis = fmt::format("at the observed {}/h of log, with snapshots that stay at {},",
-                                        about_bytes(disk.log_bytes_per_hour), about_bytes(disk.snapshot_bytes));
-  if (disk.bounded_at) return fmt::format("{} retention keeps it below about {}", basis, about_bytes(*disk.bounded_at));
-  if (!disk.full_after) return basis + " it is unknown whether retention bounds it";
-  const std::string cause =
-      disk.held_by_segment
-          ? fmt::format("retention never deletes the active segment (metadata.log.segment.bytes: {})",
-                        about_bytes(disk.segment_bytes))
-          : "retention keeps more than fits (metadata.max.retention.bytes, metadata.log.segment.bytes)";
-  return fmt::format("{} it is full in about {}, because {}", basis, forecast_time_text(*disk.full_after), cause);
-}
-
-/// Disks that will fill come first, the earliest first; then the one with the least room.
-auto disk_urgency(const DiskUsage& disk) {
-  return std::tuple(disk.full_after.value_or(Duration::max()),
-                    disk.capacity - disk.bounded_at.value_or(disk.peak_bytes));
-}
-
-}  // namespace
-
-std::vector<std::string> full_disk_effects(const Measures& measures) {
-  // The summary is written before `disks` is set.
-  std::vector<NodeId> nodes = tally(measures.story, Kind::kDiskFull).nodes;
-  for (const DiskUsage& disk : measures.disks) {
-    if (disk.filled) nodes.push_back(disk.node);
-  }
-  nodes = ascending(std::move(nodes));
-  if (nodes.empty()) return {};
-  return {fmt::format("the metadata {} of {} filled up (disk.size)", nodes.size() == 1 ? "disk" : "disks",
-                      cluster::names(nodes, measures.naming()))};
-}
-
-std::optional<ImpactRow> metadata_disk_row(const Measures& measures) {
-  if (measures.disks.empty()) return std::nullopt;
-  if (const std::vector<std::string> full = full_disk_effects(measures); !full.empty()) {
-    return ImpactRow{.area = ImpactArea::kMetadataDisk, .status = ImpactStatus::kAffected, .text = full.front()};
-  }
-  const DiskUsage& disk = *std::ranges::min_element(measures.disks, {}, disk_urgency);
-  return ImpactRow{
-      .area = ImpactArea::kMetadataDisk,
-      .status = ImpactStatus::kOk,
-      .text = fmt::format("{} used at most {} of {}; {}", cluster::name(disk.node, measures.naming()),
-                          about_bytes(disk.peak_bytes), about_bytes(disk.capacity), disk_forecast_text(disk))};
+const DiskUsage& most_urgent_disk(const std::vector<DiskUsage>& disks) {
+  ENSURE(!disks.empty(), "a disk has a capacity");
+  return *std::ranges::min_element(disks, {}, [](const DiskUsage& disk) {
+    return std::tuple(disk.full_after.value_or(Duration::max()),
+                      disk.capacity - disk.bounded_at.value_or(disk.peak_bytes));
+  });
 }
 
 std::optional<std::int64_t> metadata_disk_peak(const Measures& measures, std::size_t /*row*/) {
@@ -80,7 +26,7 @@ std::optional<std::int64_t> metadata_disk_peak(const Measures& measures, std::si
 std::optional<std::int64_t> metadata_disk_time_to_full(const Measures& measures, std::size_t /*row*/) {
   if (measures.disks.empty()) return std::nullopt;
   if (std::ranges::any_of(measures.disks, &DiskUsage::filled)) return 0;
-  const DiskUsage& disk = *std::ranges::min_element(measures.disks, {}, disk_urgency);
+  const DiskUsage& disk = most_urgent_disk(measures.disks);
   return disk.full_after ? std::optional(disk.full_after->count()) : std::nullopt;
 }
 

@@ -7,7 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/measure/lower_bounds.hpp"
-#include "sim/measure/impact_effects.hpp"
+#include "sim/measure/metadata_disk.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/measure/watched_faults.hpp"
 

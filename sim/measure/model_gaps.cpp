@@ -6,8 +6,9 @@
 #include <iterator>
 #include <string>
 
-#include "sim/measure/narrative/entries.hpp"
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/bottleneck_text.hpp"
+#include "sim/measure/supervisor_event.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 namespace {

@@ -29,6 +29,7 @@
 #include "sim/measure/measures.hpp"
 #include "sim/measure/presence.hpp"
 #include "sim/measure/reason_log.hpp"
+#include "sim/measure/recording.hpp"
 #include "sim/measure/run_inputs.hpp"
 #include "sim/measure/watched_faults.hpp"
 
@@ -93,10 +94,10 @@ class Recorder {
   [[nodiscard]] std::vector<UnservedStretch> unserved(Time end) const;
   [[nodiscard]] const DataFlow& data_flow() const { return data_flow_; }
 
-  /// Closes what is open and hands everything over, with times that count from `begin`. `behind`: the voters that run
-  /// and have not caught up. `cut_short`: see Measures.
-  [[nodiscard]] Measures finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false,
-                                WatchedFaults watched = {}) const;
+  /// Closes what is open and hands everything over. `behind`: the voters that run and have not caught up.
+  /// `cut_short`: see Measures.
+  [[nodiscard]] Recording finish(Time end, std::vector<NodeId> behind = {}, bool cut_short = false,
+                                 WatchedFaults watched = {}) const;
 
  private:
   [[nodiscard]] FailoverContext context() const { return {inputs_, causes_, command_.lost_since()}; }

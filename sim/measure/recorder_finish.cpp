@@ -5,7 +5,6 @@
 #include "sim/measure/availability/tracker.hpp"
 #include "sim/measure/episode_metrics.hpp"
 #include "sim/measure/model_gaps.hpp"
-#include "sim/measure/narrative/narrative.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/stats/statistics.hpp"
 
@@ -54,7 +53,6 @@ void count_from_zero(Measures& measures, Duration zero) {
   for (Time& at : measures.commit.at) at -= zero;
   for (Propagation& propagation : measures.propagations) propagation.committed -= zero;
   for (Asked& asked : measures.operations.asked) asked.at -= zero;
-  for (Entry& entry : measures.story) entry.at -= zero;
 }
 
 /// Returns the outages, without what precedes `began`.
@@ -121,7 +119,7 @@ void measure_client_stalls(const std::vector<DataStandstill>& data_standstills, 
 
 }  // namespace
 
-Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, WatchedFaults watched) const {
+Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, WatchedFaults watched) const {
   Measures measures = measures_;
   measures.coordination = inputs_.coordination;
   measures.ids = inputs_.ids;
@@ -132,7 +130,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   rounds_.assign(measures.failovers, /*of_ensemble=*/false);
   rounds_.assign(measures.ensemble, /*of_ensemble=*/true);
 
-  const std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
+  std::vector<Outage> outages = measure_controller_outages(command_, began_, end, measures);
 
   AvailabilityResult partitions = availability_->finish(end);
   measure_partition_outages(partitions, measures);
@@ -149,7 +147,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measure_metadata_stalls(changes, measures);
 
   measures.data.clients = inputs_.clients;
-  const std::vector<DataStandstill> data_standstills = data_flow_.standstills(began_, end);
+  std::vector<DataStandstill> data_standstills = data_flow_.standstills(began_, end);
   measure_client_stalls(data_standstills, measures);
 
   for (const Term& term : command_.terms()) {
@@ -172,22 +170,21 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measures.not_modelled = model_gaps(inputs_, episodes(), measures.operations, end);
   add_to_measures(watched, began_, measures);
 
-  tell(inputs_,
-       {.outages = outages,
-        .unserved = partitions.unserved,
-        .standstills = changes.standstills(),
-        .hangs = changes.hangs(),
-        .data = data_standstills,
-        .reasons = reasons_,
-        .causes = causes_,
-        .watched = watched,
-        .voters_behind = behind,
-        .end = end},
-       began_, measures);
-
   std::ranges::stable_sort(measures.missed, {}, &Missed::from);
   count_from_zero(measures, began_.time_since_epoch());
-  return measures;
+  return {.measures = std::move(measures),
+          .facts = {.inputs = inputs_,
+                    .reasons = reasons_,
+                    .causes = causes_,
+                    .outages = std::move(outages),
+                    .unserved = std::move(partitions.unserved),
+                    .standstills = changes.standstills(),
+                    .hangs = changes.hangs(),
+                    .data = std::move(data_standstills),
+                    .watched = std::move(watched),
+                    .voters_behind = std::move(behind),
+                    .began = began_,
+                    .end = end}};
 }
 
 Unfinished Recorder::unfinished(const Measures& measures, Time end) const {

@@ -1,5 +1,5 @@
 // WatchedFaults: the state of a run's rolling restarts and conditional faults at its end, and the descriptions of it
-// in the measures, the impact table and the summary. narrative/roll_entries.cpp has the entries of the timeline.
+// in the measures, the impact table and the summary. sim/narrative/roll_entries.cpp has its events.
 #pragma once
 
 #include <cstdint>

@@ -156,7 +156,9 @@ bool Operator::restart(MigrationCluster& cluster, NodeId node) {
   const auto action = restart_->advance(cluster, [&] { return cluster.spec().migration.restart.sample(rng_); });
   if (has_begun_ && action == cluster::NodeRestart::Action::kSignalled) {
     const std::string name = cluster::name(node, cluster.spec().naming());
-    cluster.say({.nodes = {node}, .what = "the operator repeats the interrupted restart of " + name});
+    cluster.say({.nodes = {node},
+                 .what = "the operator repeats the interrupted restart of " + name,
+                 .is_repeated = true});
   }
   return restart_->is_done();
 }

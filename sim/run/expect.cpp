@@ -7,7 +7,7 @@
 
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/measure/stopped_load.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/support/layout.hpp"

@@ -16,6 +16,7 @@
 #include "sim/measure/pending_propagations.hpp"
 #include "sim/measure/stopped_load.hpp"
 #include "sim/migration/cluster.hpp"
+#include "sim/narrative/narrate.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/expect.hpp"
 #include "sim/run/timeline_check.hpp"
@@ -388,11 +389,12 @@ RunResult Run::result() const {
   const bool cut_short =
       interrupted_ || !broken_assumption_.empty() || (judge_.over() && (!over_ || (!began_ && !demands_liveness())));
   if (!verdict_only_ || !scenario_->expect.empty()) {
-    result.measures = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
-                                       strokes_.watchers().results(*plane_, recorder_));
-    result.measures.disks = plane_->disk_usage();
-    if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, result.measures);
-    if (!verdict_only_) measure::note_stopped_load(spec_->workload, result.measures);
+    measure::Recording recording = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
+                                                    strokes_.watchers().results(*plane_, recorder_));
+    recording.measures.disks = plane_->disk_usage();
+    if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
+    if (!verdict_only_) measure::note_stopped_load(spec_->workload, recording.measures);
+    result.measures = measure::narrate(std::move(recording));
   }
   result.measures.jmx = jmx_;
   for (measure::JmxSample& sample : result.measures.jmx) sample.at -= zero;

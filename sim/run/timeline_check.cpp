@@ -11,10 +11,10 @@ const char* entry_error(const measure::Entry& entry, const measure::Measures& me
   if (entry.at > measures.end || length < kraft::Duration{}) return "it lies outside the run";
   if (entry.total && entry.count > entry.total) return "its count exceeds its total";
   std::size_t depth = 0;
-  for (auto cause = entry.cause; cause; cause = measures.story[*cause].cause) {
-    if (*cause >= measures.story.size() || ++depth > measures.story.size()) return "its chain of causes has no end";
+  for (auto cause = entry.cause; cause; cause = measures.events[*cause].cause) {
+    if (*cause >= measures.events.size() || ++depth > measures.events.size()) return "its chain of causes has no end";
   }
-  if (entry.cause && measures.story[*entry.cause].at > entry.at + length) return "it ends before its cause";
+  if (entry.cause && measures.events[*entry.cause].at > entry.at + length) return "it ends before its cause";
   return nullptr;
 }
 
@@ -22,7 +22,7 @@ const char* entry_error(const measure::Entry& entry, const measure::Measures& me
 
 void check_timeline(RunResult& run) {
   if (run.verdict != Verdict::kHeld) return;
-  for (const measure::Entry& entry : run.measures.story) {
+  for (const measure::Entry& entry : run.measures.events) {
     if (const char* const error = entry_error(entry, run.measures)) {
       run.verdict = Verdict::kViolated;
       run.invariant = "Assertion";

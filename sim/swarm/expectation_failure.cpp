@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/swarm/symptom.hpp"
 
 namespace kraftsim::scenario {

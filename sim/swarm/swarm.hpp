@@ -13,7 +13,7 @@
 
 #include "sim/check/marker.hpp"
 #include "sim/external/error.hpp"
-#include "sim/measure/impact.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/support/document.hpp"

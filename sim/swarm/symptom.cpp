@@ -58,7 +58,7 @@ std::optional<measure::Entry> symptom_of(std::string_view metric, const measure:
   const measure::Metric* known = measure::find_metric(metric);
   const auto kind = known != nullptr ? kind_measured_by(*known) : std::nullopt;
   const measure::Entry* longest = nullptr;
-  for (const measure::Entry& entry : measures.story) {
+  for (const measure::Entry& entry : measures.events) {
     if (entry.kind == kind && (longest == nullptr || entry.duration > longest->duration)) longest = &entry;
   }
   if (longest == nullptr) return {};

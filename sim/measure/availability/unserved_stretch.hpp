@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 
 namespace kraftsim::measure {
 

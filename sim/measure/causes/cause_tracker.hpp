@@ -14,8 +14,8 @@
 #include "sim/measure/causes/obstruction_log.hpp"
 #include "sim/measure/causes/payloads.hpp"
 #include "sim/measure/command.hpp"
-#include "sim/measure/narrative/waves.hpp"
 #include "sim/measure/supervisor_event.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/world/obstruction.hpp"
 
 namespace kraftsim::measure {

@@ -1,4 +1,4 @@
-// The operator's acts stand in the story in the order of his list: the controllers start, each broker restarts ready
+// The operator's actions are numbered in the order of the plan: the controllers start, each broker restarts ready
 // for the move, each restarts with KRaft, each controller restarts without the migration (sim/migration/operator.cpp).
 // What the drivers do stands in the measures.
 #include "sim/ops/migration/migration_lengths.hpp"
@@ -53,9 +53,9 @@ struct Span {
 std::map<std::string, Span> spans_of(const scenario::Scenario& scenario, const scenario::RunResult& run) {
   const cluster::ClusterSpec& spec = scenario.spec(cluster::Coordination::kMigration);
   const std::size_t brokers = spec.brokers.size();
-  std::vector<Time> acts;
-  for (const measure::Entry& entry : run.measures.story) {
-    if (entry.kind == measure::Kind::kMove) acts.push_back(entry.at);
+  std::map<std::size_t, Time> acts;  // by their index in the operator's plan
+  for (const measure::Entry& entry : run.measures.events) {
+    if (entry.kind == measure::Kind::kMove && entry.planned) acts[*entry.planned] = entry.at;
   }
   std::map<std::string, Span> spans;
   const auto add = [&](const char* id, std::size_t begin, std::optional<Time> end) {
@@ -78,7 +78,7 @@ std::map<std::string, Span> spans_of(const scenario::Scenario& scenario, const s
 /// The longest that a partition took no writes, of those that began to stand within this time.
 Duration no_writes(const scenario::RunResult& run, const Span& span) {
   Duration longest{};
-  for (const measure::Entry& entry : run.measures.story) {
+  for (const measure::Entry& entry : run.measures.events) {
     if (entry.kind != measure::Kind::kWritingStood || entry.at < span.from || entry.at >= span.to) continue;
     longest = std::max(longest, entry.duration.value_or(Duration{}));
   }

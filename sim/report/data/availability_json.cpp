@@ -1,7 +1,7 @@
 // Outages and losses share the keys that describe their group of partitions.
 #include "sim/report/data/availability_json.hpp"
 
-#include "sim/measure/availability/effects.hpp"
+#include "sim/narrative/availability_effects.hpp"
 
 namespace kraftsim::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "sim/measure/impact.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/measure/tables.hpp"
 #include "sim/report/assessment/schema.hpp"
 #include "sim/report/data/json.hpp"

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/support/document.hpp"
 

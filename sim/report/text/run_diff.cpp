@@ -8,7 +8,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/known_bugs.hpp"
-#include "sim/measure/impact.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/report/engine_notes.hpp"
 
 namespace kraftsim::report {

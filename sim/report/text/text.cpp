@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "core/base/digest.hpp"
-#include "sim/measure/impact.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/text/elections_text.hpp"

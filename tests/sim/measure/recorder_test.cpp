@@ -104,7 +104,7 @@ TEST_CASE("a clean failover: every phase counts from the fault") {
   story.at(42200ms).served(101, 2);
   story.at(42300ms).served(102, 2);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   const Failover& failover = measures.failovers[0];
   CHECK(failover.fault == "crash 1");
@@ -130,7 +130,7 @@ TEST_CASE("a broker finds the new controller when that is elected, however early
   story.elect(2, 2, 42s);
   story.at(42200ms).tell(101, cluster::BrokerServed{NodeId(2), false, Time(39s)});
   story.at(42300ms).tell(102, cluster::BrokerServed{NodeId(2), false, Time(42250ms)});
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   const auto& brokers = measures.failovers[0].brokers;
   REQUIRE(brokers.size() == 2);
@@ -147,7 +147,7 @@ TEST_CASE("a split vote: detected is the first of the failover, elected the lead
   story.at(42016ms).phase(Phase::kCandidate, 3, 2);
   story.elect(3, 3, 43200ms);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   const Failover& failover = measures.failovers[0];
   CHECK(failover.epochs == 2);
@@ -165,7 +165,7 @@ TEST_CASE("a leadership that is lost before it acts does not count as elected") 
   story.at(42020ms).phase(Phase::kElected, 2, 2).phase(Phase::kEstablished, 2, 2);
   story.elect(3, 3, 45s);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(phase(measures.failovers[0], Phase::kDetected) == 2s);
   CHECK(phase(measures.failovers[0], Phase::kElected) == 5020ms);
@@ -183,7 +183,7 @@ TEST_CASE("a pause that causes no election is no failover, and nobody could comm
   story.recorder.fault_ended(pause, story.now);
   story.at(41100ms).commit(1);
 
-  const Measures measures = story.recorder.finish(Time(50s));
+  const Measures measures = story.recorder.finish(Time(50s)).measures;
   CHECK(measures.failovers.empty());
   CHECK(measures.unavailable.controller == 1s);
 }
@@ -196,18 +196,18 @@ TEST_CASE("a follower that wakes up and is told that the leader lives is no fail
   story.at(33001ms).phase(Phase::kDetected, 3, 1, "fetch timeout").phase(Phase::kPreVote, 3, 1);
   story.at(33400ms).commit(1);
 
-  SUBCASE("alone") { CHECK(story.recorder.finish(Time(60s)).failovers.empty()); }
+  SUBCASE("alone") { CHECK(story.recorder.finish(Time(60s)).measures.failovers.empty()); }
   SUBCASE("and then the leader dies") {
     story.at(50s).crash(1).nobody_active();
     story.elect(2, 2, 52s);
-    const Measures measures = story.recorder.finish(Time(60s));
+    const Measures measures = story.recorder.finish(Time(60s)).measures;
     REQUIRE(measures.failovers.size() == 1);
     CHECK(measures.failovers[0].fault == "crash 1");
     CHECK(phase(measures.failovers[0], Phase::kDetected) == 2s);
   }
   SUBCASE("and then, much later, there is an election without a fault") {
     story.elect(2, 2, 100s);
-    const Measures measures = story.recorder.finish(Time(110s));
+    const Measures measures = story.recorder.finish(Time(110s)).measures;
     REQUIRE(measures.failovers.size() == 1);
     CHECK(measures.failovers[0].fault.empty());
     CHECK(measures.failovers[0].fault_at == Time(90s));
@@ -224,7 +224,7 @@ TEST_CASE("two faults, one after the other: each failover counts from its own") 
   CHECK_FALSE(story.recorder.settled());
   story.elect(3, 3, 61s);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 2);
   CHECK(measures.failovers[0].fault == "crash 1");
   CHECK(phase(measures.failovers[0], Phase::kActive) == 2050ms);
@@ -239,7 +239,7 @@ TEST_CASE("a fault has its effect once: a later election without one counts from
   story.start().at(40s).crash(1).nobody_active();
   story.elect(2, 2, 42s);
   story.elect(3, 3, 50s);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 2);
   CHECK(measures.failovers[1].fault.empty());
   CHECK(measures.failovers[1].fault_at == Time(40s));
@@ -254,7 +254,7 @@ TEST_CASE("a voter that comes late to an election that is over belongs neither t
   story.at(42030ms).phase(Phase::kPreVote, 3, 1, "fetch timeout");
   story.at(42050ms).phase(Phase::kActive, 2, 2).active(2);
   story.elect(3, 3, 50s);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 2);
   CHECK_FALSE(phase(measures.failovers[0], Phase::kPreVote));
   CHECK(measures.failovers[1].fault_at == Time(40s));
@@ -270,14 +270,14 @@ TEST_CASE("brokers served: by the leader there is now, of those that were up") {
     story.recorder.process(NodeId(101), ProcessState::kUp, story.now);
     story.at(42300ms).served(102, 2);
     story.at(45s).served(101, 2);
-    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 2300ms);
+    CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed) == 2300ms);
   }
   SUBCASE("having been served by the one before does not count") {
     story.at(42300ms).served(102, 2);
     story.at(50s).recorder.process(NodeId(1), ProcessState::kUp, story.now);
     story.at(60s).crash(2);
     story.elect(3, 3, 61s);
-    const Measures measures = story.recorder.finish(Time(70s));
+    const Measures measures = story.recorder.finish(Time(70s)).measures;
     CHECK(phase(measures.failovers.at(0), Phase::kBrokersServed) == 2300ms);
     CHECK_FALSE(phase(measures.failovers.at(1), Phase::kBrokersServed));
     CHECK(measures.unavailable.controller == 3100ms);  // of crashes alone, without being told that nobody is active
@@ -290,7 +290,7 @@ TEST_CASE("a leader of an older epoch that is told late is not the leader") {
   story.elect(2, 3, 42s);
   story.at(42100ms).phase(Phase::kElected, 3, 2);
   story.at(42200ms).served(101, 2).served(102, 2);
-  CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 2200ms);
+  CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed) == 2200ms);
 }
 
 TEST_CASE("elected in turn before either acts: each acts in its own epoch") {
@@ -300,7 +300,7 @@ TEST_CASE("elected in turn before either acts: each acts in its own epoch") {
   story.at(42040ms).phase(Phase::kElected, 3, 3);
   story.at(42050ms).phase(Phase::kActive, 2, 2).active(2);
   story.at(42100ms).phase(Phase::kActive, 3, 3).active(3);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 2);
   CHECK(phase(measures.failovers[0], Phase::kElected) == 2020ms);
   CHECK(phase(measures.failovers[0], Phase::kActive) == 2050ms);
@@ -312,7 +312,7 @@ TEST_CASE("a node that led and is gone is not struck by what happens to it later
   story.start().at(40s).crash(1);
   story.at(41s).fault("slow disk of 1", {NodeId(1)});
   story.elect(2, 2, 42s);
-  CHECK(story.recorder.finish(Time(70s)).failovers.at(0).fault == "crash 1");
+  CHECK(story.recorder.finish(Time(70s)).measures.failovers.at(0).fault == "crash 1");
 }
 
 TEST_CASE("not settled while a leader that was struck has yet to be replaced") {
@@ -330,7 +330,7 @@ TEST_CASE("overlapping faults: a fault elsewhere does not take the failover from
   story.start().at(40s).crash(1).nobody_active();
   story.at(41s).crash(101);
   story.elect(2, 2, 42s);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(measures.failovers[0].fault == "crash 1");
 }
@@ -343,7 +343,7 @@ TEST_CASE("a new leader that dies before it acts: one outage, one failover, and 
   story.at(42030ms).crash(2);
   story.elect(3, 3, 44s);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(measures.failovers[0].fault == "crash 1 and crash 2");
   CHECK(phase(measures.failovers[0], Phase::kDetected) == 2s);
@@ -364,7 +364,7 @@ TEST_CASE("leader cut off, two leaders at once: the newer one is the controller,
   story.at(41100ms).phase(Phase::kActive, 1, 1);  // believes it is
   story.at(41500ms).served(101, 2);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(measures.failovers[0].fault == "partition controller:1 | *");
   CHECK(phase(measures.failovers[0], Phase::kActive) == 1050ms);
@@ -379,19 +379,19 @@ TEST_CASE("brokers served waits for the live ones only") {
   story.at(42200ms).served(101, 2);
   SUBCASE("one is down by the time the others have it") {
     story.at(43s).recorder.process(NodeId(102), ProcessState::kDown, story.now);
-    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 2200ms);
+    CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed) == 2200ms);
   }
   SUBCASE("one stands still and is thrown out") {
     story.at(43s).recorder.process(NodeId(102), ProcessState::kPaused, story.now);
     story.at(51s).tell(102, cluster::BrokerFenceChanged{true});
-    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 2200ms);
+    CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed) == 2200ms);
   }
   SUBCASE("one runs, and is thrown out before it finds the leader") {
     story.at(51s).tell(102, cluster::BrokerFenceChanged{true}).at(52s).served(102, 2);
-    CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed) == 12s);
+    CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed) == 12s);
   }
   SUBCASE("one lives and is never served") {
-    CHECK_FALSE(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kBrokersServed));
+    CHECK_FALSE(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kBrokersServed));
     CHECK_FALSE(story.recorder.settled());
   }
 }
@@ -401,7 +401,7 @@ TEST_CASE("a quorum that never comes back: a failover without an end") {
   story.start().at(40s).crash(1).crash(2).nobody_active();
   SUBCASE("somebody tries") {
     story.at(42s).phase(Phase::kDetected, 3, 1, "fetch timeout").phase(Phase::kPreVote, 3, 1);
-    const Measures measures = story.recorder.finish(Time(70s));
+    const Measures measures = story.recorder.finish(Time(70s)).measures;
     REQUIRE(measures.failovers.size() == 1);
     CHECK(measures.failovers[0].fault == "crash 1 and crash 2");
     CHECK(phase(measures.failovers[0], Phase::kPreVote) == 2s);
@@ -410,7 +410,7 @@ TEST_CASE("a quorum that never comes back: a failover without an end") {
     CHECK(measures.unavailable.controller == 30s);
   }
   SUBCASE("nobody is left to try") {
-    const Measures measures = story.recorder.finish(Time(70s));
+    const Measures measures = story.recorder.finish(Time(70s)).measures;
     REQUIRE(measures.failovers.size() == 1);
     CHECK_FALSE(phase(measures.failovers[0], Phase::kDetected));
   }
@@ -427,7 +427,7 @@ TEST_CASE("ZooKeeper: the same folding over its own phases; the controller, a br
   story.at(46950ms).served(102, 103);
   story.at(46960ms).phase(Phase::kLastBrokerTold, 103, 2);
 
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   const Failover& failover = measures.failovers[0];
   CHECK(failover.cause == "session timeout");
@@ -451,7 +451,7 @@ TEST_CASE("ZooKeeper: a fault of the ensemble's leader, which leads nothing here
   story.at(47s).phase(Phase::kElected, 102, 2);
   story.at(48s).recorder.fault_ended(pause, story.now);
   story.phase(Phase::kStateLoaded, 102, 2).active(102);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(measures.failovers[0].fault == "pause zookeeper:1 for 8s");
   CHECK(phase(measures.failovers[0], Phase::kActive) == 8s);
@@ -466,7 +466,7 @@ TEST_CASE("a fault reaches as far as the time-outs that the scenario sets") {
   story.recorder.process(NodeId(101), ProcessState::kDown, story.now);
   story.at(45s).recorder.fault_ended(crash, story.now);
   story.at(130s).phase(Phase::kSessionExpired, 101, 1).phase(Phase::kElected, 102, 2).active(102);
-  CHECK(story.recorder.finish(Time(200s)).failovers.at(0).fault == "crash broker:1 restart after 5s");
+  CHECK(story.recorder.finish(Time(200s)).measures.failovers.at(0).fault == "crash broker:1 restart after 5s");
 }
 
 TEST_CASE("an election that the end of a fault brings on counts from that end") {
@@ -478,7 +478,7 @@ TEST_CASE("an election that the end of a fault brings on counts from that end") 
   story.at(22s).tell(3, cluster::Reason{.timeout = 2s, .peer = NodeId(1)}).tell(3, cluster::RoleChanged{"candidate"});
   story.at(30s).recorder.fault_ended(cut, story.now);
   story.elect(3, 5, 30100ms);
-  const Measures measures = story.recorder.finish(Time(70s));
+  const Measures measures = story.recorder.finish(Time(70s)).measures;
   REQUIRE(measures.failovers.size() == 1);
   CHECK(measures.failovers[0].fault == "end of: cut follower");
   CHECK(phase(measures.failovers[0], Phase::kDetected) == 100ms);
@@ -498,7 +498,7 @@ TEST_CASE("what happens before measuring begins does not count, even when that i
   story.at(12s).tell(1, batch).tell(101, done).tell(1, measure::led_by(101, 0, 2));
   story.at(13s).active(1);
 
-  const Measures measures = story.recorder.finish(Time(20s));
+  const Measures measures = story.recorder.finish(Time(20s)).measures;
   CHECK(measures.failovers.empty());
   CHECK(measures.commit.lingered_ns == std::vector<std::int64_t>{25'000'000});
   CHECK(measures.commit.leader_durable_ns == std::vector<std::int64_t>{1'000'000});
@@ -515,7 +515,7 @@ TEST_CASE("operations that time out do not raise the threshold of a metadata out
   story.start();
   story.recorder.operation_asked(Time(11s));
   story.at(41s).tell(101, cluster::OperationDone{.submitted = Time(11s), .error = "REQUEST_TIMED_OUT"});
-  CHECK(story.recorder.finish(Time(50s)).unavailable.changes_longest == 39s);
+  CHECK(story.recorder.finish(Time(50s)).measures.unavailable.changes_longest == 39s);
 }
 
 TEST_CASE("propagation is timed from the commit, for commits after measuring begins") {
@@ -523,7 +523,7 @@ TEST_CASE("propagation is timed from the commit, for commits after measuring beg
   story.start();
   story.at(10200ms).tell(1, cluster::MetadataPropagated{.took = 300ms});
   story.at(12500ms).tell(1, cluster::MetadataPropagated{.took = 500ms});
-  const Measures measures = story.recorder.finish(Time(20s));
+  const Measures measures = story.recorder.finish(Time(20s)).measures;
   CHECK(measure::find_metric("metadata_propagation")->samples(measures) == std::vector<std::int64_t>{500'000'000});
   CHECK(measures.propagations.at(0).committed == Time(2s));
 }
@@ -531,7 +531,7 @@ TEST_CASE("propagation is timed from the commit, for commits after measuring beg
 TEST_CASE("a day of two million partitions without a leader does not overflow") {
   Story story(kKraft);
   story.start().tell(1, measure::led_by(-1, 0, 2'000'000));
-  CHECK(story.recorder.finish(Time(86'400s)).unavailable.partitions == Duration::max());
+  CHECK(story.recorder.finish(Time(86'400s)).measures.unavailable.partitions == Duration::max());
 }
 
 TEST_CASE("a copy goes its own way") {
@@ -540,8 +540,8 @@ TEST_CASE("a copy goes its own way") {
   Story fork = story;
   story.elect(2, 2, 42s);
   fork.elect(3, 2, 43s);
-  CHECK(phase(story.recorder.finish(Time(70s)).failovers.at(0), Phase::kDetected) == 2s);
-  CHECK(phase(fork.recorder.finish(Time(70s)).failovers.at(0), Phase::kDetected) == 3s);
+  CHECK(phase(story.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kDetected) == 2s);
+  CHECK(phase(fork.recorder.finish(Time(70s)).measures.failovers.at(0), Phase::kDetected) == 3s);
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/measure/metrics.hpp"
-#include "sim/measure/narrative/waves.hpp"
+#include "sim/measure/waves.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "tests/sim/properties/generator.hpp"
@@ -47,10 +47,10 @@ struct Baseline {
 std::string conclusions(const scenario::RunResult& run) {
   const Measures& measures = run.measures;
   std::string text = line(run.verdict);
-  for (const Entry& entry : measures.story) {
+  for (const Entry& entry : measures.events) {
     if (entry.kind == Kind::kFault || entry.kind == Kind::kFaultOver) continue;
     text += fmt::format("\n{} {} <- {}", kraft::nanos(entry.at), entry.text,
-                        entry.cause ? measures.story[*entry.cause].text : "");
+                        entry.cause ? measures.events[*entry.cause].text : "");
     for (const std::size_t fault : entry.faults) text += "; " + measures.faults[fault].fault;
   }
   for (const measure::Failover& failover : measures.failovers) text += "\n" + failover.fault;
@@ -95,14 +95,14 @@ bool is_outage(const Entry& entry) {
 /// The rerun has an entry of this kind that overlaps the outage, give or take a heartbeat interval.
 bool recurs(const Entry& outage, const Measures& rerun) {
   const auto end = [](const Entry& entry) { return entry.at + entry.duration.value_or(Duration{}) + 2s; };
-  return std::ranges::any_of(rerun.story, [&](const Entry& entry) {
+  return std::ranges::any_of(rerun.events, [&](const Entry& entry) {
     return entry.kind == outage.kind && entry.at <= end(outage) && outage.at <= end(entry);
   });
 }
 
 /// The rerun has the same outage, and not merely another one at that time.
 bool is_unchanged(const Entry& outage, const Measures& rerun) {
-  return std::ranges::any_of(rerun.story, [&](const Entry& entry) {
+  return std::ranges::any_of(rerun.events, [&](const Entry& entry) {
     return entry.kind == outage.kind && entry.nodes == outage.nodes && std::chrono::abs(entry.at - outage.at) <= 2s &&
            2 * entry.duration.value_or(Duration{}) >= outage.duration.value_or(Duration{});
   });
@@ -111,7 +111,7 @@ bool is_unchanged(const Entry& outage, const Measures& rerun) {
 /// A fault that delays a migration moves the outages of its later steps, which reruns mistake for new outages.
 bool follows_migration_step(const Entry& outage, const Measures& measures) {
   const Entry* root = &outage;
-  while (root->cause) root = &measures.story[*root->cause];
+  while (root->cause) root = &measures.events[*root->cause];
   return root->kind == Kind::kMove;
 }
 
@@ -178,14 +178,14 @@ void count_attributions(Baseline& base, Attribution& counts) {
   const auto is_checked = [&](const Entry& entry) {
     return is_outage(entry) && !follows_migration_step(entry, measures);
   };
-  if (std::ranges::none_of(measures.story, is_checked)) return;
+  if (std::ranges::none_of(measures.events, is_checked)) return;
   std::vector<Measures> without;
   for (std::ptrdiff_t i = 0; i < std::ssize(base.scenario.faults); ++i) {
     scenario::Scenario fewer = base.scenario;
     fewer.faults.erase(fewer.faults.begin() + i);
     without.push_back(base.run(fewer).measures);
   }
-  for (const Entry& entry : measures.story) {
+  for (const Entry& entry : measures.events) {
     const auto lacks_it = [&](const Measures& rerun) { return !recurs(entry, rerun); };
     const auto has_it = [&](const Measures& rerun) { return is_unchanged(entry, rerun); };
     if (!is_checked(entry) || std::ranges::count_if(without, lacks_it) != 1) continue;

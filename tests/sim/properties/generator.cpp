@@ -1,6 +1,8 @@
 // One random draw per expression, so that a seed gives the same scenario with every compiler.
 #include "tests/sim/properties/generator.hpp"
 
+#include <doctest/doctest.h>
+
 #include <array>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
@@ -81,6 +83,38 @@ Document faulty_scenario(std::uint64_t seed, Coordination mode) {
   kraft::Rng rng = kraft::Rng::stream(seed, 0, "faults");
   for (std::int64_t left = from_to(rng, 1, 4); left > 0; --left) scenario["faults"].push_back(fault(rng, brokers));
   return scenario;
+}
+
+Document supervised_scenario(std::uint64_t seed, Coordination mode) {
+  Document scenario = faulty_scenario(seed, mode);
+  kraft::Rng rng = kraft::Rng::stream(seed, 0, "supervision");
+  Document supervision{{"manager", rng.chance(1, 2) ? "kubernetes" : "systemd"}};
+  if (supervision["manager"] == "kubernetes") {
+    Document& probe = supervision["liveness_probe"];
+    probe["initial_delay"] = millis(from_to(rng, 2'000, 6'000));
+    probe["period"] = millis(from_to(rng, 1'000, 3'000));
+    probe["failure_threshold"] = from_to(rng, 1, 3);
+  }
+  scenario["duration"] = "70s";
+  scenario["cluster"]["brokers"]["supervision"] = supervision;
+  scenario["recovery"] = {{"log_recovery", millis(from_to(rng, 100, 20'000))}};
+  if (rng.chance(1, 2)) {
+    Document pauses{{"at", "1s"}, {"every", "1s"}, {"times", from_to(rng, 5, 40)}};
+    pauses["pause"] = {{"node", "broker:1"}, {"for", millis(from_to(rng, 10, 300))}};
+    scenario["faults"].push_back(pauses);
+  }
+  return scenario;
+}
+
+void for_each_case(std::uint64_t count, const std::function<Document(std::uint64_t, Coordination)>& generate,
+                   const std::function<void(const Document&, Coordination, std::uint64_t)>& check) {
+  for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper, Coordination::kMigration}) {
+    for (std::uint64_t seed = first_seed(); seed < first_seed() + seeds(count); ++seed) {
+      const Document document = generate(seed, mode);
+      INFO("seed ", seed, " of ", document.dump());
+      check(document, mode, seed);
+    }
+  }
 }
 
 }  // namespace kraftsim::properties

@@ -84,7 +84,7 @@ std::map<std::int32_t, LogWitness> witness_logs(scenario::Run& run, Coordination
 }
 
 void check_stalls_are_explained(const measure::Measures& measures) {
-  for (const measure::Entry& stall : measures.story) {
+  for (const measure::Entry& stall : measures.events) {
     if (!stall.client || stall.duration.value_or(Duration{}) < kClientDelay) continue;
     const auto overlaps = [&](const measure::PartitionOutage& outage) {
       return outage.from <= stall.at + *stall.duration && stall.at <= outage.to + kClientDelay;

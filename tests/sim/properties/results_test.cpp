@@ -9,9 +9,9 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/measure/impact.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/tables.hpp"
+#include "sim/narrative/impact.hpp"
 #include "sim/swarm/draw.hpp"
 #include "tests/sim/properties/generator.hpp"
 #include "tests/sim/properties/naive_outages.hpp"
@@ -24,19 +24,6 @@ using kraft::Time;
 using measure::Measures;
 using measure::Missed;
 using measure::Sample;
-
-constexpr std::array kModes{Coordination::kKraft, Coordination::kZookeeper, Coordination::kMigration};
-
-void for_each_case(std::uint64_t count, const std::function<Document(std::uint64_t, Coordination)>& generate,
-                   const std::function<void(const Document&, Coordination, std::uint64_t)>& check) {
-  for (const Coordination mode : kModes) {
-    for (std::uint64_t seed = 1; seed <= seeds(count); ++seed) {
-      const Document document = generate(seed, mode);
-      INFO("seed ", seed, " of ", document.dump());
-      check(document, mode, seed);
-    }
-  }
-}
 
 Measures measures_of(const Document& document, Coordination mode, std::uint64_t seed) {
   return scenario::run(read(document), mode, seed, {}).measures;
@@ -57,7 +44,7 @@ void check_fractions(std::string text) {
 
 void check_narrative(const Measures& measures) {
   check_fractions(measures.summary);
-  for (const measure::Entry& entry : measures.story) {
+  for (const measure::Entry& entry : measures.events) {
     INFO(entry.text);
     check_fractions(entry.text);
     if (entry.total) CHECK(entry.count <= entry.total);

@@ -99,18 +99,19 @@ inline scenario::RunResult run(Coordination coordination, std::uint64_t seed) {
   }
   const kraft::Duration lost = run.measures.unavailable.controller;
   run.measures.summary = "no controller could act for " + measure::about(lost);
-  run.measures.story = {{.at = kraft::Time(30s),
-                         .kind = measure::Kind::kFault,
-                         .nodes = {cluster::coordinator_id(1)},
-                         .text = "fault: it is killed",
-                         .cause = {},
-                         .duration = {}},
-                        {.at = kraft::Time(30s),
-                         .kind = measure::Kind::kControllerLost,
-                         .nodes = {cluster::coordinator_id(1)},
-                         .text = run.measures.summary,
-                         .cause = 0,
-                         .duration = lost}};
+  run.measures.events = {{.at = kraft::Time(30s),
+                          .kind = measure::Kind::kFault,
+                          .nodes = {cluster::coordinator_id(1)},
+                          .text = "fault: it is killed",
+                          .cause = {},
+                          .duration = {}},
+                         {.at = kraft::Time(30s),
+                          .kind = measure::Kind::kControllerLost,
+                          .nodes = {cluster::coordinator_id(1)},
+                          .text = run.measures.summary,
+                          .cause = 0,
+                          .duration = lost}};
+  run.measures.story = run.measures.events;
   run.measures.failovers.push_back(std::move(failover));
   run.measures.operations = {.ok = 2,
                              .failed = 1,

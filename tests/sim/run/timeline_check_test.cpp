@@ -8,13 +8,13 @@ TEST_CASE("a timeline with an impossible time, count or cause is an error") {
   RunResult run;
   kraftsim::measure::Measures& measures = run.measures;
   measures.end = kraft::at_nanos(9);
-  measures.story = {{.at = kraft::at_nanos(1)}, {.at = kraft::at_nanos(1), .cause = 0, .count = 2, .total = 2}};
+  measures.events = {{.at = kraft::at_nanos(1)}, {.at = kraft::at_nanos(1), .cause = 0, .count = 2, .total = 2}};
   check_timeline(run);
   CHECK(run.verdict == Verdict::kHeld);
-  SUBCASE("after the end") { measures.story[1].at = kraft::at_nanos(10); }
-  SUBCASE("too many") { measures.story[1].count = 3; }
-  SUBCASE("a cycle") { measures.story[0].cause = 1; }
-  SUBCASE("before its cause") { measures.story[0].at = kraft::at_nanos(2); }
+  SUBCASE("after the end") { measures.events[1].at = kraft::at_nanos(10); }
+  SUBCASE("too many") { measures.events[1].count = 3; }
+  SUBCASE("a cycle") { measures.events[0].cause = 1; }
+  SUBCASE("before its cause") { measures.events[0].at = kraft::at_nanos(2); }
   check_timeline(run);
   CHECK(run.invariant == "Assertion");
 }

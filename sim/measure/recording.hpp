@@ -1,0 +1,41 @@
+// Recording: what the recorder hands over at the end of a run.
+// sim/narrative turns it into the final measures.
+#pragma once
+
+#include <vector>
+
+#include "sim/measure/availability/unserved_stretch.hpp"
+#include "sim/measure/causes/cause_tracker.hpp"
+#include "sim/measure/changes.hpp"
+#include "sim/measure/command.hpp"
+#include "sim/measure/data_flow.hpp"
+#include "sim/measure/measures.hpp"
+#include "sim/measure/reason_log.hpp"
+#include "sim/measure/run_inputs.hpp"
+#include "sim/measure/watched_faults.hpp"
+
+namespace kraftsim::measure {
+
+/// The results of the recorder's trackers, with the times of the simulation's clock. The references are valid until
+/// the recorder changes.
+struct Facts {
+  const RunInputs& inputs;
+  const ReasonLog& reasons;
+  const CauseTracker& causes;
+  std::vector<Outage> outages;
+  std::vector<UnservedStretch> unserved;
+  std::vector<Standstill> standstills;
+  std::vector<Hang> hangs;
+  std::vector<DataStandstill> data;
+  WatchedFaults watched;
+  std::vector<NodeId> voters_behind;
+  Time began{};  // the scenario's time 0
+  Time end{};
+};
+
+struct Recording {
+  Measures measures;  // times count from time 0; `events`, `story` and `summary` are still empty
+  Facts facts;
+};
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,16 @@
+// Folding: marks the events that only repeat another one, so that the timeline shows them once.
+// No event is removed, so counts and causes stay complete.
+#pragma once
+
+#include <vector>
+
+#include "sim/measure/entry.hpp"
+#include "sim/narrative/crash_loops.hpp"
+
+namespace kraftsim::measure {
+
+/// Folds the events that repeat a crash loop's failures into the loop's event. `events` are in order of time, on the
+/// simulation's clock.
+void fold_crash_loops(std::vector<Entry>& events, const std::vector<CrashLoop>& loops);
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,180 @@
+// Each wave of an outage is an entry, with the reasons that account for its longest wait.
+#include "sim/narrative/entries.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/data/config.hpp"
+#include "sim/narrative/reason_text.hpp"
+
+namespace kraftsim::measure {
+namespace {
+
+// A client notices a change within this time: its retry backoff (at most 1 s) and a metadata request.
+constexpr Duration kClientDelay = std::chrono::milliseconds(1500);
+
+std::string onset_text(const Wave& wave) {
+  return wave.is_trickle() ? fmt::format("over the next {}, ", about(wave.last_start() - wave.from())) : "";
+}
+
+/// The ISR change that a wait ended with, if it has a cause in common with the wait.
+const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& wait, const Causes& causes) {
+  if (!wait.over || wait.length() <= kClientDelay) return nullptr;
+  const auto shrink = narrative.last_of(Kind::kIsrShrunk, wait.to - kClientDelay, wait.to);
+  if (!shrink) return nullptr;
+  const Entry& entry = narrative.entry(*shrink);
+  const std::vector<std::size_t> faults = narrative.episodes().faults(causes);
+  return faults == entry.faults || std::ranges::find_first_of(faults, entry.faults) != faults.end() ? &entry : nullptr;
+}
+
+/// Of a wait that is still open, the reason that persists comes first.
+std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, const PartitionWait& wait) {
+  const auto concerns_it = [&](NodeId, const Reason& reason) {
+    return reason.client == client && reason.partition.value_or(wait.partition) == wait.partition &&
+           reason.key != keys::kDeliveryTimeout.name;  // it ends the retries and delays nothing
+  };
+  std::vector<Reason> found = log.behind(wait.from, wait.to, concerns_it);
+  if (!wait.over) {
+    std::vector<ReasonLog::Occurrence> all = log.between(wait.from, wait.to, concerns_it);
+    std::erase_if(all, [](const ReasonLog::Occurrence& each) { return !each.reason->partition; });
+    if (!all.empty()) found.insert(found.begin(), *all.back().reason);
+  }
+  std::vector<Reason> reasons;  // Produce, Fetch and Metadata share their timeout
+  for (const Reason& reason : found) {
+    const auto same = std::ranges::find_if(
+        reasons, [&](const Reason& known) { return known.key == reason.key && known.error == reason.error; });
+    if (same == reasons.end()) {
+      reasons.push_back(reason);
+    } else if (!same->partition) {
+      *same = reason;
+    }
+  }
+  return reasons;
+}
+
+bool is_uneven(const Wave& wave, Duration longest) { return 4 * wave.median() < 3 * longest; }
+
+/// "for up to 9 s"; "half of them for up to 9 s, some until the end (at least 50 s)".
+std::string durations_text(const Narrative& narrative, const Wave& wave) {
+  std::int64_t open = 0;
+  Duration longest_open{};
+  Duration longest_over{};
+  for (const PartitionWait& wait : wave.waits) {
+    if (!wait.over) open += wait.partitions;
+    Duration& longest = wait.over ? longest_over : longest_open;
+    longest = std::max(longest, wait.length());
+  }
+  const bool one = wave.peak().partitions == 1;
+  if (open == 0) {
+    if (one) return "for " + about(longest_over);
+    if (!is_uneven(wave, longest_over)) return "for up to " + about(longest_over);
+    return fmt::format("half of them for up to {}, some for {}", about(wave.median()), about(longest_over));
+  }
+  if (longest_over == Duration{}) return (one ? "" : "all of them ") + narrative.lasting(longest_open, /*open=*/true);
+  return fmt::format("{} of them {}, the others for up to {}", grouped(open),
+                     narrative.lasting(longest_open, /*open=*/true), about(longest_over));
+}
+
+void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave) {
+  const RunInputs& seen = narrative.seen();
+  const cluster::DataClients& clients = seen.clients[static_cast<std::size_t>(client)];
+  std::set<std::int32_t> partitions;
+  for (const PartitionWait& wait : wave.waits) partitions.insert(wait.partition);
+  const PartitionWait& longest = wave.longest();
+  const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
+  const Causes of_longest = narrative.causes().behind_client_stall(longest, clients);
+  std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, longest);
+  std::string why = because(reasons, seen.naming());
+  if (const Entry* const shrink = releasing_shrink(narrative, longest, of_longest)) {
+    why += fmt::format("; this ends when {} {} the ISR{}", narrative.names(shrink->nodes),
+                       shrink->nodes.size() == 1 ? "leaves" : "leave", setting_of(shrink->reasons));
+    std::ranges::copy(shrink->reasons, std::back_inserter(reasons));
+  } else if (reasons.empty() && needs_followers) {
+    why += catch_up_stall_text(narrative, of_longest);
+  }
+  if (const Episode* const dns = name_failure_among(narrative, of_longest, /*of_broker=*/true)) {
+    why += name_failure_text(narrative, *dns);
+    reasons.push_back(name_failure_reason(narrative, *dns));
+  }
+  std::string length = (partitions.size() > 1 ? " for up to " : " for ") + about(longest.length());
+  if (!longest.over) {
+    length = " " + narrative.lasting(longest.length(), /*open=*/true);
+  } else if (partitions.size() > 1 && is_uneven(wave, longest.length())) {
+    length = ", " + durations_text(narrative, wave);
+  }
+  Causes causes;
+  for (const PartitionWait& wait : wave.waits) {
+    merge(causes, narrative.causes().behind_client_stall(wait, clients));
+  }
+  const Time at = narrative.not_before(causes, wave.from());
+  narrative.add({.at = at,
+                 .kind = clients.reads ? Kind::kReadingStood : Kind::kWritingStood,
+                 .text = fmt::format("{}{} cannot {} {} of {}{}{}", onset_text(wave), who(seen.clients, client),
+                                     clients.reads ? "read" : "write to", grouped(std::ssize(partitions)),
+                                     plural(clients.partitions, "partition", "partitions"), length, why),
+                 .duration = longest.length(),
+                 .reasons = std::move(reasons),
+                 .open = !longest.over,
+                 .client = client,
+                 .count = std::ssize(partitions),
+                 .total = clients.partitions},
+                causes);
+}
+
+}  // namespace
+
+void add_partition_outages(Narrative& narrative) {
+  for (const UnservedStretch& stretch : narrative.facts().unserved) {
+    std::int64_t earlier = 0;  // the size of the previous wave of this outage
+    Time recovered{};
+    for (const Wave& wave : waves_of(stretch.waits)) {
+      const auto [peak_at, count] = wave.peak();
+      const std::int64_t total = stretch.total_at(peak_at);
+      const PartitionWait& longest = wave.longest();
+      const bool is_additional = wave.from() < recovered && earlier + count <= total;
+      const std::string partitions =
+          is_additional ? fmt::format("{} (of {})", plural(count, "more partition", "more partitions"), grouped(total))
+                        : grouped(count) + " of " + plural(total, "partition", "partitions");
+      const std::string durations = durations_text(narrative, wave);
+      narrative.add(
+          {.at = wave.from(),
+           .kind = Kind::kPartitionsUnserved,
+           .text =
+               fmt::format("{}{} {} no available leader{}{}", onset_text(wave), partitions, count == 1 ? "has" : "have",
+                           count == 1 || durations.starts_with("for ") ? " " : ", ", durations),
+           .duration = longest.length(),
+           .reasons = narrative.facts().reasons.behind(
+               longest.from, longest.to, [](NodeId, const Reason& reason) { return is_session_expiry(reason); }),
+           .open = !wave.is_over(),
+           .count = count,
+           .total = total},
+          narrative.causes().behind_partition_outage(wave));
+      recovered = longest.to;
+      earlier = count;
+    }
+  }
+}
+
+void add_client_outages(Narrative& narrative) {
+  // Waits that never end are reported apart: they are usually a few of those that stall at first.
+  std::vector<std::pair<std::int32_t, Wave>> waves;
+  for (std::int32_t client = 0; client < std::ssize(narrative.seen().clients); ++client) {
+    for (const bool over : {true, false}) {
+      std::vector<PartitionWait> waits;
+      for (const DataStandstill& outage : narrative.facts().data) {
+        if (outage.client != client) continue;
+        std::ranges::copy_if(outage.waits, std::back_inserter(waits),
+                             [over](const PartitionWait& wait) { return wait.over == over; });
+      }
+      for (Wave& wave : waves_of(std::move(waits))) waves.emplace_back(client, std::move(wave));
+    }
+  }
+  std::ranges::stable_sort(waves, {}, [](const auto& each) { return each.second.from(); });
+  for (const auto& [client, wave] : waves) add_client_wave(narrative, client, wave);
+}
+
+}  // namespace kraftsim::measure
