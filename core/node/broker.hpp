@@ -35,6 +35,12 @@ class Broker {
   /// Consumes one input; `effects` must be clear. See step.hpp for what the host then owes. A request received is a
   /// client's: it is forwarded, and the controller's answer given back.
   void step(Time now, Input&& input, const Surroundings& known, Effects& effects);
+  /// See BrokerLifecycle::align_heartbeats; it changes `wake_at`. A lifecycle of the host's keeps its own schedule.
+  void align_heartbeats(Time at) {
+    if (replacement_) return;
+    lifecycle_.align_heartbeats(at);
+    wake_at_ = next_deadline();
+  }
 
   // ---- views ----
   /// Once it is SHUTTING_DOWN, the process ends as soon as its Raft thread has.

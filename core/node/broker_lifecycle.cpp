@@ -126,6 +126,7 @@ void BrokerLifecycle::shut_down(Time now) {
   if (state_ == BrokerState::kRunning && config_.controlled_shutdown) {
     state_ = BrokerState::kPendingControlledShutdown;
     shutdown_deadline_ = now + config_.controlled_shutdown_timeout;
+    aligned_at_ = Time::min();
     schedule_now(now);
   } else if (state_ != BrokerState::kPendingControlledShutdown) {
     state_ = BrokerState::kShuttingDown;
@@ -146,6 +147,12 @@ std::optional<LifecycleTimedOut> BrokerLifecycle::expire(Time now) {
   return LifecycleTimedOut{Wait::kLogDirFailure, config_.log_dir_failure_timeout};
 }
 
+void BrokerLifecycle::align_heartbeats(Time at) {
+  if (state_ != BrokerState::kRunning && state_ != BrokerState::kRecovery) return;
+  aligned_at_ = at;
+  send_at_ = std::min(send_at_, at);
+}
+
 Time BrokerLifecycle::wake_at() const {
   const Time deadline = std::min({registration_deadline_, shutdown_deadline_, tell_by_});
   return under_way_ ? deadline : std::min(deadline, send_at_);
@@ -153,6 +160,7 @@ Time BrokerLifecycle::wake_at() const {
 
 void BrokerLifecycle::schedule(Time now, Duration delay) {
   send_at_ = immediately_ ? now : now + delay;
+  if (now < aligned_at_) send_at_ = std::min(send_at_, aligned_at_);
   immediately_ = false;
 }
 

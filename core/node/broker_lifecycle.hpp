@@ -28,6 +28,8 @@ class BrokerLifecycle final : public Lifecycle {
   void set_loading_logs(Time now, bool loading) override;
   void shut_down(Time now) override;
   std::optional<LifecycleTimedOut> expire(Time now) override;
+  /// Sends a heartbeat at `at`, earlier than it otherwise would. The interval then counts from that one.
+  void align_heartbeats(Time at);
 
   [[nodiscard]] BrokerState state() const override { return state_; }
   [[nodiscard]] std::optional<BrokerEpoch> broker_epoch() const override { return broker_epoch_; }
@@ -54,6 +56,7 @@ class BrokerLifecycle final : public Lifecycle {
   bool loading_logs_ = false;
   bool saw_shutdown_answer_ = false;
   Time send_at_{};
+  Time aligned_at_ = Time::min();
   std::vector<DirectoryId> offline_;  // log directories that have failed
   std::size_t telling_ = 0;           // so many of them are in the request under way
   Time tell_by_ = kNever;

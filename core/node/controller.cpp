@@ -386,6 +386,18 @@ void Controller::write(const Step& step, MetadataRecords&& records) {
 
 // ---- timers ----
 
+void Controller::reschedule(Time now, const NextRun& next_run) {
+  loader_.reschedule(now, next_run);
+  if (!active_) return;
+  kraft::reschedule(active_->next_no_op, "no-op", config_.max_idle_interval, now, next_run);
+  kraft::reschedule(active_->next_token_check, "token check", config_.token_expiry_check_interval, now, next_run);
+  if (!config_.periodic_tasks) return;  // the other timers then follow events, and have no period
+  kraft::reschedule(active_->next_fence_check, "fence check", fence_check_period(config_), now, next_run);
+  kraft::reschedule(active_->next_balance, "imbalance check", config_.leader_imbalance_check_interval, now, next_run);
+  kraft::reschedule(active_->next_unclean_election, "unclean election", config_.unclean_election_interval, now,
+                    next_run);
+}
+
 void Controller::run_timers(const Step& step) {
   if (active_ && active_->next_no_op <= step.now) {
     active_->next_no_op = step.now + config_.max_idle_interval;  // whatever else was written meanwhile

@@ -39,6 +39,8 @@ class Controller {
 
   /// Consumes one input; `effects` must be clear. See step.hpp for what the host then owes.
   void step(Time now, Input&& input, metadata::ApplyCache& cache, Effects& effects);
+  /// Moves the next run of each periodic task, which changes `wake_at`.
+  void reschedule(Time now, const NextRun& next_run);
 
   // ---- views ----
   [[nodiscard]] const Ref<metadata::Image>& committed_image() const { return loader_.image(); }

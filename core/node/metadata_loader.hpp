@@ -24,6 +24,7 @@ class MetadataLoader {
 
   /// Adds to the work done, and hands a new snapshot to Raft, which keeps it.
   void step(Time now, const RaftNews& news, metadata::ApplyCache& cache, Effects& effects);
+  void reschedule(Time now, const NextRun& next_run) { generator_.reschedule(now, next_run); }
 
   /// Everything committed that it was told of.
   [[nodiscard]] const Ref<metadata::Image>& image() const { return image_; }

@@ -52,6 +52,11 @@ class BasicRaftClient {
   void step(Time now, raft::Input&& input, RaftEffects& effects);
   /// Equivalent to the input `Receive{message}`, without copying the message.
   void step(Time now, const raft::Message& message, RaftEffects& effects);
+  void reschedule(Time now, const NextRun& next_run)
+    requires std::same_as<Replica, raft::Replica>
+  {
+    replica_.reschedule(now, next_run);
+  }
 
   [[nodiscard]] const Replica& replica() const { return replica_; }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "core/node/config.hpp"
 
@@ -22,6 +23,11 @@ class SnapshotGenerator {
   void reset(Time now) {
     bytes_ = 0;
     last_ = now;
+  }
+  void reschedule(Time now, const NextRun& next_run) {
+    Time due = last_ + config_.max_interval;
+    kraft::reschedule(due, "snapshot", config_.max_interval, now, next_run);
+    last_ = due - config_.max_interval;
   }
 
  private:

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/ids.hpp"
+#include "core/base/periodic.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
 #include "core/raft/config.hpp"
@@ -39,6 +40,10 @@ class Replica {
   void step(Time now, Input&& input, Effects& effects);
   /// Equivalent to the input `Receive{message}`, without copying the message.
   void step(Time now, const Message& message, Effects& effects);
+  /// Moves the next retention check of the log. `wake_at` reflects that after the next step.
+  void reschedule(Time now, const NextRun& next_run) {
+    kraft::reschedule(next_clean_, "log cleaning", config_.clean_interval, now, next_run);
+  }
 
   // ---- views ----
   [[nodiscard]] const Config& config() const { return config_; }

@@ -25,6 +25,10 @@ AdminClient::AdminClient(const ClusterSpec& spec, world::Channel channel, const 
 
 // ---- calls ----
 
+void AdminClient::reschedule(const kraft::NextRun& next_run) {
+  if (const auto age = next_run("admin metadata refresh", kAdminMetadataMaxAge)) first_metadata_age_ = age;
+}
+
 void AdminClient::submit(Time now, Call call, Route route) {
   const auto [added, is_new] = calls_.try_emplace(call, State{.submitted = now, .route = route});
   ENSURE(is_new, "a call is submitted once");
@@ -32,7 +36,7 @@ void AdminClient::submit(Time now, Call call, Route route) {
     added->second.forwarder = idle_forwarders_.back();
     idle_forwarders_.pop_back();
   }
-  if (metadata_expires_ == kraft::kNever) metadata_expires_ = now + kAdminMetadataMaxAge;
+  if (metadata_expires_ == kraft::kNever) metadata_expires_ = now + first_metadata_age_.value_or(kAdminMetadataMaxAge);
   schedule(call, added->second, now);
 }
 

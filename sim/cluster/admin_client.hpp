@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "core/base/rng.hpp"
 #include "sim/cluster/known_brokers.hpp"
 #include "sim/cluster/metadata_message.hpp"
@@ -43,6 +44,9 @@ class AdminClient {
 
   /// `channel` also selects the metadata mode.
   AdminClient(const ClusterSpec& spec, world::Channel channel, const Settings& settings, std::uint64_t seed);
+
+  /// Before the first call: sets the phase of the periodic metadata refresh.
+  void reschedule(const kraft::NextRun& next_run);
 
   /// The call is due at once.
   void submit(Time now, Call call, Route route);
@@ -98,6 +102,7 @@ class AdminClient {
   bool wants_refresh_ = false;
   Time refresh_not_before_{};
   Time metadata_expires_ = kraft::kNever;  // from the first call on
+  std::optional<Duration> first_metadata_age_;  // if the first refresh is due earlier than the later ones
 
   std::map<Call, State> calls_;
   std::map<NodeId, std::int64_t> load_;  // assigned calls

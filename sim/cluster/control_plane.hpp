@@ -25,6 +25,7 @@ namespace kraftsim::cluster {
 struct CrashFault;
 struct DamageFault;
 struct NodeChange;
+class TimerPhases;
 
 /// What a client asks of the cluster.
 struct Operation {
@@ -192,6 +193,10 @@ class ControlPlane {
 
   /// True once the initial topics exist and every broker serves: measuring may begin.
   [[nodiscard]] virtual bool ready() const = 0;
+  /// Called once, when the cluster is ready: time 0 is this much later.
+  virtual void begin_warm_up(Duration /*length*/) {}
+  /// Moves the selected periodic timers of the running processes and of the clients.
+  virtual void apply_phases(TimerPhases& phases) = 0;
 
   /// What was observed since the last call; empties the list.
   virtual void take_observations(std::vector<Observation>& out) = 0;

@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/known_brokers.hpp"
 #include "sim/data/client_effects.hpp"
@@ -48,6 +49,9 @@ class ClientMetadata {
     brokers_.heard_from(broker);
   }
   [[nodiscard]] Time wake_at() const;
+  void reschedule(Time now, const kraft::NextRun& next_run) {
+    kraft::reschedule(expires_at_, "metadata refresh", config_.metadata_max_age, now, next_run);
+  }
 
  private:
   bool hear(PartitionIndex partition, const Leadership& leadership);

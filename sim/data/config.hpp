@@ -12,6 +12,9 @@
 
 namespace kraftsim::data {
 
+/// The replica manager and the recovery model run the same check, so they use the same name for its phase.
+inline constexpr const char* kIsrCheckTask = "ISR check";
+
 struct ReplicaConfig {
   kraft::Duration lag_time_max{};
   kraft::Duration fetch_wait_max{};

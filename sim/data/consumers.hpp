@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
 
@@ -26,6 +27,7 @@ class Consumers {
   void tick(Time now, ClientEffects& fx);
   [[nodiscard]] Time wake_at() const;
 
+  void reschedule(Time now, const kraft::NextRun& next_run) { metadata_.reschedule(now, next_run); }
  private:
   struct Partition {
     Offset position{0};

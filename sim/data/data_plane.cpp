@@ -7,6 +7,7 @@
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/channels.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 #include "sim/data/recovery_model.hpp"
@@ -98,6 +99,21 @@ void DataPlane::started(world::World& world, NodeId node) {
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.replicas.start(world.local_now(node));
   }
+}
+
+void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& phases) {
+  if (recovery_) recovery_->apply_phases(world.now(), phases);
+  for (auto& [id, broker] : brokers_) {
+    if (world.process(id) == world::ProcessState::kDown) continue;
+    broker.replicas.reschedule(world.local_now(id), phases.tasks(id));
+    world.set_timer({id, kThread}, broker.replicas.wake_at());
+  }
+  if (clients_.empty()) return;
+  const Time now = world.local_now(cluster::kClientNode);
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    visit([&](auto& client) { client.reschedule(now, phases.tasks(cluster::kClientNode, i)); }, clients_[i]);
+  }
+  set_client_timer(world);
 }
 
 void DataPlane::before_crash(NodeId broker, const cluster::CrashFault& how) {
@@ -310,6 +326,10 @@ void DataPlane::carry_out(world::World& world, std::size_t client, ClientEffects
     world.request(cluster::kClientNode, to, world::PayloadRef(new Payload(std::move(message))), channel);
   }
   for (cluster::Fact& fact : fx.facts) facts_.push_back(std::move(fact));
+  set_client_timer(world);
+}
+
+void DataPlane::set_client_timer(world::World& world) const {
   Time wake = kraft::kNever;
   for (const Client& other : clients_) {
     wake = std::min(wake, visit([](const auto& each) { return each.wake_at(); }, other));

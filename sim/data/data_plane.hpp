@@ -27,6 +27,7 @@
 
 namespace kraftsim::cluster {
 class ControlPlane;
+class TimerPhases;
 }
 
 namespace kraftsim::data {
@@ -62,6 +63,7 @@ class DataPlane {
   /// What the crash that is about to come does to the node's disk.
   void before_crash(NodeId broker, const cluster::CrashFault& how);
   void ended(world::World& world, NodeId node);
+  void apply_phases(world::World& world, const cluster::TimerPhases& phases);
   /// The broker's replicas of these are gone for good, with the log directory that they lay in.
   void lose(world::World& world, NodeId broker, const std::vector<PartitionIndex>& partitions);
   using News = std::vector<std::pair<PartitionIndex, PartitionState>>;
@@ -113,6 +115,7 @@ class DataPlane {
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
   void carry_out(world::World& world, std::size_t client, ClientEffects&& fx);
+  void set_client_timer(world::World& world) const;
   template <class Act>
   void at_client(world::World& world, std::size_t client, Act act);
   /// Tells the clients on that channel, except the one that closed the connection.

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
 #include "sim/data/message.hpp"
@@ -32,6 +33,10 @@ class Producers {
   void tick(Time now, ClientEffects& fx);
   [[nodiscard]] Time wake_at() const;
 
+  void reschedule(Time now, const kraft::NextRun& next_run) {
+    kraft::reschedule(next_write_, "write", these_.every, now, next_run);
+    metadata_.reschedule(now, next_run);
+  }
  private:
   struct Written {
     Time at{};

@@ -73,6 +73,12 @@ void RecoveryModel::wake(world::World& world) {
   timer_ = world.schedule(world.now(), kDueRecovery, 0);
 }
 
+void RecoveryModel::apply_phases(kraft::Time now, const cluster::TimerPhases& phases) {
+  for (Broker& broker : brokers_) {
+    kraft::reschedule(broker.next_isr_check, kIsrCheckTask, broker.lag_time_max / 2, now, phases.tasks(broker.id));
+  }
+}
+
 RecoveryStep RecoveryModel::advance(cluster::ControlPlane& plane) {
   world::World& world = plane.world();
   for (Broker& broker : brokers_) sample(plane, broker);

@@ -13,6 +13,7 @@
 
 #include "sim/cluster/faults/fault_process.hpp"
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/data/backlogs.hpp"
 #include "sim/data/message.hpp"
 #include "sim/data/recovery_step.hpp"
@@ -26,6 +27,7 @@ class RecoveryModel {
 
   /// Makes the model advance at the present time.
   void wake(world::World& world);
+  void apply_phases(kraft::Time now, const cluster::TimerPhases& phases);
   [[nodiscard]] RecoveryStep advance(cluster::ControlPlane& plane);
 
   // ---- the life of a broker's process ----

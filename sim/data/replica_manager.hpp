@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/data/config.hpp"
@@ -78,6 +79,9 @@ class ReplicaManager {
   void tick(Time now, Effects& fx);
   [[nodiscard]] Time wake_at() const;
 
+  void reschedule(Time now, const kraft::NextRun& next_run) {
+    kraft::reschedule(isr_check_at_, kIsrCheckTask, config_.lag_time_max / 2, now, next_run);
+  }
   [[nodiscard]] const PartitionLog& log(PartitionIndex partition) const { return at(partition).log; }
   /// By the broker's own metadata.
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const { return at(partition).state.now; }

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "core/node/message.hpp"
 #include "sim/cluster/admin_client.hpp"
 #include "sim/cluster/control_plane.hpp"
@@ -50,6 +51,7 @@ class Clients {
                        Effects& effects);
   void timer(world::World& world, const std::vector<Host>& hosts, Effects& effects);
   [[nodiscard]] Time wake_at() const { return admin_.wake_at(); }
+  void reschedule(const kraft::NextRun& next_run) { admin_.reschedule(next_run); }
 
   /// Goes on with the initial topics, once every broker serves.
   void create_initial_topics(world::World& world, const std::vector<Host>& hosts, Effects& effects);

@@ -21,6 +21,10 @@ class HostedController {
     native_ ? native_->step(now, std::move(input), cache, effects)
             : external_->step(now, std::move(input), cache, effects);
   }
+  /// An external controller keeps its schedule.
+  void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
+    if (native_) native_->reschedule(now, next_run);
+  }
 
   [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const {
     return native_ ? native_->committed_image() : external_->state().committed_image;

@@ -24,6 +24,10 @@ class HostedReplica {
   void step(kraft::Time now, const kraft::raft::Message& message, kraft::node::RaftEffects& effects) {
     native_ ? native_->step(now, message, effects) : external_->step(now, kraft::raft::Receive{message}, effects);
   }
+  /// An external client keeps its schedule.
+  void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
+    if (native_) native_->reschedule(now, next_run);
+  }
   /// nullptr for an external client.
   [[nodiscard]] const kraft::raft::Replica* native_replica() const { return native_ ? &own() : nullptr; }
   /// nullptr for a native client.

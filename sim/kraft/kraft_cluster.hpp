@@ -93,6 +93,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void reinstall(NodeId id, const cluster::NodeChange& change) override;
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;
+  void apply_phases(cluster::TimerPhases& phases) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 

@@ -23,6 +23,7 @@ class MetadataDisk {
   void write(kraft::Time now, const std::vector<kraft::raft::Write>& writes);
   /// The log's growth is measured from here.
   void begin_measuring() { grown_bytes_ = 0; }
+  void reschedule(kraft::Time now, const kraft::NextRun& next_run) { files_.reschedule(now, next_run); }
 
   [[nodiscard]] bool is_full() const { return is_full_; }
   /// This disk, or one that it replaced.

@@ -9,6 +9,7 @@
 #include <deque>
 
 #include "core/base/ids.hpp"
+#include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 
 namespace kraftsim::kraft_host {
@@ -31,6 +32,9 @@ class MetadataFiles {
   void open(kraft::Time now, const RetentionConfig& config);
   /// Applies retention and the delayed deletions that are due.
   void advance(kraft::Time now);
+  void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
+    kraft::reschedule(next_clean_, "log cleaning", config_.clean_interval, now, next_run);
+  }
 
   void append(kraft::Time now, kraft::Offset end, std::int64_t bytes);
   /// Removes the last `bytes` of the log, which then ends at `end`.

@@ -151,6 +151,20 @@ void MigrationCluster::boot() {
   sort_observations();
 }
 
+void MigrationCluster::apply_phases(cluster::TimerPhases& phases) {
+  kraft_.apply_phases(phases);
+  zookeeper_.apply_phases(phases);
+  data_.apply_phases(world_, phases);
+  phases_ = phases;
+}
+
+void MigrationCluster::randomise_restarted_timers() {
+  if (!phases_) return;
+  phases_ = phases_->after_restarts();
+  kraft_.apply_phases(*phases_);
+  zookeeper_.apply_phases(*phases_);
+}
+
 // ---- one happening ----
 
 void MigrationCluster::handle(const world::Happening& happening) {

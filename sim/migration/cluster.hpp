@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/data/data_plane.hpp"
 #include "sim/kraft/kraft_cluster.hpp"
 #include "sim/migration/driver_host.hpp"
@@ -51,6 +52,7 @@ struct Parts {
   Session shell_;                      // of the operator
   bool shell_asks_ = false;
   Operator operator_;
+  std::optional<cluster::TimerPhases> phases_;  // the last ones that were applied; none if the phase is fixed
   std::optional<NodeId> active_;       // the controller that clients are served by
   std::optional<NodeId> zookeepers_;   // the one of ZooKeeper's side that says that it is
   bool kraft_commands_ = false;        // kraft_is_named(), as it was after the last event
@@ -99,6 +101,8 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] cluster::ClusterMetadata metadata_at(NodeId broker) const override;
   [[nodiscard]] bool administers() const override { return kraft_commands_ && active_; }
   [[nodiscard]] bool ready() const override { return zookeeper_.ready(); }
+  void begin_warm_up(Duration length) override { operator_.postpone(length); }
+  void apply_phases(cluster::TimerPhases& phases) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 
@@ -121,6 +125,9 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void delete_controller();
   [[nodiscard]] bool has_deleted() const { return !shell_asks_; }
   void say(cluster::OperatorActed act);
+  /// The operator has restarted processes, and now waits. A plan states the times of its restarts more precisely than a
+  /// real one is carried out, so their short timers get random phases again.
+  void randomise_restarted_timers();
 
   // ---- for invariants and tests ----
   [[nodiscard]] const kraft_host::KraftCluster& kraft_part() const { return kraft_; }

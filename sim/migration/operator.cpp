@@ -112,6 +112,9 @@ void Operator::look(MigrationCluster& cluster) {
     if (!has_begun_ && task.what == What::kRestartBroker && !cluster.all_in_sync()) return;
     if (!has_begun_) {
       since_ = cluster.world().now();
+      const bool waits = task.what == What::kWait || task.what == What::kRest;
+      if (waits && std::exchange(has_restarted_, false)) cluster.randomise_restarted_timers();
+      if (task.what == What::kRestartBroker || task.what == What::kRestartController) has_restarted_ = true;
       std::vector<NodeId> ends;
       for (const cluster::NodeSpec& node : cluster.spec().coordinators) {
         const bool all = task.what == What::kStopControllers && !cluster::is_of_ensemble(node.id);

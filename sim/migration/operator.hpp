@@ -43,6 +43,8 @@ class Operator {
 
   Operator(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
+  /// Before the first step: the plan starts this much later.
+  void postpone(Duration delay) { tasks_.front().length += delay; }
   /// Looks at the cluster and does what is to be done now.
   void look(MigrationCluster& cluster);
   [[nodiscard]] bool is_done() const { return tasks_.empty(); }
@@ -63,6 +65,7 @@ class Operator {
   std::deque<Task> tasks_;
   bool has_begun_ = false;  // the first task
   bool has_deprovisioned_ = false;
+  bool has_restarted_ = false;  // a process, since the last wait
   Time since_{};
   std::optional<cluster::NodeRestart> restart_;  // of the first task
   std::map<NodeId, std::size_t> stopped_;  // which process of each node was told to stop last

@@ -14,17 +14,20 @@ ClientLoad::ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed)
       rng_(kraft::Rng::stream(seed, 0, "workload")),
       topics_(spec.workload.create_topics.size()) {}
 
-void ClientLoad::begin(world::World& world, Time start) {
+void ClientLoad::begin(world::World& world, Time start, const cluster::TimerPhases& phases) {
   start_ = start;
+  const auto first = [&](std::string_view task, std::size_t load, kraft::Duration every) {
+    return start + phases.tasks(cluster::kClientNode, load)(task, every).value_or(every);
+  };
   const cluster::Workload& workload = spec_->workload;
   for (std::size_t i = 0; i < workload.create_topics.size(); ++i) {
-    schedule(world, start + workload.create_topics[i].every, Due::kCreateTopic, i);
+    schedule(world, first("create topic", i, workload.create_topics[i].every), Due::kCreateTopic, i);
   }
   for (std::size_t i = 0; i < workload.quorum_changes.size(); ++i) {
     schedule(world, start + workload.quorum_changes[i].at, Due::kQuorumChange, i);
   }
   for (std::size_t i = 0; i < workload.administration.size(); ++i) {
-    schedule(world, start + workload.administration[i].every, Due::kAdminister, i);
+    schedule(world, first("administer", i, workload.administration[i].every), Due::kAdminister, i);
   }
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/base/rng.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
@@ -21,7 +22,7 @@ class ClientLoad {
   ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed);
 
   /// `start` is the scenario's time 0.
-  void begin(world::World& world, Time start);
+  void begin(world::World& world, Time start, const cluster::TimerPhases& phases);
   /// The operations that are due. They are the caller's to submit.
   [[nodiscard]] std::vector<cluster::Operation> create_topic(std::size_t load, cluster::ControlPlane& plane);
   /// Deletes the load's oldest topic.

@@ -22,6 +22,7 @@ enum class Due : std::uint32_t {
   kSupervisor = 10,
   kWatch = 11,  // conditions and rolling restarts
   kDeleteTopic = 12,
+  kTaskPhases = 13,
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

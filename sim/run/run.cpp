@@ -21,6 +21,7 @@
 #include "sim/run/expect.hpp"
 #include "sim/run/timeline_check.hpp"
 #include "sim/run/variants.hpp"
+#include "sim/run/warm_up.hpp"
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/zookeeper/cluster.hpp"
 
@@ -136,8 +137,8 @@ void Run::continue_as(const Scenario& variant) {
 
 void Run::begin() {
   world::World& world = plane_->world();
-  kraft::Rng rng = kraft::Rng::stream(seed_, 0, "warm-up");
-  const Time start = world.now() + scenario_->warm_up.sample(rng);
+  const Time start = world.now() + begin_warm_up(*scenario_, *spec_, seed_, *plane_);
+  if (scenario_->timer_phase == TimerPhase::kRandom) schedule(world, start, Due::kTaskPhases, 0);
   began_ = start;
   ends_at_ = start + scenario_->duration;
   recorder_.begin(start);
@@ -150,7 +151,7 @@ void Run::begin() {
   pauses_.begin(world);
   page_caches_.begin(*spec_, *plane_);
   disk_growth_from_ = start;
-  load_.begin(world, start);
+  load_.begin(world, start, task_phases(*scenario_, *spec_, seed_));
   supervisor_.begin(world, start, seed_);
 }
 
@@ -271,6 +272,11 @@ void Run::due(Due what, std::size_t value) {
     over_ = over_ || healing_.lives();
     return;
   }
+  if (what == Due::kTaskPhases) {
+    cluster::TimerPhases phases = task_phases(*scenario_, *spec_, seed_);
+    plane_->apply_phases(phases);
+    return;
+  }
   if (what == Due::kCreateTopic) {
     for (const cluster::Operation& operation : load_.create_topic(value, *plane_)) submit(operation);
     return;
@@ -297,6 +303,7 @@ void Run::due(Due what, std::size_t value) {
       }
       return;
     case Due::kLook:
+    case Due::kTaskPhases:
     case Due::kDeleteTopic:
     case Due::kCreateTopic: return;  // dealt with above
   }

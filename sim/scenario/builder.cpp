@@ -56,6 +56,7 @@ class Builder {
     check_pauses(profile_.object("pauses"));
     check_cluster();
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
+    scenario_.timer_phase = timer_phase();
     check_machines();
     check_upgrades(view_, scenario_.clusters, problems_);
     check_fuzzing();
@@ -86,6 +87,16 @@ class Builder {
     } else {
       problems_.add(item.value->place, item.pointer, fmt::format("{} is listed twice", describe(*item.value)));
     }
+  }
+
+  /// A study of the Raft papers measures a cold start, so its timers are always fresh.
+  [[nodiscard]] TimerPhase timer_phase() const {
+    const auto is_study = [](const cluster::ClusterSpec& spec) { return spec.raft_paper.has_value(); };
+    if (std::ranges::any_of(scenario_.clusters, is_study)) return TimerPhase::kFixed;
+    if (!view_.has("timer_phase")) {
+      return default_timer_phase(view_.maybe_duration("warm_up").has_value(), view_.has("replay"));
+    }
+    return view_.text("timer_phase") == line(TimerPhase::kRandom) ? TimerPhase::kRandom : TimerPhase::kFixed;
   }
 
   [[nodiscard]] Replay replay() {

@@ -407,8 +407,7 @@ cluster::MigrationPlan ClusterBuilder::migration(Problems& problems) const {
     problems.add(view.find(name)->place, view.pointer() + "/" + name,
                  "this key applies only to a rollback; add \"roll_back\"");
   }
-  // The cluster is ready so long before time 0.
-  cluster::MigrationPlan plan{.controllers = scenario_.duration("warm_up") + view.duration("controllers"),
+  cluster::MigrationPlan plan{.controllers = view.duration("controllers"),
                               .brokers = view.duration("brokers"),
                               .kraft = view.duration("kraft_brokers"),
                               .finalize = view.duration("finalize"),

@@ -90,8 +90,13 @@ ObjectType scenario() {
           {.name = "duration", .kind = Kind::kDuration, .required = true, .min = 1,
            .what = "Length of a run in simulated time, excluding the warm-up."},
           {.name = "warm_up", .kind = Kind::kLatency, .fallback = "5s",
-           .what = "Time between the cluster becoming ready and time 0 of the run. With a distribution, faults occur "
-                   "at a different phase of the nodes' timers in each run."},
+           .what = "Time between the cluster becoming ready and time 0 of the run. A random `timer_phase` extends it "
+                   "by a few seconds."},
+          {.name = "timer_phase", .kind = Kind::kChoice, .choices = {"random", "fixed"},
+           .what = "With `random`, the seed determines the phase of every periodic timer at time 0. With `fixed`, the "
+                   "timers count from the start of the cluster, so a fault meets the same phase in every run. Defaults "
+                   "to `fixed` if `warm_up` is a single duration or the file has a `replay` section, and otherwise to "
+                   "`random`."},
           {.name = "jmx", .kind = Kind::kDuration, .fallback = "0s",
            .what = "Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless "
                    "`no_alert` is used, which samples every second."},

@@ -16,6 +16,7 @@
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/alerts.hpp"
 #include "sim/scenario/diagnostic.hpp"
+#include "sim/scenario/timer_phase.hpp"
 
 namespace kraftsim::scenario {
 
@@ -68,6 +69,7 @@ struct Scenario {
   std::optional<LivenessDemand> liveness;
   std::vector<check::Marker> sometimes;  // what a sweep must have met at least once
   engine::Quantiles warm_up{};         // the run's time 0 is this long after the cluster is ready
+  TimerPhase timer_phase = TimerPhase::kFixed;
   Duration jmx{};                      // how often Kafka's own metrics are noted; 0: never
   Replay replay;
   bool stop_at_first_failover = false; // election studies: end the run once its last fault's failover is over

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "core/base/periodic.hpp"
 #include "sim/cluster/admin_client.hpp"
 #include "sim/zookeeper/effects.hpp"
 
@@ -28,6 +29,7 @@ class AdminClient {
     requests_.erase(operation);
   }
   [[nodiscard]] Time wake_at() const { return calls_.wake_at(); }
+  void reschedule(const kraft::NextRun& next_run) { calls_.reschedule(next_run); }
 
  private:
   void finish(std::uint64_t operation, const std::string& error, Effects& fx);

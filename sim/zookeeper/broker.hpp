@@ -19,6 +19,7 @@
 
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/controller.hpp"
@@ -57,6 +58,7 @@ class Broker {
   /// The thread has done what it was to compute.
   void computed(Time now, world::ThreadNumber thread, Effects& fx);
   [[nodiscard]] Time wake_at() const;
+  void apply_phases(Time now, cluster::TimerPhases& phases);
   /// SIGTERM: controlled shutdown, then the session is closed and the process ends.
   void shut_down(Time now, Effects& fx);
   /// The same, of a broker whose partitions another has already taken.

@@ -188,7 +188,9 @@ void Client::loop(Time now, ClientEffects& fx) {
   if (is_connected()) {
     const Duration idle = now - last_sent_;
     // The second less is there so that a ping is not missed by a hair (ClientCnxn's comment: a race).
-    const Duration to_next_ping = patience / 2 - idle - (idle > 1000ms ? 1000ms : 0ms);
+    Duration to_next_ping = patience / 2 - idle - (idle > 1000ms ? 1000ms : 0ms);
+    if (aligned_at_ != kraft::kNever) to_next_ping = std::min(to_next_ping, aligned_at_ - now);
+    if (aligned_at_ <= now) aligned_at_ = kraft::kNever;
     if (to_next_ping <= Duration::zero() || idle > kMaxSendPingInterval) {
       send(now, kraft::share<Message>(Ping{socket_}), fx);
     } else {

@@ -64,6 +64,13 @@ class Client {
   /// ClientCnxn.close: sends CloseSession on the current connection or connection attempt, and makes no further
   /// attempt. Ends with ClientClosed or ClientExpired.
   void close(Time now, ClientEffects& fx);
+  /// Of an idle client; zero unless it is connected.
+  [[nodiscard]] Duration ping_interval() const { return is_connected() ? timeout_ / 3 : Duration::zero(); }
+  /// Sends an additional ping at `at`, from which the following ones count. The client must be connected.
+  void align_pings(Time at) {
+    aligned_at_ = at;
+    wake_at_ = std::min(wake_at_, at);
+  }
 
   [[nodiscard]] Time wake_at() const { return wake_at_; }
   [[nodiscard]] bool is_connected() const { return state_ == State::kConnected; }
@@ -105,6 +112,7 @@ class Client {
   Time last_sent_{};
   Time last_heard_{};
   Time wake_at_ = kraft::kNever;
+  Time aligned_at_ = kraft::kNever;
   std::int64_t next_xid_ = 1;
   std::deque<Pending> pending_;
   std::map<Watch, bool> watches_;  // and whether the znode existed

@@ -429,6 +429,13 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
   acts.clear();
 }
 
+void ZookeeperCluster::set_timer(NodeId node, Time wake) {
+  if (const auto timer = timers_.try_emplace(node, kNever).first; timer->second != wake) {
+    timer->second = wake;
+    world_->set_timer({node, on(kMainThread)}, wake);
+  }
+}
+
 void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   if (!fx.acts.empty()) act(node, fx.acts);
   if (fx.write_bytes > 0) {
@@ -453,10 +460,7 @@ void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
   if (const auto broker = brokers_.find(node); broker != brokers_.end() && !broker->second.is_down()) {
     world_->set_listening(node, broker->second.has_started());
   }
-  if (const auto timer = timers_.try_emplace(node, kNever).first; timer->second != wake) {
-    timer->second = wake;
-    world_->set_timer({node, on(kMainThread)}, wake);
-  }
+  set_timer(node, wake);
   if (fx.applied != Zxid{}) {
     propagation_.applied(node, fx.applied.value(), world_->now());
     report_propagation();

@@ -68,6 +68,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void configure(NodeId node, const cluster::ConfigValues& settings) override;
   void reinstall(NodeId node, const cluster::NodeChange& change) override;
   [[nodiscard]] bool ready() const override { return ready_; }
+  void apply_phases(cluster::TimerPhases& phases) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 
@@ -136,6 +137,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void release_elections();
   /// What a node did in one step.
   void carry_out(NodeId node, Effects& fx);
+  void set_timer(NodeId node, Time wake);
   /// Carries out the acts and removes them.
   void act(NodeId node, std::vector<Act>& acts);
   void record_decisions(NodeId server, const Effects& fx);

@@ -25,6 +25,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/periodic.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/observation.hpp"
@@ -74,6 +75,9 @@ class Controller {
   void results(Time now, std::vector<Result> results, Output& out);
   void timer(Time now, Output& out);
   [[nodiscard]] Time wake_at() const { return std::min(channels_.wake_at(), imbalance_check_at_); }
+  void reschedule(Time now, const kraft::NextRun& next_run) {
+    kraft::reschedule(imbalance_check_at_, "imbalance check", config_.imbalance_check_interval, now, next_run);
+  }
   void computed(Time now, Output& out);
 
   /// Sends the requests to brokers that are due. To be called after each of the other functions.

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/cluster/timer_phases.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/effects.hpp"
 
@@ -22,6 +23,7 @@ class PlainSessions {
   void receive(Time now, const Packet& packet, std::int64_t socket, Effects& fx);
   void connection_lost(Time now, NodeId server, Effects& fx);
   void timer(Time now, Effects& fx);
+  void apply_phases(Time now, cluster::TimerPhases& phases);
   [[nodiscard]] Time wake_at() const { return clients_.empty() ? kraft::kNever : deadlines_[1]; }
   [[nodiscard]] std::size_t connected() const { return connected_; }
   /// How often a session has expired so far.

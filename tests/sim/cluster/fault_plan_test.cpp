@@ -49,6 +49,7 @@ class FakePlane final : public ControlPlane {
   [[nodiscard]] ClusterMetadata metadata_at(NodeId) const override { return {}; }
   void configure(NodeId, const ConfigValues&) override {}
   [[nodiscard]] bool ready() const override { return true; }
+  void apply_phases(TimerPhases&) override {}
   void take_observations(std::vector<Observation>&) override {}
   [[nodiscard]] std::vector<std::string> describe() const override { return {}; }
 

@@ -1,0 +1,26 @@
+// Rescheduling periodic tasks. A host uses it to spread the tasks of nodes that started together over their periods.
+// The periods themselves never change.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string_view>
+
+#include "core/base/check.hpp"
+#include "core/base/time.hpp"
+
+namespace kraft {
+
+/// Returns the delay until a task next runs, which is at most its period, or nothing to keep its schedule.
+using NextRun = std::function<std::optional<Duration>(std::string_view task, Duration period)>;
+
+/// Moves the deadline `due` of a task, unless the task is not scheduled.
+inline void reschedule(Time& due, std::string_view task, Duration period, Time now, const NextRun& next_run) {
+  if (due == kNever || period <= Duration::zero()) return;
+  const std::optional<Duration> delay = next_run(task, period);
+  if (!delay) return;
+  ENSURE(*delay > Duration::zero() && *delay <= period, "a task runs within its period");
+  due = now + *delay;
+}
+
+}  // namespace kraft

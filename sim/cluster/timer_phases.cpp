@@ -1,0 +1,35 @@
+// A timer's stream is named after its node, its client and its task.
+#include "sim/cluster/timer_phases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/rng.hpp"
+
+namespace kraftsim::cluster {
+
+TimerPhases TimerPhases::after_restarts() const {
+  return {kraft::Rng::stream(seed_, 0, "later timer phases").next(),
+          {.heartbeats = true, .longest_task = kShortPeriod}};
+}
+
+std::optional<kraft::Duration> TimerPhases::heartbeat(kraft::NodeId node, kraft::Duration period, std::size_t index) {
+  if (!selection_.heartbeats || period <= kraft::Duration::zero()) return std::nullopt;
+  longest_heartbeat_ = std::max(longest_heartbeat_, period);
+  return draw(node, index, "heartbeat", period);
+}
+
+kraft::NextRun TimerPhases::tasks(kraft::NodeId node, std::size_t index) const {
+  return [this, node, index](std::string_view task, kraft::Duration period) {
+    return period <= selection_.longest_task ? std::optional(draw(node, index, task, period)) : std::nullopt;
+  };
+}
+
+kraft::Duration TimerPhases::draw(kraft::NodeId node, std::size_t index, std::string_view timer,
+                                  kraft::Duration period) const {
+  kraft::Rng rng = kraft::Rng::stream(seed_, node.value(), fmt::format("phase of {} {}", timer, index));
+  return period - rng.between(kraft::Duration::zero(), period);
+}
+
+}  // namespace kraftsim::cluster

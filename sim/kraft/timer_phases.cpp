@@ -1,0 +1,31 @@
+// Applies the phases of periodic timers to the nodes of a KRaft cluster.
+#include "sim/cluster/timer_phases.hpp"
+
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/kraft/kraft_cluster.hpp"
+#include "sim/kraft/metadata_disk.hpp"
+
+namespace kraftsim::kraft_host {
+
+void KraftCluster::apply_phases(cluster::TimerPhases& phases) {
+  for (Host& host : hosts_) {
+    if (!host.process.raft) continue;
+    const Time now = world_->local_now(host.id);
+    const kraft::NextRun next_run = phases.tasks(host.id);
+    host.process.raft->reschedule(now, next_run);
+    if (host.space) host.space->reschedule(world_->now(), next_run);
+    if (auto* const controller = get_if<HostedController>(&host.process.above)) {
+      controller->reschedule(now, next_run);
+      world_->set_timer({host.id, kMainThread}, controller->wake_at());
+    } else if (auto* const threads = get_if<BrokerThreads>(&host.process.above)) {
+      threads->loader.reschedule(now, next_run);
+      const auto delay = phases.heartbeat(host.id, keys::kBrokerHeartbeatInterval.duration(host.spec->config));
+      if (delay) threads->broker.align_heartbeats(now + *delay);
+      world_->set_timer({host.id, kMainThread}, threads->broker.wake_at());
+    }
+  }
+  clients_.reschedule(phases.tasks(cluster::kClientNode));
+  if (data_.is_own()) data_->apply_phases(*world_, phases);
+}
+
+}  // namespace kraftsim::kraft_host

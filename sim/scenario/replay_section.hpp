@@ -1,0 +1,21 @@
+// Adding the "replay" section to a scenario. The section changes the default of "timer_phase", so every program that
+// saves a run adds it through this function.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/scenario/timer_phase.hpp"
+#include "sim/support/document.hpp"
+
+namespace kraftsim::scenario {
+
+/// Afterwards the document replays the run that `seed` gave before. Other members of the section are kept.
+inline void set_replay_seed(Document& document, std::uint64_t seed) {
+  const bool states_constant_warm_up = document.contains("warm_up") && document["warm_up"].is_string();
+  const TimerPhase phase = default_timer_phase(states_constant_warm_up, document.contains("replay"));
+  if (phase == TimerPhase::kRandom && !document.contains("timer_phase")) document["timer_phase"] = line(phase);
+  document["replay"]["seed"] = std::to_string(seed);
+}
+
+}  // namespace kraftsim::scenario

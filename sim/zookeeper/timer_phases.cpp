@@ -1,0 +1,39 @@
+// Applies the phases of periodic timers to ZooKeeper-mode brokers and to clients. The ticks of the ZooKeeper servers
+// follow the clock, so the length of the warm-up determines their phase.
+#include "sim/cluster/timer_phases.hpp"
+
+#include "sim/zookeeper/cluster.hpp"
+
+namespace kraftsim::zookeeper {
+
+void Broker::apply_phases(Time now, cluster::TimerPhases& phases) {
+  controller_.reschedule(now, phases.tasks(self_));
+  if (!client_) return;
+  constexpr std::size_t kPings = 1;  // during a migration the broker also sends heartbeats, which have the index 0
+  if (const auto delay = phases.heartbeat(self_, client_->ping_interval(), kPings)) client_->align_pings(now + *delay);
+}
+
+void PlainSessions::apply_phases(Time now, cluster::TimerPhases& phases) {
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    Client& client = clients_[i];
+    if (const auto delay = phases.heartbeat(node_, client.ping_interval(), i)) client.align_pings(now + *delay);
+    Writer& writer = writers_[i];
+    kraft::reschedule(writer.next, "ZooKeeper write", writer.every.value_or(Duration::zero()), now,
+                      phases.tasks(node_, i));
+    update_summary(i);
+  }
+}
+
+void ZookeeperCluster::apply_phases(cluster::TimerPhases& phases) {
+  for (auto& [id, broker] : brokers_) {
+    if (broker.is_down()) continue;
+    broker.apply_phases(world_->local_now(id), phases);
+    set_timer(id, status(id).wake_at);
+  }
+  sessions_.apply_phases(world_->local_now(cluster::kClientNode), phases);
+  admin_.reschedule(phases.tasks(cluster::kClientNode));
+  set_timer(cluster::kClientNode, status(cluster::kClientNode).wake_at);
+  if (data_.is_own()) data_->apply_phases(*world_, phases);
+}
+
+}  // namespace kraftsim::zookeeper
