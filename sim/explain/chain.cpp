@@ -207,10 +207,9 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Entry&
     if (entry.at > until || (start_of(entry) == effect.at && entry.kind == effect.kind)) continue;
     if (entry.faults.empty() ? entry.at < since : !intersect(entry.faults, effect.faults)) continue;
     const measure::Affects affects = descriptor(entry.kind).affects;
-    const bool is_roll_step = entry.kind == Kind::kFault && entry.total;
     const bool ends_effect =
         entry.kind == Kind::kFaultOver && entry.cause && end_of(effect) - entry.at <= measure::kNoticed;
-    if (affects == measure::Affects::kAnything || is_roll_step || ends_effect ||
+    if (affects == measure::Affects::kAnything || is_roll_step(entry) || ends_effect ||
         (affects == measure::Affects::kPartitions && is_about_partitions(effect))) {
       entries.push_back(entry);
     }

@@ -60,6 +60,9 @@ struct Entry {
 /// When it began. A stop, a new ensemble leader and returning brokers are reported at the end of their duration.
 [[nodiscard]] Time start_of(const Entry& entry);
 
+/// The restart of node `count` of `total` by a rolling restart.
+[[nodiscard]] inline bool is_roll_step(const Entry& entry) { return entry.kind == Kind::kFault && entry.total; }
+
 /// The sums and maxima of some entries.
 struct Tally {
   std::int64_t entries = 0;

@@ -64,9 +64,9 @@ struct KindDescriptor {
   ROW(kUncleanElection, "unclean_election", "unclean leader election", 2, kPartitions)                          \
   ROW(kRegistrationFailed, "registration_failed", "failed registration", 2, kAnything, kLaterStarts)            \
   ROW(kCrashLoop, "crash_loop", "crash loop", 4, kAnything)                                                     \
-  ROW(kProbeFailed, "probe_failed", "termination by a probe", 2, kAnything)                                     \
-  ROW(kSupervisorRestart, "supervisor_restart", "restart by the supervisor", 1, kAnything)                      \
-  ROW(kStartLimitReached, "start_limit_reached", "start limit reached", 2, kAnything)                           \
+  ROW(kProbeFailed, "probe_failed", "termination by a probe", 2, kAnything, kAlways)                            \
+  ROW(kSupervisorRestart, "supervisor_restart", "restart by the supervisor", 1, kAnything, kAlways)             \
+  ROW(kStartLimitReached, "start_limit_reached", "start limit reached", 2, kAnything, kAlways)                  \
   ROW(kNameFailure, "name_failure", "connection failure caused by DNS", 2, kAnything)                           \
   ROW(kWritesCached, "writes_cached", "appends absorbed by the page cache", 2, kNothing)                        \
   ROW(kAppendsBlocked, "appends_blocked", "appends blocked by a full page cache", 4, kAnything)                 \

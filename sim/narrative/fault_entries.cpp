@@ -11,8 +11,6 @@
 namespace kraftsim::measure {
 namespace {
 
-constexpr std::size_t kManyFaults = 20;  // of that many, hiccups are not told one by one
-
 /// The fault is a pause whose processes all exited before it was over, so that none of them resumes.
 bool is_ended_by_exit(const Episodes& episodes, const FaultSeen& fault) {
   if (!fault.ended || !fault.action || !holds_alternative<cluster::PauseFault>(*fault.action)) return false;
@@ -30,15 +28,13 @@ void add_faults(Narrative& narrative) {
     const Causes itself{narrative.causes().of_fault(i)};
     std::optional<Duration> lasted;
     if (fault.ended) lasted = *fault.ended - fault.at;
-    const bool is_minor = seen.faults.size() > kManyFaults && lasted && *lasted < kNoticed && !fault.is_of_roll();
     const std::string prefix = fault.nodes.empty() ? "" : "fault: ";
     Entry& entry = narrative.add({.at = fault.at,
                                   .kind = Kind::kFault,
                                   .nodes = fault.nodes,
                                   .text = prefix + words(fault, seen.naming(), seen.is_supervised),
                                   .duration = lasted,
-                                  .planned = fault.planned,
-                                  .visibility = {is_minor ? Visibility::State::kHidden : Visibility::State::kShown}},
+                                  .planned = fault.planned},
                                  itself);
     if (fault.is_of_roll()) {
       const auto& roll = get<cluster::RollingRestartFault>(*fault.action);

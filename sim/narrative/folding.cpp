@@ -2,11 +2,14 @@
 #include "sim/narrative/folding.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 namespace kraftsim::measure {
 namespace {
+
+constexpr std::int64_t kManyFaults = 20;
 
 bool is_in_first_run(const std::vector<CrashLoop>& loops, const Entry& entry) {
   return std::ranges::any_of(loops, [&](const CrashLoop& loop) {
@@ -44,6 +47,23 @@ void fold_crash_loops(std::vector<Entry>& events, const std::vector<CrashLoop>& 
     } else if (folding == Folding::kLaterStarts && is_in_first_run(loops, event)) {
       shown.emplace(event.kind, event.nodes);
     }
+  }
+}
+
+void fold_brief_faults(std::vector<Entry>& events) {
+  if (std::ranges::count(events, Kind::kFault, &Entry::kind) <= kManyFaults) return;
+  std::set<std::size_t> with_effect;  // indexes into Measures::faults
+  for (const Entry& event : events) {
+    if (event.kind != Kind::kFault) with_effect.insert(event.faults.begin(), event.faults.end());
+  }
+  const auto has_effect = [&](std::size_t fault) { return with_effect.contains(fault); };
+  std::map<std::size_t, std::size_t> first;  // the event, by the scenario's fault
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    Entry& event = events[i];
+    const bool is_brief = event.kind == Kind::kFault && event.duration && *event.duration < kNoticed;
+    if (!is_brief || is_roll_step(event) || !event.planned || std::ranges::any_of(event.faults, has_effect)) continue;
+    const auto [shown, is_first] = first.try_emplace(*event.planned, i);
+    if (!is_first) event.visibility = {Visibility::State::kFolded, shown->second};
   }
 }
 

@@ -12,5 +12,7 @@ namespace kraftsim::measure {
 /// Folds the events that repeat a crash loop's failures into the loop's event. `events` are in order of time, on the
 /// simulation's clock.
 void fold_crash_loops(std::vector<Entry>& events, const std::vector<CrashLoop>& loops);
+/// In a run with many faults, folds the brief ones without an effect into the first such occurrence of the same fault.
+void fold_brief_faults(std::vector<Entry>& events);
 
 }  // namespace kraftsim::measure

@@ -56,6 +56,7 @@ Measures narrate(Recording recording) {
   Measures& measures = recording.measures;
   measures.events = narrative.take_in_order();
   fold_crash_loops(measures.events, crash_loops(narrative));
+  fold_brief_faults(measures.events);
   for (Entry& event : measures.events) event.at -= narrative.began().time_since_epoch();
   measures.story = timeline(measures.events);
   measures.summary = summary_sentence(narrative, headline);

@@ -241,11 +241,9 @@ void add_supervision_entries(Narrative& narrative) {
     if (event.at < narrative.began()) continue;
     std::optional<Entry> entry = supervision::entry_of(narrative, event);
     if (!entry) continue;
-    if (is_in_loop(loops, event.nodes.front(), event.at) ||
-        std::ranges::count(loops, &event, &CrashLoop::given_up) > 0) {
-      if (!entry->visibility.has_occurred()) continue;  // the loop's entry states the back-off
-      entry->visibility.state = Visibility::State::kHidden;
-    }
+    const bool is_stated_by_loop =
+        !entry->visibility.has_occurred() && is_in_loop(loops, event.nodes.front(), event.at);
+    if (is_stated_by_loop) continue;
     narrative.add(*std::move(entry), {episode.id});
   }
 }

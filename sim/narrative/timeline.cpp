@@ -1,12 +1,35 @@
 // Saved results can hold any indexes, so they are checked.
 #include "sim/narrative/timeline.hpp"
 
+#include <fmt/format.h>
+
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "sim/measure/causes/episodes.hpp"
 
 namespace kraftsim::measure {
+
+std::string moment(Time at) {
+  const std::int64_t ns = kraft::nanos(at);
+  const std::int64_t tenths = ((ns < 0 ? -ns : ns) + 50'000'000) / 100'000'000;
+  return fmt::format("{}{}.{} s", ns < 0 && tenths > 0 ? "-" : "", tenths / 10, tenths % 10);
+}
+
+void Repetitions::add(Time at) {
+  if (count_++ == 0) first_ = at;
+  last_ = at;
+}
+
+std::string Repetitions::period() const {
+  if (moment(first_) == moment(last_)) return "at " + moment(last_);
+  return fmt::format("between {} and {}", moment(first_), moment(last_));
+}
+
+std::string Repetitions::text() const {
+  return count_ == 0 ? "" : fmt::format(" [{} more like this {}]", grouped(count_), period());
+}
 
 std::vector<Entry> timeline(const std::vector<Entry>& events) {
   std::vector<Entry> shown;
@@ -16,9 +39,14 @@ std::vector<Entry> timeline(const std::vector<Entry>& events) {
     place[i] = shown.size();
     shown.push_back(events[i]);
   }
+  std::map<std::size_t, Repetitions> repetitions;  // of faults, by their place; a crash loop states its own count
   for (std::size_t i = 0; i < events.size(); ++i) {
-    if (const auto into = events[i].visibility.into) place[i] = place.at(*into);
+    const auto into = events[i].visibility.into;
+    if (!into) continue;
+    place[i] = place.at(*into);
+    if (place[i] && events[i].kind == Kind::kFault) repetitions[*place[i]].add(events[i].at);
   }
+  for (const auto& [index, folded] : repetitions) shown[index].text += folded.text();
   for (Entry& entry : shown) {
     for (const std::size_t index : std::exchange(entry.obstructions, {})) {
       if (const auto obstruction = place.at(index)) merge(entry.obstructions, {*obstruction});

@@ -1,104 +1,47 @@
-// Choosing what to show, and laying it out in two columns: the time, and what happened.
+// Folds the repetitions of a timeline, and lays it out in two columns: the time and the event.
 #include "sim/report/text/story_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <functional>
-#include <numeric>
+#include <map>
 
+#include "sim/report/text/timeline_selection.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
 namespace {
 
 using measure::Entry;
-using measure::kKinds;
 
-constexpr std::size_t kMostLines = 14;  // beside the one for the rest
 constexpr kraft::Duration kLossPause = std::chrono::seconds(5);  // a longer pause ends a series of lost records
 
-/// The restart of node `count` of `total` by a rolling restart.
-bool is_roll_step(const Entry& entry) { return entry.kind == measure::Kind::kFault && entry.total; }
-
-/// A broker that restarts quickly cannot register until its previous session has expired.
-bool is_routine_in_a_roll(const std::vector<Entry>& story, const Entry& entry) {
-  constexpr kraft::Duration kUsualSession = std::chrono::seconds(20);
-  return entry.kind == measure::Kind::kRegistrationFailed && !entry.open && entry.duration < kUsualSession &&
-         entry.cause && is_roll_step(story[*entry.cause]);
-}
-
-/// What a reader misses most comes first, and brings along what set it off. Faults that had no effect, and what merely
-/// ends something, come last.
-int importance(const std::vector<Entry>& story, std::size_t index) {
-  using measure::Kind;
-  if (is_routine_in_a_roll(story, story[index])) return 0;
-  const Entry& entry = story[index];
-  const auto is_effect = [&](const Entry& other) { return other.cause == index && other.kind != Kind::kFaultOver; };
-  if (entry.kind == Kind::kFault && std::ranges::none_of(story, is_effect)) return 0;
-  if (entry.kind == Kind::kStopped && entry.reasons.empty()) return 0;
-  return descriptor(entry.kind).importance;
-}
-
-/// Which entries to show: of each kind the one that lasted longest, then the others, and with each what set it off.
-std::vector<bool> choose(const std::vector<Entry>& story) {
-  std::vector<bool> shown(story.size(), story.size() <= kMostLines);
-  if (story.size() <= kMostLines) return shown;
-  const auto length = [&](std::size_t i) { return story[i].duration.value_or(kraft::Duration{}); };
-  std::vector<std::size_t> order(story.size());
-  std::iota(order.begin(), order.end(), 0U);
-  std::ranges::stable_sort(order, std::greater(), length);
-  std::vector<int> weight(story.size());
-  std::array<bool, kKinds> met{};
-  for (const std::size_t i : order) {
-    bool& is_met = met[static_cast<std::size_t>(story[i].kind)];
-    weight[i] = importance(story, i) + (is_met ? 0 : 2);
-    is_met = true;
-  }
-  std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) { return weight[i]; });
-  // The steps of a move are few and belong together.
+/// Appends to the shown entries the count of those that repeat them. Returns the line for the remaining ones:
+/// "not shown, between 40.0 s and 55.0 s: ISR expansion (12), controlled shutdown".
+std::string fold_omitted(std::vector<Entry>& story, const std::vector<bool>& shown) {
+  std::map<Series, std::size_t> representative;  // the last shown entry of each series
   for (std::size_t i = 0; i < story.size(); ++i) {
-    shown[i] = story[i].kind == measure::Kind::kMove || story[i].kind == measure::Kind::kMoveState;
+    if (shown[i]) representative[series_of(story[i])] = i;
   }
-  // So do those of a rolling restart, which take some of the lines from the other entries.
-  constexpr std::int64_t kMostRollSteps = 20;
-  std::size_t left = kMostLines;
-  for (std::size_t i = 0; i < story.size(); ++i) {
-    if (!is_roll_step(story[i]) || story[i].total > kMostRollSteps) continue;
-    shown[i] = true;
-    if (left > kMostLines * 3 / 4) --left;
-  }
-  for (const std::size_t i : order) {
-    for (std::optional<std::size_t> next = i; next && left > 0 && !shown[*next]; next = story[*next].cause) {
-      shown[*next] = true;
-      --left;
-    }
-  }
-  return shown;
-}
-
-/// "not shown, between 40.0 s and 55.0 s: new active controller (12), controlled shutdown"
-std::string rest(const std::vector<Entry>& story, const std::vector<bool>& shown) {
-  std::array<std::uint64_t, kKinds> more{};
-  std::optional<kraft::Time> from;
-  kraft::Time to{};
+  std::map<std::size_t, measure::Repetitions> repetitions;
+  std::map<measure::Kind, std::uint64_t> others;
+  measure::Repetitions all_others;
   for (std::size_t i = 0; i < story.size(); ++i) {
     if (shown[i]) continue;
-    ++more[static_cast<std::size_t>(story[i].kind)];
-    if (!from) from = story[i].at;
-    to = story[i].at;
+    if (const auto found = representative.find(series_of(story[i])); found != representative.end()) {
+      repetitions[found->second].add(story[i].at);
+    } else {
+      ++others[story[i].kind];
+      all_others.add(story[i].at);
+    }
   }
-  if (!from) return {};
+  for (const auto& [index, folded] : repetitions) story[index].text += folded.text();
   std::string text;
-  for (std::size_t kind = 0; kind < more.size(); ++kind) {
-    if (more[kind] == 0) continue;
-    text += (text.empty() ? "" : ", ") + title(static_cast<measure::Kind>(kind));
-    if (more[kind] > 1) text += " (" + count_text(more[kind]) + ")";
+  for (const auto& [kind, count] : others) {
+    text += (text.empty() ? "" : ", ") + title(kind) + (count > 1 ? " (" + count_text(count) + ")" : "");
   }
-  if (moment(*from) == moment(to)) return fmt::format("not shown, at {}: {}", moment(to), text);
-  return fmt::format("not shown, between {} and {}: {}", moment(*from), moment(to), text);
+  return text.empty() ? text : fmt::format("not shown, {}: {}", all_others.period(), text);
 }
 
 /// Folds each series of lost records into its first entry, so that it does not crowd out other entries.
@@ -134,15 +77,10 @@ std::vector<Entry> merge_losses(const std::vector<Entry>& story) {
 
 }  // namespace
 
-std::string moment(kraft::Time at) {
-  const std::int64_t ns = kraft::nanos(at);
-  const std::int64_t tenths = ((ns < 0 ? -ns : ns) + 50'000'000) / 100'000'000;
-  return fmt::format("{}{}.{} s", ns < 0 && tenths > 0 ? "-" : "", tenths / 10, tenths % 10);
-}
-
 std::string story_text(const std::vector<Entry>& entries, bool complete) {
-  const std::vector<Entry> story = complete ? entries : merge_losses(entries);
-  const std::vector<bool> shown = complete ? std::vector<bool>(story.size(), true) : choose(story);
+  std::vector<Entry> story = complete ? entries : merge_losses(entries);
+  const std::vector<bool> shown = complete ? std::vector<bool>(story.size(), true) : select_entries(story);
+  const std::string omitted = fold_omitted(story, shown);
   std::size_t width = 0;
   for (const Entry& entry : story) width = std::max(width, moment(entry.at).size());
   std::string text;
@@ -154,7 +92,7 @@ std::string story_text(const std::vector<Entry>& entries, bool complete) {
   for (std::size_t i = 0; i < story.size(); ++i) {
     if (shown[i]) add(moment(story[i].at), story[i].text);
   }
-  if (const std::string more = rest(story, shown); !more.empty()) add("", more);
+  if (!omitted.empty()) add("", omitted);
   return text;
 }
 

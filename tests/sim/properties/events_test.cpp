@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "sim/experiment/kept_runs.hpp"
+#include "sim/report/text/story_text.hpp"
 #include "sim/run/run.hpp"
 #include "tests/sim/properties/generator.hpp"
 
@@ -27,6 +29,11 @@ std::vector<std::pair<std::string, std::optional<std::size_t>>> lines_of(const s
   return lines;
 }
 
+std::string without_spaces(std::string text) {
+  std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
+  return text;
+}
+
 }  // namespace
 
 TEST_CASE("a crash loop keeps an event for each restart and each failed probe") {
@@ -44,6 +51,8 @@ TEST_CASE("many brief faults are all events") {
   const measure::Measures measures = run_text(R"({"version": 1, "description": "d", "duration": "40s",
     "faults": [{"at": "1s", "every": "1s", "times": 21, "pause": {"node": "broker:1", "for": "100ms"}}]})");
   CHECK(occurrences(measures, Kind::kFault) == 21);
+  REQUIRE(measures.story.size() == 1);
+  CHECK(measures.story.front().text.ends_with(" [20 more like this between 2.0 s and 21.0 s]"));
 }
 
 TEST_CASE("the numbers of fault, restart and probe events equal the injected faults and the metrics") {
@@ -68,6 +77,31 @@ TEST_CASE("the numbers of fault, restart and probe events equal the injected fau
   });
   CHECK(restarts > 0);
   CHECK(probes > 0);
+}
+
+TEST_CASE("every fault of a scenario with at most ten is in the text timeline, and so is every new controller") {
+  const auto generate = [](std::uint64_t seed, Coordination mode) {
+    if (seed % 2 == 0) return supervised_scenario(seed, mode);
+    Document scenario = faulty_scenario(seed, mode);
+    const Document more = faulty_scenario(seed + (std::uint64_t{1} << 40U), mode)["faults"];
+    scenario["cluster"]["brokers"]["count"] = 5;  // every broker that a generated fault can name
+    for (const Document& fault : more) scenario["faults"].push_back(fault);
+    return scenario;
+  };
+  for_each_case(20, generate, [](const Document& document, Coordination mode, std::uint64_t seed) {
+    const measure::Measures measures = scenario::run(read(document), mode, seed, {}).measures;
+    const std::string text = without_spaces(report::story_text(measures.story));
+    INFO(report::story_text(measures.story));
+    std::set<std::optional<std::size_t>> planned;
+    for (const measure::Entry& event : measures.events) {
+      const bool is_first = event.kind == Kind::kFault && planned.insert(event.planned).second;
+      const bool is_one_of_few =
+          (event.kind == Kind::kFault || event.kind == Kind::kController) && occurrences(measures, event.kind) <= 10;
+      if (!is_first && !is_one_of_few) continue;
+      INFO(event.text);
+      CHECK(text.find(without_spaces(report::moment(event.at) + event.text)) != std::string::npos);
+    }
+  });
 }
 
 }  // namespace kraftsim::properties::events_test

@@ -32,8 +32,7 @@ TEST_CASE("a hundred short pauses leave the one that cost a minute, with its cau
   story.push_back(entry(100s, Kind::kControllerLost, "nobody for a minute", 42, 60s));
   const std::string text = report::story_text(story);
   CHECK(text.find("nobody for a minute") != std::string::npos);
-  CHECK(text.find("pause 42\n") != std::string::npos);
-  CHECK(text.find("fault (87)") != std::string::npos);
+  CHECK(text.find("pause 42 [88 more like this between 11.0 s and 99.0 s]\n") != std::string::npos);
   CHECK(std::ranges::count(text, '\n') <= 15);
 }
 
@@ -61,15 +60,21 @@ TEST_CASE("a series of lost records takes one line, unless the timeline is compl
   CHECK(std::ranges::count(report::story_text(story, /*complete=*/true), '\n') == 4);
 }
 
-TEST_CASE("faults that had an effect do not crowd the effects out") {
+TEST_CASE("ten faults and ten new controllers are all shown, and repeated effects are counted") {
   std::vector<Entry> story;
   for (std::size_t i = 0; i < 10; ++i) {
     const auto at = static_cast<int>(i) * 10s;
-    story.push_back(entry(at, Kind::kFault, "kill", {}, 5s));
-    story.push_back(entry(at, Kind::kControllerLost, "nobody", 2 * i, 2s));
+    story.push_back(entry(at, Kind::kFault, "kill " + std::to_string(i), {}, 5s));
+    story.push_back(entry(at, Kind::kControllerLost, "no controller", 4 * i, 2s));
+    story.push_back(entry(at, Kind::kChangesStood, "no writes", 4 * i, 1s));
+    story.push_back(entry(at + 2s, Kind::kController, "controller " + std::to_string(i), 4 * i));
   }
   const std::string text = report::story_text(story);
-  CHECK(text.find("fault (3), no active controller (3)") != std::string::npos);
+  for (std::size_t i = 0; i < 10; ++i) {
+    CHECK(text.find("kill " + std::to_string(i) + "\n") != std::string::npos);
+    CHECK(text.find("controller " + std::to_string(i) + "\n") != std::string::npos);
+  }
+  CHECK(text.find("no writes [8 more like this between 20.0 s and 90.0 s]") != std::string::npos);
 }
 
 }  // namespace
