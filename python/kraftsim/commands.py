@@ -42,7 +42,7 @@ class Tuning(Report):
 
     @property
     def settings(self) -> dict[str, Any] | None:
-        """The chosen timeouts, in the form that `Scenario.with_` accepts, or None if no timeout meets the target."""
+        """The chosen timeouts, in the form that `Scenario.with_` accepts, or None if no timeout is recommended."""
         result = self.to_dict()
         return dict(result["fresh"]["settings"]) if result["chosen_ns"] and result["fresh"] else None
 

@@ -49,7 +49,7 @@ KRAFTSIM_KEPT(measure::Fenced, broker, from, to, asked, after, back);
 KRAFTSIM_KEPT(measure::JmxSample, at, node, metric, value);
 KRAFTSIM_KEPT(measure::Missed, what, from, to, partitions, why, longest);
 KRAFTSIM_KEPT(measure::Moving, controller, state, from, to, records, znodes);
-KRAFTSIM_KEPT(measure::NotModelled, mechanism, text, hides_client_outages, general_text);
+KRAFTSIM_KEPT(measure::NotModelled, mechanism, text, general_text);
 KRAFTSIM_KEPT(measure::Operations, ok, failed, unanswered, errors, asked);
 KRAFTSIM_KEPT(measure::PartitionGroup, partitions, replicas, min_isr, topics, has_more_topics);
 KRAFTSIM_KEPT(measure::PartitionLoss, at, cause, group);

@@ -59,7 +59,10 @@ RunValues run_values(const scenario::RunResult& run) {
   values.ends_in_failover = !measures.failovers.empty() && !measures.failovers.back().at(cluster::Phase::kActive);
   values.live_brokers_fenced = count_live_fencings(measures);
   values.metrics.reserve(measure::metrics().size());
-  for (const measure::Metric& metric : measure::metrics()) values.metrics.push_back(means_of(metric, measures));
+  for (const measure::Metric& metric : measure::metrics()) {
+    MetricMeans& means = values.metrics.emplace_back(means_of(metric, measures));
+    if (means.compared && is_lower_bound(metric, measures)) means.compared->open = true;
+  }
   return values;
 }
 

@@ -46,6 +46,14 @@ std::vector<Override> settings_for(Coordination coordination, std::int64_t timeo
           set("/cluster/zookeeper/config/tickTime", std::min<std::int64_t>(3000, timeout_ms / 2))};
 }
 
+/// In ZooKeeper mode, any broker can be the controller.
+bool pauses_a_controller(const measure::Measures& measures) {
+  const bool of_brokers = measures.coordination == Coordination::kZookeeper;
+  return std::ranges::any_of(measures.processes, [&](const measure::Stretch& stretch) {
+    return !stretch.is_down() && cluster::is_broker(stretch.node) == of_brokers;
+  });
+}
+
 class Tuner {
  public:
   Tuner(const std::string& text, const std::string& path, const ReadOptions& options, const TuneOptions& how)
@@ -53,6 +61,7 @@ class Tuner {
     const Scenario scenario = read_text(text, path, options);
     coordination_ = scenario.coordination.front();
     faults_ = scenario.faults.size();
+    has_pauses_ = !scenario.spec(coordination_).pauses.empty();
     if (const auto start = random_start(scenario)) options_.overrides.push_back(*start);
     options_.overrides.push_back({"/expect", "[]"});
     hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
@@ -60,15 +69,22 @@ class Tuner {
 
   Tuned run() {
     Tuned tuned;
+    if (faults_ == 0 && !has_pauses_) {
+      tuned.lacks_evidence = true;
+      return tuned;
+    }
     std::uint64_t seed = 1;
     std::size_t chosen = kTimeoutsMs.size();
-    for (std::size_t i = 0; i < kTimeoutsMs.size() && going(); ++i) {
+    for (std::size_t i = 0; i < kTimeoutsMs.size() && going() && !not_modelled_; ++i) {
       tuned.curve.push_back(trade(i, 1, /*all=*/false));
       seed = std::max(seed, 1 + tuned.curve.back().runs);
       if (chosen < i) break;  // one more, to see what more patience costs
       if (chosen == kTimeoutsMs.size() && tuned.curve.back().keeps(how_.wanted_per_hour)) chosen = i;
     }
-    check(tuned, chosen, seed);
+    tuned.has_pauses = has_pauses_;
+    tuned.lacks_evidence = chosen == 0 && !has_pauses_;
+    tuned.not_modelled = not_modelled_;
+    if (!tuned.lacks_evidence && !tuned.not_modelled) check(tuned, chosen, seed);
     if (tuned.chosen && going()) influences(tuned);
     tuned.interrupted = !going();
     tuned.engine_error = engine_error_;
@@ -120,7 +136,10 @@ class Tuner {
           ++trade.not_ready;
           return;
         }
-        trade.hours += std::chrono::duration<double, std::ratio<3600>>(kWatched).count();
+        const Duration watched = std::clamp(run.measures.end.time_since_epoch(), Duration::zero(), kWatched);
+        trade.hours += std::chrono::duration<double, std::ratio<3600>>(watched).count();
+        if (!not_modelled_) not_modelled_ = hidden_by(run.measures, measure::Subject::kController);
+        has_pauses_ = has_pauses_ || pauses_a_controller(run.measures);
         for (std::size_t i = 0; i < run.measures.failovers.size(); ++i) {
           const auto after_kill = [&](cluster::Phase phase) {
             auto sample = measure::phase_metric(phase).sample(run.measures, i);
@@ -177,6 +196,7 @@ class Tuner {
     std::string name;
     std::int64_t usual;
     std::int64_t least;
+    bool simulator_only;
   };
 
   [[nodiscard]] bool can_affect_failover(const cluster::ConfigKey& key) const {
@@ -209,7 +229,7 @@ class Tuner {
                                       broker  ? "brokers"
                                       : kraft ? "controllers"
                                               : "servers"),
-                          usual, key.min});
+                          usual, key.min, key.declared->simulator_only});
     }
     return settings;
   }
@@ -268,6 +288,7 @@ class Tuner {
         }
         family.push_back(std::move(pairs));
         tuned.influences.push_back({.setting = setting.name,
+                                    .simulator_only = setting.simulator_only,
                                     .usual = setting.usual,
                                     .tried = tried,
                                     .false_usual = usual.false_failovers,
@@ -291,6 +312,8 @@ class Tuner {
   const TuneOptions& how_;
   Coordination coordination_{};
   std::size_t faults_ = 0;
+  bool has_pauses_ = false;  // of a controller, in the profile or in a run so far
+  std::optional<std::string> not_modelled_;
   std::uint64_t hours_ = 0;  // that are simulated
   std::optional<external::EngineError> engine_error_;
   std::string engine_release_;

@@ -37,6 +37,7 @@ struct Trade {
 /// What another value of one setting does to a metric. Of failovers only that counts which the kill has led to.
 struct Influence {
   std::string setting;
+  bool simulator_only = false;  // Kafka has no such key
   std::int64_t usual = 0;
   std::int64_t tried = 0;
   std::uint64_t false_usual = 0;  // failovers of controllers that lived, over all runs
@@ -54,7 +55,10 @@ struct TuneOptions {
 
 struct Tuned {
   std::vector<Trade> curve;             // in the order of time-outs
-  std::optional<Duration> chosen;       // none: not even the longest does
+  std::optional<Duration> chosen;       // none: not even the longest does, or the runs cannot tell
+  bool has_pauses = false;              // the scenario pauses a process that can be the controller
+  bool lacks_evidence = false;          // no timeout is chosen, because nothing in the scenario endangers the lowest
+  std::optional<std::string> not_modelled{};  // no timeout is chosen, because this gap can hide failovers
   std::optional<Trade> fresh;           // the chosen one with fresh seeds
   std::optional<Trade> fresh_smaller;   // the next smaller one with the same; none: there is none
   std::vector<Influence> influences;    // the strongest first

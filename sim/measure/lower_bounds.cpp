@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "sim/measure/stopped_load.hpp"
 #include "sim/measure/tables.hpp"
 
 namespace kraftsim::measure::so_far {
@@ -38,11 +37,10 @@ bool awaits(const Measures& measures, const Failover& failover, Phase phase) {
   return false;
 }
 
-/// Clients report an outage only after it has lasted a while, and not at all if the model lacks its cause.
+/// Clients report an outage only after it has lasted a while.
 Bound client_outage(const Measures& measures, Missed::What what) {
-  const bool hidden = std::ranges::any_of(measures.not_modelled, &NotModelled::hides_client_outages);
   return measured_if(measures.data.has(what == Missed::What::kReading) &&
-                     (measures.is_open(what) || measures.unfinished.recent_fault || hidden));
+                     (measures.is_open(what) || measures.unfinished.recent_fault));
 }
 
 }  // namespace
@@ -96,7 +94,7 @@ Bound controller(const Measures& measures, std::size_t) {
 Bound changes(const Measures& measures, std::size_t) {
   return measured_if(!measures.operations.asked.empty() &&
                      (measures.is_open(Missed::What::kChanges) || measures.is_open(Missed::What::kController) ||
-                      measures.unfinished.recent_fault || stopped_load(measures) != nullptr));
+                      measures.unfinished.recent_fault));
 }
 
 Bound partitions(const Measures& measures, std::size_t) {

@@ -214,9 +214,8 @@ struct JmxSample {
 
 /// The run depends on behaviour that the model lacks, so its client impact may be understated.
 struct NotModelled {
-  std::string mechanism;  // a stable identifier, such as "log_recovery"
+  std::string mechanism;  // a stable identifier, such as "log_recovery"; unknown.cpp lists what each one hides
   std::string text;
-  bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
   std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
 /// The mechanism without which a run's mean operation latency is only a lower bound.

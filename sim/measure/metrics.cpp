@@ -80,7 +80,7 @@ constexpr Metric kUnavailableController =
            "total time without a controller that can commit: none is active, or it is paused or has no majority",
            "kafka.controller:type=KafkaController,name=ActiveControllerCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
-        .open_if(so_far::controller);
+        .open_if(so_far::controller, Subject::kController);
 
 constexpr std::array kMetrics{
     // After the fault, until ...
@@ -123,7 +123,8 @@ constexpr std::array kMetrics{
         .open_if(so_far::split_votes),
     Metric{"failovers", Unit::kCount, "run", "controller failovers, including unfinished ones",
            "kafka.controller:type=KafkaController,name=NewActiveControllersCount",
-           [](const Measures& m, std::size_t) { return Value(static_cast<std::int64_t>(m.failovers.size())); }},
+           [](const Measures& m, std::size_t) { return Value(static_cast<std::int64_t>(m.failovers.size())); }}
+        .about(Subject::kController),
     Metric{"commit_latency", Unit::kNanoseconds, "batch",
            "time from append to commit, per batch (Kafka's metric divides by the number of records)",
            "kafka.server:type=raft-metrics commit-latency-avg, commit-latency-max",
@@ -149,7 +150,8 @@ constexpr std::array kMetrics{
     Metric{"operations_ok", Unit::kCount, "run", "metadata operations that succeeded", "",
            [](const Measures& m, std::size_t) { return Value(m.operations.ok); }, {}, /*more_is_better=*/true},
     Metric{"operations_failed", Unit::kCount, "run", "metadata operations that failed or had no effect", "",
-           [](const Measures& m, std::size_t) { return Value(m.operations.failed); }}.open_if(so_far::changes),
+           [](const Measures& m, std::size_t) { return Value(m.operations.failed); }}
+        .open_if(so_far::changes, Subject::kOperations),
     Metric{"admin_changes_failed", Unit::kCount, "run",
            "voter changes, feature upgrades and unregistrations that were refused, timed out or remained pending", "",
            [](const Measures& m, std::size_t) { return Value(m.admin_changes_failed); }},
@@ -164,43 +166,44 @@ constexpr std::array kMetrics{
     Metric{"unavailable_controller_longest", Unit::kNanoseconds, "run",
            "longest interval without an active controller that can commit", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller_longest.count()); }}
-        .open_if(so_far::controller),
+        .open_if(so_far::controller, Subject::kController),
     Metric{"unavailable_changes", Unit::kNanoseconds, "run",
            "total time with metadata operations pending and none succeeding; an interval counts if it lasts 200 ms, or "
            "four times the median latency before the first fault if that is longer; no value without operations",
            "",
            [](const Measures& m, std::size_t) {
              return m.operations.asked.empty() ? Value() : Value(m.unavailable.changes.count());
-           }}.open_if(so_far::changes),
+           }}.open_if(so_far::changes, Subject::kOperations),
     Metric{"unavailable_changes_longest", Unit::kNanoseconds, "run",
            "longest interval with metadata operations pending and none succeeding", "",
            [](const Measures& m, std::size_t) {
              return m.operations.asked.empty() ? Value() : Value(m.unavailable.changes_longest.count());
-           }}.open_if(so_far::changes),
+           }}.open_if(so_far::changes, Subject::kOperations),
     Metric{"write_gap", Unit::kNanoseconds, "run", "longest interval between two successful metadata operations", "",
            [](const Measures& m, std::size_t) {
              return m.operations.asked.empty() ? Value() : Value(m.unavailable.write_gap.count());
            }}
-        .open_if(so_far::changes),
+        .open_if(so_far::changes, Subject::kOperations),
     Metric{"unavailable_partitions", Unit::kPartitionNanoseconds, "run",
            "time without an available leader, summed over all partitions",
            "kafka.controller:type=KafkaController,name=OfflinePartitionsCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions.count()); }}
-        .open_if(so_far::partitions),
+        .open_if(so_far::partitions, Subject::kLeaders),
     Metric{"unavailable_partitions_longest", Unit::kNanoseconds, "run",
            "longest time that any partition had no available leader",
            "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_longest.count()); }}
-        .open_if(so_far::partitions),
+        .open_if(so_far::partitions, Subject::kLeaders),
     Metric{"unavailable_partitions_most", Unit::kCount, "run",
            "peak number of partitions without an available leader", "",
-           [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }},
+           [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }}
+        .about(Subject::kLeaders),
     Metric{"unavailable_acks_all_longest", Unit::kNanoseconds, "run",
            "longest time that any partition could not acknowledge acks=all writes", "",
            [](const Measures& m, std::size_t) {
              if (!m.availability) return Value();
              return Value(m.availability->longest_at_least.value_or(m.availability->longest()).count());
-           }}.open_if(so_far::acks_all),
+           }}.open_if(so_far::acks_all, Subject::kAcksAll),
     Metric{"partitions_with_loss", Unit::kCount, "run",
            "partitions that lose acknowledged acks=all records if written to continuously",
            "",
@@ -211,25 +214,26 @@ constexpr std::array kMetrics{
            "longest time that producers could not write to one of their partitions", "",
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.writing_longest.count()) : Value();
-           }}.open_if(so_far::writing),
+           }}.open_if(so_far::writing, Subject::kClients),
     Metric{"unavailable_reading_longest", Unit::kNanoseconds, "run",
            "longest time that consumers could not read one of their partitions", "",
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/true) ? Value(m.data.reading_longest.count()) : Value();
-           }}.open_if(so_far::reading),
+           }}.open_if(so_far::reading, Subject::kClients),
     Metric{"records_lost", Unit::kCount, "run", "records lost after they were acknowledged to a producer",
            "", [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.lost) : Value();
-           }}.open_if(so_far::records_lost),
+           }}.open_if(so_far::records_lost, Subject::kRecords),
     Metric{"records_failed", Unit::kCount, "run", "records that a producer failed (delivery.timeout.ms or retries)",
            "kafka.producer:type=producer-metrics record-error-total",
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.failed) : Value();
-           }}.open_if(so_far::writing),
+           }}.open_if(so_far::writing, Subject::kClients),
     Metric{"brokers_fenced", Unit::kCount, "run",
            "times that a broker was fenced (ZooKeeper: deregistered), excluding controlled shutdowns",
            "kafka.controller:type=KafkaController,name=FencedBrokerCount",
-           [](const Measures& m, std::size_t) { return Value(m.brokers_fenced()); }}.open_if(so_far::fencings),
+           [](const Measures& m, std::size_t) { return Value(m.brokers_fenced()); }}
+        .open_if(so_far::fencings, Subject::kLeaders),
     Metric{"heartbeats_found", Unit::kNanoseconds, "broker",
            "time until the broker discovers the new controller; it heartbeats within broker.heartbeat.interval.ms",
            "", turned<&Turned::heartbeats>, kKraft}.open_if(so_far::heartbeats),
@@ -248,7 +252,7 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(m.voters_behind); }, kKraft},
     Metric{"sessions_expired", Unit::kCount, "run", "ZooKeeper sessions that expired", "",
            [](const Measures& m, std::size_t) { return Value(m.sessions.expired); }, kZookeeper}
-        .open_if(so_far::fencings),
+        .open_if(so_far::fencings, Subject::kLeaders),
     Metric{"connects_per_second", Unit::kCount, "run",
            "peak number of ZooKeeper client connections per second", "",
            [](const Measures& m, std::size_t) { return Value(m.sessions.connects_most); }, kZookeeper},
@@ -327,7 +331,7 @@ std::optional<Sample> Metric::sample(const Measures& measures, std::size_t which
     if (measured || *bound > 0 || per != "run") return Sample{std::max(*bound, measured.value_or(0)), true};
   }
   if (!measured) return std::nullopt;
-  return Sample{.value = *measured, .open = applies && per == "run" && measures.is_incomplete()};
+  return Sample{.value = *measured, .open = applies && per == "run" && is_lower_bound(*this, measures)};
 }
 
 std::vector<Sample> Metric::observed(const Measures& measures) const {

@@ -15,6 +15,7 @@
 
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/measure/unknown.hpp"
 #include "sim/stats/censored.hpp"
 #include "sim/stats/statistics.hpp"
 
@@ -41,10 +42,16 @@ struct Metric {
   bool more_is_better = false;
   Getter so_far = nullptr;  // a lower bound, if the value was still growing at the end (lower_bounds.hpp)
   std::string_view alias_of{};  // of a deprecated name: data formats keep it, reports for people omit it
+  Subject subject = Subject::kOther;
 
-  [[nodiscard]] constexpr Metric open_if(Getter lower_bound) const {
-    Metric metric = *this;
+  [[nodiscard]] constexpr Metric open_if(Getter lower_bound, Subject measured = Subject::kOther) const {
+    Metric metric = about(measured);
     metric.so_far = lower_bound;
+    return metric;
+  }
+  [[nodiscard]] constexpr Metric about(Subject measured) const {
+    Metric metric = *this;
+    metric.subject = measured;
     return metric;
   }
   /// The same metric under a name that an earlier release used.

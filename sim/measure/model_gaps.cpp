@@ -190,28 +190,26 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,
-                        const std::string& consequence, bool hides_client_outages) {
+                        const std::string& consequence) {
     if (brokers.empty()) return;
     std::ranges::sort(brokers);
     brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
     gaps.push_back({.mechanism = mechanism,
                     .text = what + cluster::names(brokers, seen.naming()) + ". " + consequence,
-                    .hides_client_outages = hides_client_outages,
                     .general_text = what + "a broker. " + consequence});
   };
   if (seen.models_recovery) {
     note("file_system_stall", brokers_with_absorbed_stalls(episodes, end),
          "the file system's journal and segment rolls on ",
-         "With a stalled disk they can block appends before the page cache is full.", false);
+         "With a stalled disk they can block appends before the page cache is full.");
     note("data_disk", brokers_with_unmodelled_delays(seen, episodes, end),
          "the latency of appends to the slow disk of ",
-         "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.", true);
+         "Only a stall of the broker's own disk, or a bandwidth below its inbound rate, fills the page cache.");
   } else {
     note("data_disk", brokers_hit(seen, [&](const FaultSeen& fault) { return delays_appends(fault, end); }),
          "appends to the stalled or slow disk of ",
          "They block once the page cache is full, while the broker remains leader. To simulate that, set "
-         "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.",
-         true);
+         "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
   }
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
     const auto exited = [&](const Episode& exit) {
@@ -221,33 +219,30 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
            std::ranges::count_if(episodes.of(Kind::kProcessEnded), exited) < std::ssize(fault.nodes);
   };
   note("data_disk_errors", brokers_hit(seen, fails_unnoticed), "I/O errors of topic logs on ",
-       "A real broker takes the log directory offline, and exits if it has no other.", true);
+       "A real broker takes the log directory offline, and exits if it has no other.");
   note("request_cpu", brokers_hit(seen, [&](const FaultSeen& fault) { return delays_requests(fault, end); }),
-       "the CPU time of Produce and Fetch on ", "A real broker with a slow CPU also serves clients slowly.", true);
+       "the CPU time of Produce and Fetch on ", "A real broker with a slow CPU also serves clients slowly.");
   note("data_corruption",
        brokers_hit(seen, is_one_of<cluster::BitRotFault, cluster::LostWriteFault, cluster::MisdirectedWriteFault>),
-       "corruption of topic logs on ", "Only the metadata log is corrupted.", false);
+       "corruption of topic logs on ", "Only the metadata log is corrupted.");
   std::vector<NodeId> erased;
   if (std::ranges::all_of(seen.clients, &cluster::DataClients::reads)) erased = brokers_hit(seen, wipes);
   for (const Episode& change : last_copies_destroyed(seen, episodes)) erased.push_back(change.node);
   note("untracked_records", erased, "the records on the erased or failed disk of ",
-       "Lost records are counted only in partitions that producers use, and only once these have a new leader.", false);
+       "Lost records are counted only in partitions that producers use, and only once these have a new leader.");
   if (!seen.models_recovery) {
     note("log_recovery", restarted_brokers(episodes, true), "log recovery after the unclean shutdown of ",
          "It can keep a real broker offline for minutes. To simulate it, set cluster.topics[].size or add "
-         "\"recovery\": {}.",
-         false);
+         "\"recovery\": {}.");
     note("replica_catch_up", restarted_brokers(episodes, false), "replica catch-up after the restart of ",
          "Real replicas stay out of the ISR until they have fetched the records they missed. To simulate that, set "
-         "workload[].clients.rate or add \"recovery\": {}.",
-         false);
+         "workload[].clients.rate or add \"recovery\": {}.");
   } else if (const EpisodeList overloads = episodes.all({Kind::kReplicationOverloaded}); !overloads.empty()) {
     const auto& overload = overloads.front().get().as<cluster::ReplicationOverloaded>();
     note("throughput", {overloads.front().get().node}, "the throughput limit of ",
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +
              bottleneck_text(overload.bottleneck, seen.naming()) +
-             ". Real producers would be throttled, or followers would leave the ISR.",
-         true);
+             ". Real producers would be throttled, or followers would leave the ISR.");
   }
   return gaps;
 }

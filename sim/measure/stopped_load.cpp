@@ -4,11 +4,6 @@
 #include <algorithm>
 
 namespace kraftsim::measure {
-namespace {
-
-constexpr const char* kStoppedLoadMechanism = "stopped_load";
-
-}  // namespace
 
 void note_stopped_load(const cluster::Workload& workload, Measures& measures) {
   const auto& loads = workload.create_topics;
@@ -24,14 +19,9 @@ void note_stopped_load(const cluster::Workload& workload, Measures& measures) {
       std::ranges::none_of(measures.missed, is_later_failover)) {
     return;
   }
-  measures.not_modelled.push_back({.mechanism = kStoppedLoadMechanism,
+  measures.not_modelled.push_back({.mechanism = "stopped_load",
                                    .text = "the effect of a fault or failover on metadata operations. It began after "
                                            "the last request (create_topics.until)."});
-}
-
-const NotModelled* stopped_load(const Measures& measures) {
-  const auto note = std::ranges::find(measures.not_modelled, kStoppedLoadMechanism, &NotModelled::mechanism);
-  return note == measures.not_modelled.end() ? nullptr : &*note;
 }
 
 }  // namespace kraftsim::measure

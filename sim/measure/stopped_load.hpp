@@ -10,7 +10,4 @@ namespace kraftsim::measure {
 /// Adds a note to `not_modelled` if every topic load has an end and a fault or failover began after the last request.
 void note_stopped_load(const cluster::Workload& workload, Measures& measures);
 
-/// That note, or nullptr.
-[[nodiscard]] const NotModelled* stopped_load(const Measures& measures);
-
 }  // namespace kraftsim::measure

@@ -177,12 +177,12 @@ Clauses partition_effects(const Measures& measures) {
                       open ? "; not recovered by the end of the run" : "")};
 }
 
-/// In a row of the table, the label is the subject.
-enum class Subject : std::uint8_t { kNamed, kImplied };
+/// In a row of the table, the label already names the clients.
+enum class ClientName : std::uint8_t { kStated, kImplied };
 
-std::string client_subject(const Measures& measures, std::int32_t client, Subject subject) {
+std::string client_subject(const Measures& measures, std::int32_t client, ClientName subject) {
   const std::vector<cluster::DataClients>& all = measures.data.clients;
-  if (subject == Subject::kNamed) return who(all, client) + " ";
+  if (subject == ClientName::kStated) return who(all, client) + " ";
   const cluster::DataClients& clients = all[static_cast<std::size_t>(client)];
   const auto differs = [&](const cluster::DataClients& other) { return !other.reads && other.acks != clients.acks; };
   return !clients.reads && std::ranges::any_of(all, differs) ? "acks=" + line(clients.acks) + ": " : "";
@@ -190,7 +190,7 @@ std::string client_subject(const Measures& measures, std::int32_t client, Subjec
 
 /// The outages of one group of clients that had ended, or else those that had not.
 std::optional<std::string> client_outage_clause(const Measures& measures, std::int32_t client, bool open,
-                                                Subject subject) {
+                                                ClientName subject) {
   const cluster::DataClients& clients = measures.data.clients[static_cast<std::size_t>(client)];
   const Tally waves = tally(measures.events, clients.reads ? Kind::kReadingStood : Kind::kWritingStood, open, client);
   if (!waves) return std::nullopt;
@@ -208,7 +208,7 @@ std::optional<std::string> client_outage_clause(const Measures& measures, std::i
   return fmt::format("{}could not {} {} {}", prefix, clients.reads ? "read" : "write to", affected, duration);
 }
 
-Clauses client_effects(const Measures& measures, bool readers, Subject subject = Subject::kNamed) {
+Clauses client_effects(const Measures& measures, bool readers, ClientName subject = ClientName::kStated) {
   Clauses clauses;
   for (const bool open : {true, false}) {
     for (std::int32_t client = 0; client < std::ssize(measures.data.clients); ++client) {
@@ -230,8 +230,12 @@ std::string why_unknown(const Measures& measures, std::string_view metric) {
   const auto sample = find_metric(metric)->sample(measures, 0);
   if (!sample) return "not measured: the release that saved this result did not record it";
   if (!sample->open) return {};
+  const Subject subject = find_metric(metric)->subject;
   const std::string so_far =
-      metric == "records_lost" ? "unknown: no loss observed" : "unknown: no significant outage observed";
+      subject == Subject::kRecords ? "unknown: no loss observed" : "unknown: no significant outage observed";
+  if (const auto gap = hidden_by(measures, subject)) {
+    return so_far + ", but the simulation does not model " + gap->substr(0, gap->find(". "));
+  }
   if (measures.cut_short) return so_far + ", but the run ended early";
   if (rolls_incomplete(measures, 0) > 0) return so_far + ", but the rolling restart did not complete";
   if (measures.unfinished.pending_fault) return so_far + ", but a fault was never injected";
@@ -240,7 +244,11 @@ std::string why_unknown(const Measures& measures, std::string_view metric) {
 
 ImpactRow availability_row(const Measures& measures, ImpactArea area, const Clauses& effects, std::string_view metric,
                            const std::string& remark = {}) {
-  if (!effects.empty()) return {area, ImpactStatus::kAffected, join_clauses(effects)};
+  if (!effects.empty()) {
+    const bool is_hidden = hidden_by(measures, find_metric(metric)->subject).has_value();
+    const char* const bound = is_hidden ? "; this is a lower bound, because the effect of a fault is not modelled" : "";
+    return {area, ImpactStatus::kAffected, join_clauses(effects) + bound};
+  }
   if (std::string why = why_unknown(measures, metric); !why.empty()) return {area, ImpactStatus::kNotSimulated, why};
   const Duration longest(find_metric(metric)->sample(measures, 0)->value);
   if (longest == Duration{}) return {area, ImpactStatus::kOk, "no impact" + remark};
@@ -281,13 +289,7 @@ ImpactRow clients_row(const Measures& measures, bool readers) {
   if (!measures.data.has(readers) && find_metric(metric)->recorded(measures)) {
     return {area, ImpactStatus::kNotSimulated, "not simulated: the scenario has no " + clients};
   }
-  Clauses effects = client_effects(measures, readers, Subject::kImplied);
-  if (std::ranges::any_of(measures.not_modelled, &NotModelled::hides_client_outages)) {
-    if (effects.empty()) {
-      return {area, ImpactStatus::kNotSimulated, "unknown: the effect of a fault on " + clients + " is not modelled"};
-    }
-    effects.emplace_back("this is a lower bound, because the effect of a fault is not modelled");
-  }
+  const Clauses effects = client_effects(measures, readers, ClientName::kImplied);
   const bool had_offline_partitions = measures.unavailable.partitions_longest >= kNoticed;
   return availability_row(measures, area, effects, metric,
                           had_offline_partitions          ? ", although some partitions had no available leader"
@@ -361,13 +363,6 @@ ImpactRow data_loss_row(const Measures& measures) {
   }
   if (std::string why = why_unknown(measures, "records_lost"); !why.empty()) {
     return {kArea, ImpactStatus::kNotSimulated, why};
-  }
-  const auto is_untracked = [](const cluster::DataClients& clients) {
-    return !clients.reads && clients.acks == cluster::Acks::kNone;
-  };
-  if (std::ranges::any_of(measures.data.clients, is_untracked)) {
-    return {kArea, ImpactStatus::kNotSimulated,
-            "unknown: records sent with acks=0 are not tracked; no acknowledged records or committed metadata lost"};
   }
   return {kArea, ImpactStatus::kOk, "no acknowledged records or committed metadata lost"};
 }

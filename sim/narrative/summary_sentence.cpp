@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/measure/model_gaps.hpp"
+#include "sim/measure/unknown.hpp"
 #include "sim/measure/waves.hpp"
 #include "sim/narrative/availability_effects.hpp"
 #include "sim/narrative/impact.hpp"
@@ -57,13 +58,17 @@ std::vector<std::string> losses(const RunInputs& seen, const Episodes& episodes,
 /// What to say if producers and consumers had no outage. `quiet`: there was no other impact either.
 std::string absence_of_impact(const RunInputs& seen, const Measures& measures, bool quiet) {
   const std::vector<NotModelled>& gaps = measures.not_modelled;
-  if (std::ranges::any_of(gaps, &NotModelled::hides_client_outages)) {
+  if (hidden_by(measures, Subject::kClients)) {
     return "the effect on producers and consumers is not modelled";
   }
   if (measures.unfinished.recent_fault) return "the run ended before the last fault could affect clients";
   const bool asked = measures.operations.ok + measures.operations.failed > 0;
+  if (quiet && hidden_by(measures, Subject::kController)) return "the effect on the controller is not modelled";
   if (seen.clients.empty() && (!quiet || !asked)) return quiet ? "no outage; no client requests were simulated" : "";
   if (measures.unfinished.records_at_risk) return "acknowledged records may still be lost after the end of the run";
+  if (!seen.clients.empty() && hidden_by(measures, Subject::kRecords)) {
+    return kinds_of(seen.clients) + " had no outage, but it is unknown whether records were lost";
+  }
   if (!seen.clients.empty() && !acks_all_effects(measures).empty()) {
     const bool readers = covered_partitions(measures, true) > covered_partitions(measures, false);
     const std::string coverage = partial_coverage(measures, readers);

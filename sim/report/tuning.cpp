@@ -2,7 +2,6 @@
 #include "sim/report/tuning.hpp"
 
 #include <algorithm>
-#include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -20,6 +19,15 @@ using scenario::Tuned;
 using enum Table::Align;
 
 constexpr std::size_t kMostInfluences = 6;
+
+/// What the runs did not cover; empty if there is nothing.
+std::string caveat_text(const Tuned& tuned) {
+  if (tuned.not_modelled) return "Not modelled: " + *tuned.not_modelled;
+  if (tuned.has_pauses || tuned.interrupted) return {};
+  return "The scenario never pauses a controller, but every JVM has GC pauses, which are a common cause of false "
+         "failovers. Derive them from a GC log with 'kraftsim calibrate', or start from the built-in scenario "
+         "controllers_with_gc.";
+}
 
 /// "0.042 an hour", with as many digits as mean something.
 std::string rate_text(double per_hour) { return std::isfinite(per_hour) ? fmt::format("{:.2g}", per_hour) : "-"; }
@@ -64,6 +72,7 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
   table.row({"", "", "", "false"});
   table.row({"", "from, to", "mean difference [95 % CI]", "failovers"});
   std::size_t shown = 0;
+  bool marks_a_key = false;
   for (const scenario::Influence& influence : tuned.influences) {
     const bool found =
         influence.judged.finding == measure::Finding::kBetter || influence.judged.finding == measure::Finding::kWorse;
@@ -71,7 +80,9 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
     const auto& [mean, low, high] = *influence.judged.difference;
     const auto amount = [&](double value) { return value_text(std::llround(value), metric.unit); };
     const std::string change = (mean < 0 ? "" : "+") + amount(mean);
-    table.row({influence.setting, fmt::format("{}, {}", influence.usual, influence.tried),
+    marks_a_key = marks_a_key || influence.simulator_only;
+    table.row({influence.setting + (influence.simulator_only ? " *" : ""),
+               fmt::format("{}, {}", influence.usual, influence.tried),
                influence.judged.has_lower_bounds()
                    ? fmt::format("at {} {}", influence.judged.design_open > 0 ? "least" : "most", change)
                    : fmt::format("{} [{}, {}]", change, amount(low), amount(high)),
@@ -86,7 +97,8 @@ std::string influences_text(const Tuned& tuned, const measure::Metric& metric, c
           : paragraph(fmt::format("The effect of {} is unknown, because {} is only a lower bound in some runs.",
                                   count_text(undecided, "change", "changes"), metric.name));
   if (shown == 0) return text + (open.empty() ? "No setting has a significant effect when halved or doubled.\n" : open);
-  return text + table.text() + open +
+  const std::string mark = marks_a_key ? "* Only kraftsim has this key; Kafka and ZooKeeper use a constant.\n" : "";
+  return text + table.text() + mark + open +
          paragraph(fmt::format("Each of {} was halved and doubled separately, using the timeouts selected above. A "
                                "controller was killed in each run. Only statistically significant effects are listed "
                                "(Holm 1979). False failovers are counted over {} runs of {}.",
@@ -130,9 +142,12 @@ std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, 
   if (!tuned.engine_release.empty()) {
     text += paragraph("Engine: " + engine_text(scenario.clusters.front(), tuned.engine_release) + ".");
   }
-  text += '\n' + curve_text(tuned) + '\n';
+  text += '\n' + (tuned.curve.empty() ? "" : curve_text(tuned) + '\n');
   const std::string wanted = rate_text(how.wanted_per_hour);
   if (tuned.interrupted) return text + "Interrupted: the results are partial.\n";
+  if (tuned.lacks_evidence || tuned.not_modelled) {
+    return text + paragraph("Inconclusive: no timeout is recommended. " + caveat_text(tuned));
+  }
   if (!tuned.chosen) {
     return text + paragraph(fmt::format("No timeout of up to 30 s keeps false failovers below {} per hour.", wanted));
   }
@@ -145,6 +160,7 @@ std::string tuning_text(const scenario::Scenario& scenario, const Tuned& tuned, 
           '\n';
   for (const scenario::Override& set : tuned.fresh->settings)
     text += fmt::format("  --set {}={}\n", set.pointer, set.value);
+  if (const std::string caveat = caveat_text(tuned); !caveat.empty()) text += paragraph("Caveat: " + caveat);
   text += "\nConfirmation with new seeds (95 % upper confidence bounds):\n";
   if (tuned.fresh_smaller) text += check_text(*tuned.fresh_smaller, how.wanted_per_hour, paint);
   text += check_text(*tuned.fresh, how.wanted_per_hour, paint);
@@ -161,6 +177,7 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
       return difference ? Document(std::llround(*difference.*what)) : Document();
     };
     influences.push_back({{"setting", influence.setting},
+                          {"simulator_only", influence.simulator_only},
                           {"from", influence.usual},
                           {"to", influence.tried},
                           {"false_failovers_from", influence.false_usual},
@@ -182,6 +199,7 @@ std::string tuning_json(const scenario::Scenario& scenario, const Tuned& tuned, 
                   {"metric", how.metric->name},
                   {"influences", std::move(influences)},
                   {"interrupted", tuned.interrupted}};
+  if (const std::string caveat = caveat_text(tuned); !caveat.empty()) result["caveat"] = caveat;
   if (tuned.metric_missing) {
     result["missing_metric"] = {{"reason", reason_name(*tuned.metric_missing)},
                                 {"text", missing_metric_text(tuned, *how.metric)}};

@@ -8,7 +8,6 @@
 #include "sim/measure/lower_bounds.hpp"
 #include "sim/measure/metrics.hpp"
 #include "sim/measure/waves.hpp"
-#include "sim/measure/stopped_load.hpp"
 #include "sim/measure/watched_faults.hpp"
 #include "sim/support/layout.hpp"
 
@@ -101,28 +100,25 @@ void discount_if_incomplete(const measure::Measures& measures, ExpectationResult
   }
 }
 
-/// A batch has a row only once it is committed, and a propagation once the last broker has applied the change.
-/// One may still be waiting if the run ended without a controller, or with a failed broker that still has its session.
-bool may_lack_a_row(const measure::Metric& metric, const measure::Measures& measures) {
-  const bool no_controller = measures.is_open(measure::Missed::What::kController);
-  if (metric.per == "propagation") return no_controller || measures.unfinished.silent_broker;
-  return metric.per == "batch" && no_controller;
-}
-
 /// Explains an undecided lower bound that the model, and not the end of the run, is responsible for.
 void name_model_gap(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
   if (result.held || !result.lower_bound) return;
-  const auto bound = measure::find_metric(expected.metric)->so_far;
-  if (bound == measure::so_far::operation && measures.operations.ok == 0) {
+  const measure::Metric& metric = *measure::find_metric(expected.metric);
+  if (metric.so_far == measure::so_far::operation && measures.operations.ok == 0) {
     result.observed = "no metadata operation succeeded";
   }
-  const measure::NotModelled* stopped = measure::stopped_load(measures);
-  if (stopped != nullptr && bound == measure::so_far::changes) result.observed = "not modelled: " + stopped->text;
-  const auto gap = std::ranges::find_if(measures.not_modelled, &measure::NotModelled::hides_client_outages);
-  if (gap == measures.not_modelled.end()) return;
-  if (bound == measure::so_far::writing || bound == measure::so_far::reading) {
-    result.observed = "not modelled: " + gap->text;
-  }
+  if (const auto gap = hidden_by(measures, metric.subject)) result.observed = "not modelled: " + *gap;
+}
+
+/// Recovery concerns the controller. An alert can concern the controller, the brokers or their partitions.
+void discount_if_hidden(const Expectation& expected, const measure::Measures& measures, ExpectationResult& result) {
+  using measure::Subject;
+  if (result.held != true || !expected.metric.empty()) return;
+  std::optional<std::string> gap = hidden_by(measures, Subject::kController);
+  if (!gap && expected.no_alert) gap = hidden_by(measures, Subject::kAcksAll);
+  if (!gap) return;
+  result.held.reset();
+  result.observed = "not modelled: " + *gap;
 }
 
 }  // namespace
@@ -131,7 +127,10 @@ std::vector<measure::Sample> samples_for(const Expectation& expected, const meas
   const measure::Metric* metric = measure::find_metric(expected.metric);
   ENSURE(metric != nullptr, "the reader lets no other metric pass");
   std::vector<measure::Sample> samples = metric->observed(measures);
-  if (!samples.empty() && may_lack_a_row(*metric, measures)) {
+  if (samples.empty() || !is_lower_bound(*metric, measures)) return samples;
+  if (metric->per == "run") {
+    samples.front().open = true;
+  } else {
     samples.push_back({.value = std::ranges::min(samples, {}, &measure::Sample::value).value, .open = true});
   }
   return samples;
@@ -164,6 +163,7 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
     if (expected.over_sweep || expected.coordination.value_or(result.coordination) != result.coordination) continue;
     ExpectationResult& judged = result.expect.emplace_back(judge(expected, recovery, watched, scenario.jmx, result));
     name_model_gap(expected, result.measures, judged);
+    discount_if_hidden(expected, result.measures, judged);
     discount_if_incomplete(result.measures, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {

@@ -400,7 +400,7 @@ RunResult Run::result() const {
                                                     strokes_.watchers().results(*plane_, recorder_));
     recording.measures.disks = plane_->disk_usage();
     if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
-    if (!verdict_only_) measure::note_stopped_load(spec_->workload, recording.measures);
+    measure::note_stopped_load(spec_->workload, recording.measures);
     result.measures = measure::narrate(std::move(recording));
   }
   result.measures.jmx = jmx_;

@@ -88,7 +88,8 @@ Command tune_command() {
           "continue until its end and must not kill any node.\n\n"
           "Also shows how longer timeouts delay recovery from a real controller failure, and which settings\n"
           "affect that most.\n\n"
-          "Exit code 4 means that no timeout of up to 30 s meets the target.\n\n"
+          "It simulates hundreds of hours, which takes a few minutes of CPU time. Exit code 4 means that no\n"
+          "timeout of up to 30 s meets the target, or that the scenario has no pauses on which to base one.\n\n"
           "  kraftsim tune controllers_with_gc\n"
           "  kraftsim tune controllers_with_gc --false-failovers 1/week --format json",
       .options = tune_options,

@@ -1,0 +1,85 @@
+"""A value that is unknown or not modelled never passes, wins, supports a recommendation or reads as "no impact"."""
+
+import json
+import subprocess
+
+import pytest
+from scenario_cli import BIN, run
+
+INCONCLUSIVE = 4
+TOPICS = [{"partitions": 6, "replication": 3, "min_insync_replicas": 2}]
+CLIENTS = [{"clients": {"producers": 1, "consumers": 1}}]
+
+
+def with_fault(fault, **more):
+    scenario = {"duration": "40s", "cluster": {"topics": TOPICS}, "workload": CLIENTS, "faults": [{"at": "5s"} | fault]}
+    return scenario | more
+
+
+def never_more_than(metric):
+    is_count = metric in ("records_lost", "failovers", "unavailable_partitions_most")
+    return {"metric": metric} | ({"at_most": 0} if is_count else {"max": {"below": "1s"}})
+
+
+ACKS_0 = with_fault(
+    {"partition": {"isolate": "broker:1", "for": "20s"}}, workload=[{"clients": {"producers": 1, "acks": "0"}}]
+)
+STALLED_DISK = with_fault({"stall_disk": {"node": "broker:1", "for": "20s"}})
+SLOW_CPU = with_fault({"slow_cpu": {"node": "broker:1", "percent": 1000, "for": "10s"}})
+# A scenario, a metric that its simulation cannot measure, and the row of the impact table that shows the metric.
+HIDDEN = {
+    "acks=0": (ACKS_0, "records_lost", "data_loss"),
+    "stalled disk, clients": (STALLED_DISK, "unavailable_writing_longest", "producers"),
+    "stalled disk, partitions": (STALLED_DISK, "unavailable_acks_all_longest", "partitions"),
+    "slow CPU": (SLOW_CPU, "unavailable_reading_longest", "consumers"),
+}
+each_case = pytest.mark.parametrize(("scenario", "metric", "area"), HIDDEN.values(), ids=HIDDEN)
+
+
+def command(tmp_path, verb, scenario, *options):
+    path = tmp_path / "scenario.json"
+    path.write_text(json.dumps({"version": 1, "description": "test"} | scenario))
+    return subprocess.run([BIN, verb, path, *options], capture_output=True, text=True, timeout=600, check=False)
+
+
+@each_case
+def test_an_unknown_value_passes_no_expectation_and_is_not_reported_as_unaffected(scenario, metric, area):
+    result = run(scenario | {"expect": [never_more_than(metric)]})
+    assert result["verdict"] == "inconclusive" and "not modelled" in result["detail"]
+    [row] = [row for row in result["impact"] if row["area"] == area]
+    assert row["status"] == "not_simulated" and row["text"].startswith("unknown")
+
+
+@each_case
+def test_an_unknown_value_passes_no_expectation_over_a_sweep(tmp_path, scenario, metric, area):
+    expectation = never_more_than(metric) | {"over": "sweep"}
+    done = command(tmp_path, "sweep", scenario | {"expect": [expectation]}, "--seeds", "1-3")
+    assert done.returncode == INCONCLUSIVE, (area, done.stdout, done.stderr)
+
+
+def test_an_unknown_loss_does_not_win_a_comparison(tmp_path):
+    baseline = ACKS_0 | {"workload": [{"clients": {"producers": 1, "acks": "1"}}]}
+    options = ["--seeds", "1-20", "--variant", "z: /workload/0/clients/acks=0", "--limit", "records_lost=0"]
+    done = command(tmp_path, "compare", baseline, *options)
+    assert done.returncode == INCONCLUSIVE
+    [row] = [line for line in done.stdout.splitlines() if line.startswith("  records lost")]
+    assert row.endswith("inconclusive")
+
+
+def test_a_run_that_never_injects_its_fault_does_not_win_a_comparison(tmp_path):
+    crash = {"crash": {"node": "active_controller"}}
+    never = '/faults/0/when={"metric": "UnderReplicatedPartitions", "above": 100}'
+    options = ["--seeds", "1-20", "--variant", f"never: {never}", "--metric", "failovers", "--limit", "failovers=0"]
+    done = command(tmp_path, "compare", with_fault(crash), *options)
+    assert done.returncode == INCONCLUSIVE and "better" not in done.stdout, done.stderr
+
+
+@pytest.mark.parametrize(
+    "faults",
+    [[], [{"at": "1s", "every": "30s", "until": "60s", "pause": {"node": "broker:1", "for": "100ms"}}]],
+    ids=["no faults", "no pause of a controller"],
+)
+def test_tune_recommends_nothing_for_controllers_that_never_pause(tmp_path, faults):
+    done = command(tmp_path, "tune", {"duration": "60s", "faults": faults}, "--false-failovers", "60/hour")
+    assert done.returncode == INCONCLUSIVE
+    assert "kraftsim calibrate" in " ".join(done.stdout.split()) and "--set" not in done.stdout
