@@ -112,7 +112,9 @@ target_compile_options(kraftsim_headers INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-ffp
 target_link_libraries(kraftsim_headers INTERFACE Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(kraftsim_headers INTERFACE
                            "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}/generated>")
-target_include_directories(kraftsim_headers SYSTEM INTERFACE ${XXHASH_INCLUDE_DIR} ${MBEDTLS_INCLUDE_DIR})
+# No installed header needs these. CMake would refuse to export them from build/conda, which is in the source tree.
+target_include_directories(kraftsim_headers SYSTEM INTERFACE
+                           "$<BUILD_INTERFACE:${XXHASH_INCLUDE_DIR}>" "$<BUILD_INTERFACE:${MBEDTLS_INCLUDE_DIR}>")
 
 kraftsim_library(core LIBS kraftsim_headers ${crypto_library})
 add_library(kraftsim::core ALIAS kraftsim_core)
