@@ -1,4 +1,4 @@
-"""The commands, flags, JSON keys, CSV columns and Python names of both releases still exist."""
+"""The commands, flags, JSON keys, CSV columns and Python names of the releases still exist."""
 
 from __future__ import annotations
 

@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import tarfile
 import zlib
+from collections import Counter
 from pathlib import Path
 from typing import Any
 
@@ -38,6 +39,14 @@ def edit_header(path: Path, **values: Any) -> None:
 def kept(tmp_path: Path) -> Path:
     assert kraftsim(*SWEEP, "--keep", tmp_path / "kept.runs").returncode == 0
     return tmp_path / "kept.runs"
+
+
+@pytest.fixture(scope="module")
+def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("released")
+    with tarfile.open(HERE / "released_scenarios.tar.xz") as archive:
+        archive.extractall(folder)
+    return folder
 
 
 def test_format_1_is_merged_with_the_values_that_it_stores() -> None:
@@ -136,11 +145,41 @@ def test_an_edited_line_is_an_error_and_windows_line_ends_are_not(kept: Path) ->
     assert done.returncode == 74 and f"{kept}:2: expected a run" in done.stderr and "checksum" in done.stderr
 
 
-@pytest.mark.parametrize("release", ["4140eda", "b66ebc8"])
-def test_released_replay_files_run_and_say_that_the_simulator_changed(tmp_path: Path, release: str) -> None:
-    with tarfile.open(HERE / "released_scenarios.tar.xz") as archive:
-        archive.extractall(tmp_path)
-    paths = sorted((tmp_path / release / "tests/corpus").glob("*.json"))[:5]
+@pytest.mark.parametrize("release", ["73101d0", "c5849e73"])
+def test_released_shards_are_merged_with_the_events_of_their_timelines(released: Path, release: str) -> None:
+    shards = sorted((released / release / "saved").glob("*.runs"))
+    stored = [json.loads(line[18:]) for path in shards for line in path.read_text().splitlines()[1:]]
+    done = kraftsim("merge", *shards, "--format", "json")
+    assert done.returncode == 0
+    for side in json.loads(done.stdout)["sides"]:
+        runs = [run for run in stored if run["coordination"] == side["coordination"]]
+        kinds = Counter(entry["kind"] for run in runs for entry in run["measures"]["story"])
+        assert len(runs) == 4 and kinds == {kind: each["times"] for kind, each in side["happened"].items()}
+    texts = Counter(entry["text"] for run in stored for entry in run["measures"]["story"])
+    assert Counter(row["text"] for row in rows("merge", *shards, "--table", "story")) == texts
+
+
+@pytest.mark.parametrize("name", ["73101d0/saved/assessed", "c5849e73/saved/assessed", "c5849e73/saved/incident"])
+def test_scenarios_that_released_commands_wrote_run(released: Path, name: str) -> None:
+    assert kraftsim("run", released / f"{name}.json").returncode == 0
+
+
+def test_a_released_replay_file_keeps_its_timer_phase(released: Path) -> None:
+    path = released / "c5849e73/saved/materialised.json"
+
+    def digest(*options: str) -> str:
+        return json.loads(kraftsim("run", path, "--seed", "7", "--format", "json", *options).stdout)["runs"][0]["digest"]
+
+    assert "warm_up" not in path.read_text()
+    assert digest() == digest("--set", "/warm_up=5s") != digest("--set", "/timer_phase=random")
+    assert digest() in kraftsim("replay", path).stdout
+
+
+@pytest.mark.parametrize("release", ["4140eda", "b66ebc8", "73101d0", "c5849e73"])
+def test_released_replay_files_run_and_say_that_the_simulator_changed(
+    released: Path, tmp_path: Path, release: str
+) -> None:
+    paths = sorted((released / release / "tests/corpus").glob("*.json"))[:5]
     done = kraftsim("replay", *paths)
     assert done.returncode == 0
     for path in paths:
@@ -148,8 +187,8 @@ def test_released_replay_files_run_and_say_that_the_simulator_changed(tmp_path: 
         assert f"the digest differs from the saved {saved}: the simulator has changed" in done.stdout
     scenario = json.loads(paths[0].read_text())
     scenario["replay"]["digest"] = done.stdout.split("digest ")[1][:16]
-    paths[0].write_text(json.dumps(scenario))
-    assert "differs" not in kraftsim("replay", paths[0]).stdout
+    (tmp_path / "current.json").write_text(json.dumps(scenario))
+    assert "differs" not in kraftsim("replay", tmp_path / "current.json").stdout
 
 
 def test_the_scenario_in_a_released_playground_link_runs(tmp_path: Path) -> None:

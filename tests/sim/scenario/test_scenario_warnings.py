@@ -18,7 +18,7 @@ def with_clients(clients: dict | None = None, **cluster: dict) -> dict:
     return {"duration": "2s", "cluster": {"topics": TOPICS} | cluster, "workload": [{"clients": load}]}
 
 
-@pytest.mark.parametrize("release, files", [("4140eda", 107), ("b66ebc8", 179)])
+@pytest.mark.parametrize("release, files", [("4140eda", 107), ("b66ebc8", 179), ("73101d0", 205), ("c5849e73", 241)])
 def test_released_scenarios_profiles_and_corpus_are_accepted(tmp_path, release, files):
     with tarfile.open(ROOT / "tests/compat/released_scenarios.tar.xz") as archive:
         archive.extractall(tmp_path)
