@@ -18,7 +18,7 @@ def with_fault(fault, **more):
 
 def never_more_than(metric):
     is_count = metric in ("records_lost", "failovers", "unavailable_partitions_most")
-    return {"metric": metric} | ({"at_most": 0} if is_count else {"max": {"below": "1s"}})
+    return {"metric": metric} | ({"most": 0} if is_count else {"max": {"below": "1s"}})
 
 
 ACKS_0 = with_fault(
