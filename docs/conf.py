@@ -31,5 +31,15 @@ def from_plain_text(app, what, name, obj, options, lines):  # the signature is S
     lines[:] = out
 
 
+def add_navigation(app, name, source):  # the signature is Sphinx's
+    """The index lists the pages as links, which a git host can show. Sphinx needs the same lists as toctrees."""
+    if name != "index":
+        return
+    for caption, links in re.findall(r"^## (.+)\n\n((?:- .+\n)+)", source[0], re.M):
+        pages = "\n".join(re.findall(r"\((\w+)\.md\)", links))
+        source[0] += f"\n```{{toctree}}\n:hidden:\n:caption: {caption}\n\n{pages}\n```\n"
+
+
 def setup(app):
+    app.connect("source-read", add_navigation)
     app.connect("autodoc-process-docstring", from_plain_text)

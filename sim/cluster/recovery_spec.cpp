@@ -41,11 +41,13 @@ std::string describe_sizes(const ClusterSpec& spec) {
                              : stated == 0 ? " (a default; set cluster.topics[].size or recovery.partition_size)"
                                            : " (partly a default; set recovery.partition_size)";
   const RecoverySpec& recovery = *spec.recovery;
-  return fmt::format("{} partition{} of {}{}{}, or {} per broker. Producers write {}/s in total{}.",
-                     grouped(recovery.partitions), recovery.partitions == 1 ? "" : "s",
+  const bool creates_topics = !spec.workload.create_topics.empty();
+  return fmt::format("{} {}partition{} of {}{}{}, or {} per broker. Their logs grow by {}/s in total{}.{}",
+                     grouped(recovery.partitions), creates_topics ? "initial " : "", recovery.partitions == 1 ? "" : "s",
                      least.bytes == most.bytes ? "" : about_bytes(least.bytes) + " to ", about_bytes(most.bytes),
                      origin, about_bytes(average_broker(spec).bytes), about_bytes(recovery.produce_rate),
-                     recovery.produce_rate_stated ? "" : " (a default; set workload[].clients.rate)");
+                     recovery.produce_rate_stated ? "" : " (a default; set workload[].clients.rate)",
+                     creates_topics ? " The workload adds empty topics, so the number of partitions changes." : "");
 }
 
 /// The slowest rate at which `broker` copies from all of its leaders together.

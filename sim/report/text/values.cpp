@@ -8,11 +8,15 @@
 
 namespace kraftsim::report {
 
+std::string partition_time_text(std::int64_t nanoseconds) {
+  return fmt::format("{:.1f} partition-s", static_cast<double>(nanoseconds) / 1e9);
+}
+
 std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit) {
   if (!value) return "-";
   switch (unit) {
-    case measure::Unit::kNanoseconds:
-    case measure::Unit::kPartitionNanoseconds: return duration_text(*value);
+    case measure::Unit::kNanoseconds: return duration_text(*value);
+    case measure::Unit::kPartitionNanoseconds: return partition_time_text(*value);
     case measure::Unit::kNone:
     case measure::Unit::kCount: return fmt::format("{}", *value);
   }

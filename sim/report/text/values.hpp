@@ -11,6 +11,8 @@
 
 namespace kraftsim::report {
 
+/// "766.8 partition-s": a duration that is summed over partitions, and so can exceed that of the run.
+[[nodiscard]] std::string partition_time_text(std::int64_t nanoseconds);
 /// As people read it; "-" for none.
 [[nodiscard]] std::string value_text(const std::optional<std::int64_t>& value, measure::Unit unit);
 /// The same, or "> 49.930 s" for a lower bound.
