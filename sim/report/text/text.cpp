@@ -96,8 +96,9 @@ std::string unavailable_text(const measure::Measures& measures) {
   table.row({"outage", "longest", "total"});
   bool any = false;
   const auto cell = [&](std::string_view metric) {
-    const auto sample = metric.empty() ? std::nullopt : measure::find_metric(metric)->sample(measures, 0);
-    return sample ? (sample->open ? "> " : "") + duration_text(sample->value) : std::string();
+    const measure::Metric* const known = measure::find_metric(metric);
+    const auto sample = known != nullptr ? known->sample(measures, 0) : std::nullopt;
+    return sample ? sample_text(sample, known->unit) : std::string();
   };
   const auto row = [&](std::string what, std::string_view longest, std::string_view sum) {
     if (measure::find_metric(longest)->value(measures, 0).value_or(0) == 0) return;
@@ -106,7 +107,7 @@ std::string unavailable_text(const measure::Measures& measures) {
   };
   row("controller", "unavailable_controller_longest", "unavailable_controller");
   row("metadata writes", "unavailable_changes_longest", "unavailable_changes");
-  row("partition leaders (total is summed)", "unavailable_partitions_longest", "unavailable_partitions");
+  row("partition leaders", "unavailable_partitions_longest", "unavailable_partitions");
   row("producers, per partition", "unavailable_writing_longest", "");
   row("consumers, per partition", "unavailable_reading_longest", "");
   return any ? table.text(2) : "";
@@ -194,12 +195,20 @@ std::string impact_section(const scenario::Scenario& scenario, const RunResult& 
   return caveats.empty() ? text : text + '\n' + caveats;
 }
 
+/// "commit latency: p50 26.6 ms, p99 30.8 ms"
+std::string commit_latency_text(const measure::Measures& measures) {
+  const measure::Sorted samples(measures.commit.total_ns);
+  if (samples.count() == 0) return {};
+  return fmt::format("  commit latency: p50 {}, p99 {}\n", duration_text(samples.quantile(500'000)),
+                     duration_text(samples.quantile(990'000)));
+}
+
 std::string one_run_text(const scenario::Scenario& scenario, const RunResult& run, const RunResult& first,
                          const TextOptions& options) {
   const Paint paint(options.colour);
   const measure::Measures& measures = run.measures;
-  std::string text =
-      verdict_section(run, paint) + engine_lines(scenario, run) + impact_section(scenario, run, first, paint);
+  std::string text = verdict_section(run, paint) + expectations_text(run, paint) + engine_lines(scenario, run) +
+                     impact_section(scenario, run, first, paint);
   if (!measures.story.empty()) {
     text += '\n' + paint.bold("Timeline") + '\n' + story_text(measures.story, options.verbose);
   }
@@ -208,9 +217,8 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
   }
   text += '\n' + paint.bold("Details") + '\n';
   if (measures.failovers.empty()) text += "  no failover\n";
-  text += terms_text(run);
-  text += unavailable_text(measures);
-  text += latencies_text(measures);
+  text += options.verbose ? terms_text(run) + unavailable_text(measures) + latencies_text(measures)
+                          : commit_latency_text(measures);
   text += operations_text(measures.operations);
   if (measures.zookeeper_behind > 0) {
     const auto behind = static_cast<std::uint64_t>(measures.zookeeper_behind);
@@ -218,10 +226,9 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
                                   count_text(behind, "record", "records")),
                       2);
   }
-  text += data_errors_text(measures.data);
+  if (options.verbose) text += data_errors_text(measures.data);
   if (run.liveness) text += liveness_text(*run.liveness, run.measures.naming());
   if (options.verbose) text += markers_text(run.markers, 2);
-  text += expectations_text(run, paint);
   const std::string events = options.verbose ? count_text(run.events, "event", "events") + ", " : "";
   return text + fmt::format("  {} simulated, {}digest {}\n", duration_text(run.simulated.count()), events,
                             kraft::hex(run.digest));

@@ -19,7 +19,7 @@ namespace kraftsim::report {
 
 struct TextOptions {
   bool colour = false;
-  bool verbose = false;  // also print coverage markers, event counts and every timeline entry
+  bool verbose = false;  // also print every metric and timeline entry, the statistical method and coverage markers
 };
 
 [[nodiscard]] std::string run_text(const Build& build, const scenario::Scenario& scenario,
@@ -33,7 +33,7 @@ struct TextOptions {
                                        const Comparison& comparison, const TextOptions& options);
 /// The part of it that says which design is better.
 [[nodiscard]] std::string side_by_side_text(const std::vector<Summary>& sides, const Comparison& comparison,
-                                            const Paint& paint);
+                                            const TextOptions& options);
 
 /// What to say of a run that did not hold: what broke, when, and how to see it again.
 [[nodiscard]] std::string failure_text(const Build& build, const scenario::Scenario& scenario,

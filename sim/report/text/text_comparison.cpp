@@ -67,11 +67,15 @@ std::string finding_text(Finding finding, const Paint& paint) {
   return {};
 }
 
-std::string numbers_text(const Comparison& comparison, const std::vector<std::string>& names, const Paint& paint) {
+/// The stages of a commit are listed only with `verbose`, unless they were requested.
+std::string numbers_text(const Comparison& comparison, const std::vector<std::string>& names,
+                         const TextOptions& options) {
+  const Paint paint(options.colour);
   Table table({kLeft, kRight, kRight, kLeft, kRight, kLeft});
   table.row({"", "p50", "p99", "mean difference [95 % CI]", "wins", ""});
   for (const MetricQuantiles& row : comparison.quantiles) {
     const Metric& metric = *row.metric;
+    if (!options.verbose && std::ranges::count(comparison.metrics, &metric) == 0) continue;
     if (row.side == 0) table.row({words(metric)});
     std::vector<std::string> cells{"  " + names[row.side], sample_text(row.p50, metric.unit),
                                    sample_text(row.p99, metric.unit)};
@@ -206,7 +210,7 @@ bool has_others(const Summary& summary) {
   });
 }
 
-std::string method_text(const std::vector<Summary>& sides, const Comparison& comparison) {
+std::string method_text(const std::vector<Summary>& sides, const Comparison& comparison, bool verbose) {
   std::string text =
       "Differences are paired by seed; brackets show the 95 % confidence interval (CI). \"Wins\" is the fraction of "
       "seeds in which the variant beat the baseline; ties count half.";
@@ -214,6 +218,7 @@ std::string method_text(const std::vector<Summary>& sides, const Comparison& com
   if (std::ranges::any_of(comparison.versus, of_failovers) && std::ranges::any_of(sides, has_others)) {
     text += " Failovers that were not caused by a fault are excluded.";
   }
+  if (!verbose) return paragraph(text);
   if (comparison.versus.size() > 1) {
     text += fmt::format(" The family-wise error rate of the {} findings is at most 5 % (Holm 1979).",
                         comparison.versus.size());
@@ -246,7 +251,9 @@ std::string worst_text(const std::vector<Summary>& sides, const Comparison& comp
 
 }  // namespace
 
-std::string side_by_side_text(const std::vector<Summary>& sides, const Comparison& comparison, const Paint& paint) {
+std::string side_by_side_text(const std::vector<Summary>& sides, const Comparison& comparison,
+                              const TextOptions& options) {
+  const Paint paint(options.colour);
   const std::vector<std::string> names = names_of(sides);
   std::string text = heading("Conclusion", paint);
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -261,7 +268,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
           list_text("Trade-offs:", to_be_weighed(sides, names)) +
           outcomes_text(comparison, names) + also_text(comparison, names);
   if (const std::string assumed = assumptions_sentence(sides); !assumed.empty()) text += '\n' + paragraph(assumed);
-  text += '\n' + heading("Metrics", paint) + numbers_text(comparison, names, paint) + '\n';
+  text += '\n' + heading("Metrics", paint) + numbers_text(comparison, names, options) + '\n';
   const auto has_unfinished_run = [&](const Versus& versus) {
     const auto is_open = [&](const RunValues& run) {
       const auto& value = run.of(*versus.metric).compared;
@@ -271,7 +278,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
                                                 std::ranges::any_of(sides[versus.side].values, is_open));
   };
   if (std::ranges::any_of(comparison.versus, has_unfinished_run)) text += paragraph(kLowerBoundNote);
-  return text + method_text(sides, comparison) + worst_text(sides, comparison);
+  return text + method_text(sides, comparison, options.verbose) + worst_text(sides, comparison);
 }
 
 }  // namespace kraftsim::report

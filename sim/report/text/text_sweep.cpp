@@ -8,6 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/digest.hpp"
+#include "sim/experiment/compared_metrics.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/text.hpp"
@@ -291,24 +292,31 @@ std::string happened_text(const Summary& summary, const Paint& paint) {
   return heading(shown_title(*summary.side) + ": events", paint) + table.text();
 }
 
-/// The metrics that were asked for, or else those that are not phases and have samples.
-std::string other_metrics_text(const SweepFacts& facts, const Summary& summary) {
+/// The metrics that were requested. Otherwise the outages, losses and latencies in `main`, or with `verbose` all
+/// metrics that have samples and are not phases.
+std::string metrics_text(const SweepFacts& facts, const Summary& summary, const std::vector<const Metric*>& main,
+                         const TextOptions& options) {
   Table table({kLeft, kRight, kRight, kRight, kRight, kLeft});
   table.row({"", "p50", "p90", "p99", "max", ""});
+  bool has_rows = false;
   for (const Samples& samples : summary.metrics) {
     const Metric& metric = *samples.metric;
-    const std::size_t count = samples.observed.count();
     if (!metric.alias_of.empty() || !facts.shows(metric)) continue;
     const std::optional<Missing> missing = why_missing(summary, metric);
-    if (facts.metrics.empty() && (metric.per == "failover" || (missing && missing != Missing::kNotRecorded))) continue;
+    const bool is_default = missing ? missing == Missing::kNotRecorded
+                                    : options.verbose || std::ranges::count(main, &metric) > 0;
+    if (facts.metrics.empty() && (metric.per == "failover" || !is_default)) continue;
+    has_rows = true;
     if (missing) {
       quantile_row(table, std::string(metric.name), {}, metric.unit, missing_label(*missing));
       continue;
     }
     quantile_row(table, std::string(metric.name), samples.observed, metric.unit,
-                 fmt::format("{} {}{}", count_text(count), metric.per, metric.per == "batch" ? "es" : "s"));
+                 fmt::format("{} {}{}", count_text(samples.observed.count()), metric.per,
+                             metric.per == "batch" ? "es" : "s"));
   }
-  return table.text();
+  const char* const nothing = summary.side->runs.empty() ? "No run completed.\n" : "No run had an outage.\n";
+  return heading(shown_title(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
 }
 
 bool has_lower_bounds(const Summary& summary) {
@@ -387,8 +395,9 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   if (grid) text += grid_text(facts, sides, paint) + '\n';
   for (const Summary& summary : sides) {
     if (grid) break;
+    text += metrics_text(facts, summary, default_metrics(sides), options) + '\n';
     if (const std::string happened = happened_text(summary, paint); !happened.empty()) text += happened + '\n';
-    text += phases_text(summary, paint) + '\n' + other_metrics_text(facts, summary) + '\n';
+    text += phases_text(summary, paint) + '\n';
   }
   std::string missing;
   for (const std::string& sentence : missing_metric_sentences(sides, facts.metrics)) missing += paragraph(sentence);
@@ -401,8 +410,8 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
 std::string compare_text(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                          const Comparison& comparison, const TextOptions& options) {
   const Paint paint(options.colour);
-  std::string text = head_text(facts, sides, paint) + '\n' + side_by_side_text(sides, comparison, paint) + '\n';
-  if (sides.size() == 2) {  // of more, `sweep` shows each by itself
+  std::string text = head_text(facts, sides, paint) + '\n' + side_by_side_text(sides, comparison, options) + '\n';
+  if (options.verbose && sides.size() == 2) {  // of more, `sweep` shows each by itself
     for (const Summary& summary : sides) text += phases_text(summary, paint) + '\n';
     if (const std::string chart = chart_text(sides[0], sides[1], paint); !chart.empty()) text += chart + '\n';
   }
