@@ -137,13 +137,6 @@ void bind_scenario(py::module_& module) {
       py::arg("text"), py::arg("settings"), py::arg("checked"), "A scenario that was read, as one text.");
   module.def("list_length", &list_length, py::arg("text"), py::arg("settings"), py::arg("pointer"),
              "The length of a list in a scenario: 0 if it is absent, None if the value is not a list.");
-  module.def(
-      "random_start",
-      [](const ScenarioPtr& scenario) -> std::optional<std::pair<std::string, std::string>> {
-        const auto start = scenario::random_start(*scenario);
-        return start ? std::optional(std::pair(start->pointer, start->value)) : std::nullopt;
-      },
-      py::arg("scenario"), "The setting that lets faults strike at random moments of the nodes' timers.");
   module.def("setting_pointer", &scenario::setting_pointer, py::arg("name"), py::arg("source"),
              "The JSON pointer for a configuration key, or the pointer that was given.");
   module.def("schema", [] { return scenario::json_schema("scenario"); }, "The JSON Schema of scenarios.");

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import html
-import json
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
@@ -285,8 +284,7 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
       with `Scenario.with_engine`.
 
-    Fault times are randomised relative to the nodes' timers. Raises ValueError if there is no variant, and any
-    exception that `sweep` raises.
+    Raises ValueError if there is no variant, and any exception that `sweep` raises.
     """
     a = load(a)
     metrics = [known_metric(name) for name in ([metrics] if isinstance(metrics, str) else metrics)]
@@ -309,7 +307,7 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
                 raise ValueError(f"{one.name}: expected one metadata mode, got {' and '.join(one.coordination)}; "
                                  "choose one with coordination=")
     chosen = choose([all_modes(one, of) for one, of in designs.values()], engine, kafka_home)
-    designs = {name: (random_start(one), of) for (name, (_, of)), one in zip(designs.items(), chosen)}
+    designs = {name: (one, of) for (name, (_, of)), one in zip(designs.items(), chosen)}
     deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)
 
@@ -326,9 +324,3 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
         comparison = Comparison(more(f"1-{count}", comparison), find, comparison.looks if comparison else (),
                                 last=count == most, metrics=metrics)
     return comparison
-
-
-def random_start(scenario: Scenario) -> Scenario:
-    """The scenario with a time 0 that is drawn, the same for every design under the same seed."""
-    start = _core.random_start(scenario._checked)
-    return scenario.with_({start[0]: json.loads(start[1])}) if start else scenario

@@ -63,7 +63,6 @@ Subject::Subject(Input input) : input_(std::move(input)), root_(tree_with_overri
   choose_workload();
   if (!spec().recovery) setup_.push_back({"/recovery", "{}"});
   if (!stated().boolean("availability")) setup_.push_back({"/availability", "true"});
-  if (const auto start = scenario::random_start(prepared_)) setup_.push_back(*start);
   reread();
   read_ephemeral();
 }

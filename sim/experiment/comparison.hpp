@@ -108,7 +108,7 @@ using SampleLookup = std::function<measure::Censored(std::size_t side, const mea
 /// With which an interval of these results may miss, so that those of all looks together miss in 5 %.
 [[nodiscard]] double error_of(const Comparison& comparison);
 
-/// One for each side that has runs, by what is judged first. Its command has the random start that `compare` adds.
+/// One for each side that has runs, by what is judged first.
 [[nodiscard]] std::vector<WorstRun> worst_runs(const std::vector<Summary>& sides, const Comparison& comparison);
 
 /// The samples of all runs of a side that it is compared by.

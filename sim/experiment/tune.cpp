@@ -53,7 +53,6 @@ class Tuner {
     const Scenario scenario = read_text(text, path, options);
     coordination_ = scenario.coordination.front();
     faults_ = scenario.faults.size();
-    if (const auto start = random_start(scenario)) options_.overrides.push_back(*start);
     options_.overrides.push_back({"/expect", "[]"});
     hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
   }

@@ -191,17 +191,6 @@ std::optional<Scenario> read_tree(const Value& root, const std::string& path) {
   return scenario;
 }
 
-std::optional<Override> random_start(const Scenario& scenario) {
-  const auto is_study = [](const cluster::ClusterSpec& spec) { return spec.raft_paper.has_value(); };
-  if (!scenario.warm_up.is_constant() || std::ranges::any_of(scenario.clusters, is_study)) return std::nullopt;
-  // Timers run from the start of a cluster. This is a whole number of periods of those that matter by default:
-  // heartbeats (2 s), ZooKeeper's ticks (3 s) and pings (6 s).
-  constexpr Duration kWindow = std::chrono::seconds(18);
-  const Duration from = scenario.warm_up.quantile(0);
-  return Override{"/warm_up",
-                  fmt::format(R"({{"uniform":["{}","{}"]}})", duration_value(from), duration_value(from + kWindow))};
-}
-
 Scenario read_file(const std::filesystem::path& path, const ReadOptions& options) {
   return read_text(scenario_text(path.string()), path.string(), options);
 }

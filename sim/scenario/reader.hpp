@@ -53,11 +53,6 @@ struct ReadOptions {
   std::shared_ptr<const std::string> checkpoint{};  // if set, the content of the file that cluster.checkpoint names
 };
 
-/// What lets faults strike at random moments of the nodes' timers, the same ones for every design under the same seed:
-/// time 0 is drawn. None where it is drawn already, and for studies that begin with fresh timers.
-[[nodiscard]] std::optional<Override> random_start(const Scenario& scenario);
-
-
 /// Throws ScenarioError.
 [[nodiscard]] Scenario read_file(const std::filesystem::path& path, const ReadOptions& options = {});
 /// The same for text at hand; `path` names it in messages, and profiles are looked for beside it.

@@ -168,14 +168,7 @@ Scenario read_design(const Arguments& arguments, const Design& design, const std
     options.overrides.push_back(set);
     if (set.pointer == "/coordination") options.only.reset();
   }
-  const std::string text = scenario::scenario_text(design.path);
-  Scenario scenario = scenario::read_text(text, design.path, options);
-  const auto states_start = [](const Override& set) { return set.pointer.starts_with("/warm_up"); };
-  const auto start = scenario::random_start(scenario);
-  if (start && std::ranges::none_of(options.overrides, states_start)) {
-    options.overrides.push_back(*start);
-    scenario = scenario::read_text(text, design.path, options);
-  }
+  Scenario scenario = scenario::read_text(scenario::scenario_text(design.path), design.path, options);
   if (flag(arguments, "shuffle-ties")) scenario.arguments += " --shuffle-ties";
   name_option(scenario.warnings, design, arguments);
   return scenario;
@@ -405,9 +398,8 @@ Command compare_command() {
       .help =
           "Compares one or more variants with a baseline, which is the first configuration. The configurations\n"
           "are the metadata modes of one scenario, several scenarios, or one scenario with different settings.\n\n"
-          "All configurations run with the same seeds and faults, and differences are paired by seed. Faults\n"
-          "are injected at a random phase of the nodes' timers. Unless --seeds is given without --effect-size,\n"
-          "seeds are added until the comparison is precise enough.\n\n"
+          "All configurations run with the same seeds and faults, and differences are paired by seed. Unless\n"
+          "--seeds is given without --effect-size, seeds are added until the comparison is precise enough.\n\n"
           "--set has two meanings, and a note on stderr states which one applies. With one file, one metadata\n"
           "mode and no --variant, it defines the variant. Otherwise it applies to every configuration. In\n"
           "the same case without --set, --engine defines the variant, which compares two engines.\n\n"

@@ -56,8 +56,7 @@ class ScenarioWriter {
     assumptions_.emplace_back("Settings that no log or properties file states have their defaults.");
     assumptions_.emplace_back(
         "The network, the disks and the CPUs are those of the default profile, and topics are empty.");
-    if (const auto start = scenario::random_start(scenario::read_text(scenario::text_of(document), "incident.json")))
-      document[Document::json_pointer(start->pointer)] = scenario::parse_document(start->value);
+    static_cast<void>(scenario::read_text(scenario::text_of(document), "incident.json"));  // throws if it is invalid
     return {scenario::text_of(document), std::move(assumptions_)};
   }
 

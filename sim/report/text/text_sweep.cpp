@@ -53,14 +53,7 @@ std::string faults_text(const scenario::Scenario& scenario) {
     text += (text.empty() ? "Faults: " : "; ") + scheduled_text(fault);
     if (fault.condition) text += " or later, when " + line(*fault.condition);
   }
-  if (text.empty()) return text;
-  text += '.';
-  if (scenario::random_start(scenario)) {
-    text +=
-        " Every run injects them at the same phase of the nodes' timers, which can bias the results by up to one timer "
-        "period; 'kraftsim compare' randomises the phase.";
-  }
-  return paragraph(text);
+  return text.empty() ? text : paragraph(text + '.');
 }
 
 std::string head_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {

@@ -33,12 +33,13 @@ def test_designs_against_a_baseline():
 
 
 def test_a_run_of_a_comparison_can_be_run_again():
-    """Its command has the random start, and the design's settings."""
+    """Its command has the design's settings, and no others."""
     compared = json.loads(kraftsim("compare", SMALL, "--seeds", "1-3", "--format", "json", "--design",
                                    "five:/cluster/controllers/count=5").stdout)
     for worst in compared["comparison"]["worst"]:
         [side] = [side for side in compared["sides"] if side["label"] == worst["design"]]
         _, *again = shlex.split(worst["reproduce"])
+        assert "warm_up" not in worst["reproduce"]
         [run] = json.loads(kraftsim(*again, "--format", "json").stdout)["runs"]
         assert run["unavailable_ns"]["controller"] == side["metrics"]["unavailable_controller"]["max"]
 

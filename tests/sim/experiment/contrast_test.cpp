@@ -35,15 +35,4 @@ TEST_CASE("coordinations differ in how patient they are") {
                               {"append linger", "25ms", "none", "controller.quorum.append.linger.ms", ""}});
 }
 
-TEST_CASE("a random start is drawn once for a seed, and only where none is drawn") {
-  const Scenario a = cluster("");
-  const auto start = random_start(a);
-  REQUIRE(start);
-  CHECK(start->value == R"({"uniform":["5s","23s"]})");
-  const Scenario drawn = cluster("", {*start});
-  CHECK_FALSE(random_start(drawn));
-  CHECK(run(drawn, Coordination::kKraft, 1, {}).began == run(drawn, Coordination::kKraft, 1, {}).began);
-  CHECK(run(drawn, Coordination::kKraft, 1, {}).began != run(a, Coordination::kKraft, 1, {}).began);
-}
-
 }  // namespace
