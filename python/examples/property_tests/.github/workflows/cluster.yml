@@ -24,15 +24,20 @@ jobs:
           g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
           libyaml-cpp-dev zlib1g-dev libmbedtls-dev libmimalloc-dev
       - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
-      - uses: actions/cache@v5  # lets Hypothesis retry earlier failures first
+      - uses: actions/cache/restore@v5  # lets Hypothesis retry earlier failures first
         with:
           path: .hypothesis
-          key: hypothesis-${{ matrix.part }}-${{ github.run_id }}
+          key: hypothesis-${{ matrix.part }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: hypothesis-${{ matrix.part }}-
       # Hypothesis's CI profile would generate the same examples in every run.
       - run: >-
           pytest --kraftsim-seeds commit:1000 --kraftsim-shard ${{ matrix.part }}/4
           --hypothesis-profile default --junitxml report.xml
+      - uses: actions/cache/save@v5  # actions/cache would save only after a job without failures
+        if: always()
+        with:
+          path: .hypothesis
+          key: hypothesis-${{ matrix.part }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7.0.1  # a shrunk scenario and a report for each failure
         if: failure()
         with:
