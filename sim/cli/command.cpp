@@ -12,6 +12,7 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/help.hpp"
+#include "sim/cli/stale_junit.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/suggest.hpp"
 
@@ -170,6 +171,7 @@ std::vector<std::string> operands(const Arguments& arguments) {
 
 int dispatch(const std::vector<std::string>& arguments) {
   try {
+    replace_stale_junit(arguments);
     return perform(arguments);
   } catch (const OutputError& error) {
     std::cerr << fmt::format("kraftsim: {}\n", error.what());

@@ -283,6 +283,10 @@ bool OutputFile::has_content() const {
   return descriptor_ < 0 && fs::is_regular_file(target_, error) && fs::file_size(target_, error) > 0;
 }
 
+std::string OutputFile::beginning(std::size_t most) const {
+  return has_content() ? open_to_inspect(target_).take(most) : std::string();
+}
+
 bool OutputFile::is_stream() const {
   std::error_code error;
   return descriptor_ >= 0 || fs::is_other(target_, error);

@@ -56,6 +56,8 @@ class OutputFile {
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   /// Whether it is a regular file that is not empty.
   [[nodiscard]] bool has_content() const;
+  /// Its present content, up to `most` bytes; empty without `has_content`. This does not make the file an input.
+  [[nodiscard]] std::string beginning(std::size_t most) const;
   /// Whether it is a device, a pipe or a file descriptor.
   [[nodiscard]] bool is_stream() const;
 
