@@ -37,6 +37,17 @@ def in_seconds(name: str, duration: Duration | None) -> float | None:
     return nanoseconds(name, duration, SECOND_NS) / SECOND_NS
 
 
+def with_seconds(name: str, value: Any) -> Any:
+    """Replaces numbers, at any depth, with the text that a scenario has for so many seconds."""
+    value = plain(value)
+    if isinstance(value, Mapping):
+        return {key: with_seconds(name, item) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return [with_seconds(name, item) for item in value]
+    is_number = isinstance(value, numbers.Real) and not isinstance(value, bool)
+    return _duration_text(nanoseconds(name, value, SECOND_NS)) if is_number else value
+
+
 def plain(value: Any) -> Any:
     """Replaces NumPy's scalars and arrays with Python's numbers and lists, at any depth, and a timedelta with
     the text that a scenario has for it."""

@@ -11,7 +11,7 @@ from . import _core, spec
 from .arguments import plain
 from .kafka_home import Directory, KafkaHome, locate
 from .spec import Mode
-from .spec_object import arguments_of
+from .spec_object import arguments_of, typed_value
 
 
 class Diagnostic(NamedTuple):
@@ -198,7 +198,9 @@ class Scenario:
 
 
 def _by_json_key(fields: Mapping[str, Any]) -> dict[str, Any]:
-    return {spec._SCENARIO_KEYS.get(name, name): value for name, value in fields.items()}
+    types = spec.ScenarioFields.__annotations__
+    return {spec._SCENARIO_KEYS.get(name, name): typed_value(name, value, types.get(name))
+            for name, value in fields.items()}
 
 
 def _json_text(values: Mapping[str, Any]) -> str:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar, Self
 
-from .arguments import plain
+from .arguments import plain, with_seconds
 
 _CLASSES: dict[str, type[SpecObject]] = {}
 
@@ -24,7 +25,9 @@ class SpecObject(Mapping[str, Any]):
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the object as it is written in a scenario file."""
-        values = {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
+        values = {
+            each.name: typed_value(each.name, getattr(self, each.name), each.type) for each in dataclasses.fields(self)
+        }
         outer: dict[str, Any] = {}
         inner = outer.setdefault(self._kind, {}) if self._kind else outer
         shared = self._shared_fields()
@@ -64,6 +67,11 @@ class SpecObject(Mapping[str, Any]):
         values = ((field.name, getattr(self, field.name)) for field in dataclasses.fields(self))
         arguments = ", ".join(f"{name}={value!r}" for name, value in values if value is not None)
         return f"{type(self).__name__}({arguments})"
+
+
+def typed_value(name: str, value: Any, annotation: object) -> Any:
+    """An argument with this annotation in `kraftsim.spec`. In one that consists of durations, numbers are seconds."""
+    return with_seconds(name, value) if re.search(r"\b(Duration|Latency|Service)\b", str(annotation)) else value
 
 
 def arguments_of(values: Mapping[str, Any], keys: Mapping[str, str], classes: Mapping[str, str]) -> dict[str, Any]:

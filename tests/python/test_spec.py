@@ -87,7 +87,20 @@ def test_mistakes_are_reported():
     with pytest.raises(TypeError, match="node"):
         spec.Pause(at="1s", for_="1s")
     with pytest.raises(kraftsim.ScenarioError, match="/faults/0/pause/for"):
-        kraftsim.Scenario(duration="3s", faults=[spec.Pause(node="broker:1", at="1s", for_=3)])
+        kraftsim.Scenario(duration="3s", faults=[spec.Pause(node="broker:1", at="1s", for_="3")])
+
+
+def test_a_bare_number_is_seconds():
+    def scenario(duration, at, fast, slow):
+        return kraftsim.Scenario(
+            duration=duration,
+            warm_up={"uniform": [fast, slow]},
+            service={"raft.fetch": fast},
+            faults=[spec.Pause(node="broker:1", between=[at, slow], for_=slow, every=duration, times=2)],
+        )
+
+    assert scenario(30, 1.5, 0.001, 3) == scenario("30s", "1500ms", "1ms", "3s")
+    assert kraftsim.Scenario(duration="1s").with_(duration=30).duration_ns == 30e9
 
 
 def test_a_bare_key_means_its_pointer():
