@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 STYLES = (  # as many as can be told apart
     ("#0072b2", "-"), ("#d55e00", "--"), ("#009e73", "-."), ("#cc79a7", ":"), ("#555555", (0, (6, 1, 1, 1, 1, 1))),
     ("#e69f00", (0, (8, 2))), ("#56b4e9", (0, (3, 1, 1, 1))), ("black", (0, (1, 3))))
+LEAST_RUNS_FOR_BAND = 50  # with fewer, a band covers over 40 % of the height and hides other lines
 METRIC_LABELS = {  # other metrics are labelled with their names
     "unavailable_controller": "controller unavailability", "unavailable_changes": "metadata write unavailability",
     "unavailable_partitions_longest": "longest partition outage", "operation_latency": "metadata operation latency"}
@@ -103,8 +104,10 @@ def plot_lines(lines: list[Line], varied: list[str], metric: str, axes: Any, few
         if varied:
             axes.set_title(f"by {', '.join(varied)}", loc="left", fontsize=TEXT)
         axes.spines[["top", "right"]].set_visible(False)
-        for line, (colour, dashes) in zip(lines, styles_of(lines)):
+        for number, (line, (colour, dashes)) in enumerate(zip(lines, styles_of(lines))):
             draw_line(axes, line, colour, dashes)
+            if line.runs < LEAST_RUNS_FOR_BAND:  # staggered, so that bars do not cover each other
+                draw_median_interval(axes, line, colour, 0.5 + 0.025 * (number - (len(lines) - 1) / 2))
         axes.figure.draw_without_rendering()  # only now is known how large the axes are
         never = "failed" if per == "operation" else "not reached"
         place_names(axes, lines, [says(line, unit, never, brief=len(lines) > 3, runs=not runs) for line in lines])
@@ -163,9 +166,11 @@ def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:
     y = numpy.arange(1, len(x) + 1) / len(line.values)
     some = numpy.unique(numpy.linspace(0, len(x) - 1, min(len(x), 2000)).round().astype(int))  # more cannot be seen
     x, y = x[some], y[some]
-    # Dvoretzky, Kiefer, Wolfowitz. What one run gives is not independent, so that runs count and not values.
-    band = math.sqrt(math.log(2 / 0.05) / 2 / line.runs)
-    axes.fill_between(x, (y - band).clip(0), (y + band).clip(max=1), step="post", color=colour, alpha=0.15, linewidth=0)
+    if line.runs >= LEAST_RUNS_FOR_BAND:
+        # Dvoretzky, Kiefer, Wolfowitz. What one run gives is not independent, so that runs count and not values.
+        band = math.sqrt(math.log(2 / 0.05) / 2 / line.runs)
+        axes.fill_between(x, (y - band).clip(0), (y + band).clip(max=1), step="post", color=colour, alpha=0.15,
+                          linewidth=0)
     axes.step([left, *x, right], [0, *y, y.max(initial=0)], where="post", color=colour, linestyle=dashes, linewidth=1.2,
               label=line.name)
     if line.bounds:
@@ -174,6 +179,14 @@ def draw_line(axes: Any, line: Line, colour: str, dashes: Any) -> None:
     for share, marker in ((0.5, "o"), (0.99, "^")):
         if line.quantile(share) < math.inf:
             axes.plot(line.quantile(share), share, marker=marker, markersize=3.5, color=colour, clip_on=False)
+
+
+def draw_median_interval(axes: Any, line: Line, colour: str, height: float) -> None:
+    """A bar for the median's 95 % confidence interval, if there are enough runs for one."""
+    _, low, high, _ = _core.quantile_interval([[(rank, False)] for rank in range(line.runs)], 0.5, 0.05)
+    if low is not None and high is not None and line.quantile(0.5) < math.inf:
+        ends = line.lowest().quantile((low + 0.5) / line.runs), line.quantile((high + 0.5) / line.runs)
+        axes.hlines(height, ends[0], min(ends[1], axes.get_xlim()[1]), color=colour, alpha=0.4, linewidth=2.5)
 
 
 def says(line: Line, unit: str, never: str, brief: bool, runs: bool) -> list[str]:
@@ -215,10 +228,12 @@ def place_names(axes: Any, lines: list[Line], texts: list[list[str]]) -> None:
                     yield Box(left, low, left + across, low + up)
 
     taken: list[Box] = []
+    has_bars = any(line.runs < LEAST_RUNS_FOR_BAND for line in lines)
     for line, (colour, _), forms in zip(lines, styles_of(lines), texts):
         def cost(place: tuple[Box, str]) -> float:
             box, text = place
             crossed = sum(at(other, box.low) < box.right and at(other, box.high) > box.left for other in lines)
+            crossed += has_bars and box.low < 0.54 * high and box.high > 0.44 * high
             return 10 * sum(map(box.overlaps, taken)) + 3 * crossed + abs((box.low + box.high) / 2 / high - 0.5)
 
         found = [(box, text) for text in forms for box in places(line, text)]

@@ -76,7 +76,8 @@ def plot_run(run: RunView, from_s: float | None, to_s: float | None, width: floa
     nodes, clients = lanes_of(run, start, end), missed_by_clients(run, start, end)
     lanes = {**nodes, **clients}
     operations = [row for row in run.timeline.operations.to_dicts() if start <= row["asked_at_ns"] / 1e9 <= end]
-    title = f"{run.scenario.name}, {SPELLED[run.coordination]}, seed {run.seed}"
+    name = "" if run.scenario.name in ("<dict>", "<text>") else f"{run.scenario.name}, "
+    title = f"{name}{SPELLED[run.coordination]}, seed {run.seed}"
     if run.invariant:
         title += f", {run.invariant} violated"
 

@@ -14,6 +14,7 @@ import kraftsim
 from kraftsim.distributions import plot_sweep
 
 pytest.importorskip("matplotlib")
+import matplotlib  # noqa: E402
 import matplotlib.pyplot as plt  # noqa: E402
 
 
@@ -170,7 +171,7 @@ def test_lines_of_a_grid_are_named_by_its_values():
     axes = plot_sweep(sweep(4), "elected", None, {})
     assert axes.get_title(loc="left") == "by time.out"
     assert texts(axes) == ["0\n2 s", "1\n5 s", "2\n8 s", "3\n11 s"]
-    assert texts(plot_sweep(sweep(4), "elected", None, {"time.out": 2})) == ["median 8 s\nmax 9 s"]
+    assert texts(plot_sweep(sweep(4), "elected", None, {"time.out": 2})) == ["median 8 s, max 9 s"]
     with pytest.raises(ValueError, match="lines, got 20; select fewer"):
         plot_sweep(sweep(20), "elected", None, {})
 
@@ -180,3 +181,19 @@ def test_without_matplotlib(leader_killed, monkeypatch):
     monkeypatch.setitem(sys.modules, "matplotlib.pyplot", None)
     with pytest.raises(ImportError, match="pip install matplotlib"):
         run.plot()
+
+
+def test_a_scenario_without_a_name_has_none_in_the_title():
+    figure = kraftsim.run(kraftsim.Scenario(duration="2s")).plot().figure
+    titles = [text.get_text() for text in figure.findobj(matplotlib.text.Text) if "seed 1" in text.get_text()]
+    assert titles == ["KRaft, seed 1"]
+
+
+def test_few_runs_have_a_bar_for_the_median_instead_of_a_band():
+    scenario = kraftsim.Scenario(duration="6s", faults=[{"at": "1s", "crash": {"node": "active_controller"}}])
+    few = kraftsim.sweep(scenario, "1-10")
+    [bar] = few.plot("unavailable_controller").collections
+    _, low, high = few.interval("unavailable_controller")
+    assert bar.get_segments()[0].tolist() == [[low / 1e9, 0.5], [high / 1e9, 0.5]]
+    [band] = kraftsim.sweep(scenario, "1-50", resume=few).plot("unavailable_controller").collections
+    assert isinstance(band, matplotlib.collections.PolyCollection)
