@@ -33,12 +33,6 @@ struct Column {
 /// What came of a run, for Python: the text of its result object, the command that makes it again, and its tables.
 [[nodiscard]] pybind11::tuple shown(const scenario::Scenario& scenario, const scenario::RunResult& result);
 
-/// Tables of a sweep that only the package reads (details.cpp). Their names start with an underscore.
-[[nodiscard]] std::vector<report::Frame> detail_frames(const scenario::Scenario& scenario,
-                                                       const std::vector<scenario::RunResult>& runs);
-
-/// report::run_values() as text, which a table can store (comparison.cpp).
-[[nodiscard]] std::string encode_run_values(const scenario::RunResult& run);
 /// The scenario for one coordination alone.
 [[nodiscard]] scenario::Scenario only(const scenario::Scenario& scenario, scenario::Coordination coordination);
 /// Throws KeyError.
@@ -49,7 +43,6 @@ void bind_comparison(pybind11::module_& module);
 void bind_commands(pybind11::module_& module);
 void bind_statistics(pybind11::module_& module);
 void bind_column(pybind11::module_& module);
-void bind_details(pybind11::module_& module);
 void bind_files(pybind11::module_& module);
 void bind_incident(pybind11::module_& module);
 void bind_scenario(pybind11::module_& module);

@@ -5,6 +5,7 @@
 #include "core/base/check.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "python/bindings/sides.hpp"
 #include "sim/report/build.hpp"
 
 namespace {
@@ -23,7 +24,7 @@ PYBIND11_MODULE(_core, module) {
   module.attr("VERSION") = kraftsim::report::this_build().version;
   module.attr("SIMULATOR") = kraftsim::report::simulator_id();
   kraftsim::python::bind_column(module);
-  kraftsim::python::bind_details(module);
+  kraftsim::python::bind_sides(module);
   kraftsim::python::bind_engine(module);
   kraftsim::python::bind_files(module);
   kraftsim::python::bind_scenario(module);

@@ -4,6 +4,7 @@
 #include <pybind11/stl.h>
 
 #include <chrono>
+#include <mutex>
 
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
@@ -36,21 +37,34 @@ py::tuple numbers(const scenario::ScenarioSize& size) { return py::make_tuple(si
 
 py::tuple shrink(const std::string& text, const std::string& path, Seed seed,
                  const std::optional<std::string>& coordination, const std::optional<double>& seconds,
-                 const PropertyArguments& predicate) {
+                 const PropertyArguments& predicate, const py::object& told) {
   using Clock = std::chrono::steady_clock;
   const Document document = for_one_run(text, path, seed, coordination);
   const auto began = Clock::now();
   std::exception_ptr stopped;
   PythonProperty property(predicate, path);
+  std::mutex mutex;
+  scenario::ScenarioSize smallest = scenario::size_of(document);
+  const auto on_smaller = [&](const scenario::ScenarioSize& size) {
+    const std::lock_guard lock(mutex);
+    smallest = size;
+  };
+  const auto tell = [&] {
+    std::unique_lock lock(mutex);
+    const scenario::ScenarioSize size = smallest;
+    lock.unlock();
+    told(numbers(size));
+  };
   const scenario::ShrinkResult result = away_from_python(
       [&](const std::atomic<bool>& going) {
         const auto keep_going = [&] {
           return going && !property.raised() &&
                  (!seconds || std::chrono::duration<double>(Clock::now() - began).count() < *seconds);
         };
-        return scenario::shrink(document, path, {.keep_going = keep_going, .property = property.get()});
+        return scenario::shrink(document, path,
+                                {.keep_going = keep_going, .on_smaller = on_smaller, .property = property.get()});
       },
-      [] {}, stopped);
+      tell, stopped);
   property.rethrow();
   const std::string smaller = scenario::text_of(result.document);
   scenario::Scenario scenario = scenario::read_text(smaller, path);
@@ -76,7 +90,7 @@ std::string materialise(const std::string& text, const std::string& path, Seed s
 
 void bind_shrink(py::module_& module) {
   module.def("shrink", &shrink, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),
-             py::arg("seconds"), py::arg("property") = py::none(),
+             py::arg("seconds"), py::arg("property"), py::arg("progress"),
              "The smaller scenario's text; its run; sizes before and after; whether it is minimal; how many runs that "
              "took; whether the first one was decided; and what stopped it early.");
   module.def("materialise", &materialise, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),

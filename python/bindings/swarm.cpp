@@ -1,8 +1,4 @@
 // The swarm in Python: many seeds, a scenario drawn for each.
-#include "sim/swarm/swarm.hpp"
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <pybind11/stl.h>
 
 #include <algorithm>
@@ -20,30 +16,20 @@
 #include "sim/support/shell_word.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
+#include "sim/swarm/saved_part.hpp"
 
 namespace kraftsim::python {
 namespace {
 
 namespace py = pybind11;
 
-scenario::Coordination named(const std::string& coordination) {
-  using enum scenario::Coordination;
-  for (const auto each : {kKraft, kZookeeper}) {
-    if (line(each) == coordination) return each;
-  }
-  throw py::value_error("coordination: expected \"kraft\" or \"zookeeper\", got '" + coordination + "'");
-}
+using scenario::mode_named;
 
 /// Raises ValueError unless a swarm can run with these arguments.
 scenario::SwarmEngine swarm_engine(const std::string& coordination, const std::string& name,
                                    const std::string& release) {
-  const auto found = std::ranges::find(scenario::kSwarmEngineNames, name);
-  if (found == scenario::kSwarmEngineNames.end()) {
-    throw py::value_error(
-        fmt::format("engine: expected one of {}, got '{}'", fmt::join(scenario::kSwarmEngineNames, ", "), name));
-  }
-  const auto engine = static_cast<scenario::SwarmEngine>(found - scenario::kSwarmEngineNames.begin());
-  if (const auto error = swarm_usage_error(named(coordination), engine, release)) throw py::value_error(*error);
+  const scenario::SwarmEngine engine = scenario::swarm_engine_named(name);
+  if (const auto error = swarm_usage_error(mode_named(coordination), engine, release)) throw py::value_error(*error);
   return engine;
 }
 
@@ -60,64 +46,115 @@ scenario::FaultSearch fault_search(const SearchArguments& arguments) {
   return {text, path, options, settings};
 }
 
-py::tuple swarm(const SeedRanges& stretches, int jobs, const std::optional<double>& seconds,
-                bool stop_at_first, const std::string& coordination, const py::object& told,
-                const std::string& engine_name, const std::string& release,
-                const std::optional<SearchArguments>& given, const PropertyArguments& predicate) {
-  const auto seeds = scenario::SeedList::of(ranges_of(stretches));
-  const auto search = given ? std::optional(fault_search(*given)) : std::nullopt;
-  using Clock = std::chrono::steady_clock;
-  const auto began = Clock::now();
-  const scenario::Coordination wanted = named(coordination);
-  const scenario::SwarmEngine engine = swarm_engine(coordination, engine_name, release);
-  const auto passed = [began] { return std::chrono::duration<double>(Clock::now() - began).count(); };
-  Progress progress(told, seeds.count());
-  PythonProperty property(predicate, search ? search->path() : "<swarm>");
-  std::exception_ptr stopped;
-  const scenario::SwarmResult result = away_from_python(
-      [&](const std::atomic<bool>& going) {
-        const auto keep_going = [&] { return going && !property.raised() && (!seconds || passed() < *seconds); };
-        const scenario::SwarmOptions options{.coordination = wanted,
-                                             .stop_at_first = stop_at_first,
-                                             .keep_going = keep_going,
-                                             .engine = engine,
-                                             .release = release,
-                                             .search = search ? &*search : nullptr,
-                                             .property = property.get()};
-        return scenario::swarm(seeds, jobs, options,
-                               [&](std::uint64_t ended, const scenario::SwarmFailure*) { progress.done = ended; });
-      },
-      [&] { progress.tell(); }, stopped);
-  property.rethrow();
-  if (!stopped) progress.tell();
-  report::SwarmFacts facts;
-  facts.seeds = seeds;
-  if (seconds && seeds.gaps.empty()) facts.seeds.last = std::max(seeds.first, result.last);
-  facts.wall_ns = static_cast<std::int64_t>(passed() * 1e9);
-  if (search) {
-    facts.file_arguments = " " + scenario::shell_word(search->path()) + search->options_text();
-    facts.notes = search->notes();
-    facts.engine_release = result.release;
+/// The seeds, the metadata mode, the engine, its release, the given scenario, stop_at_first and allow_known_bugs.
+using SwarmArguments =
+    std::tuple<SeedRanges, std::string, std::string, std::string, std::optional<SearchArguments>, bool, bool>;
+
+/// One swarm and the parts that it has so far. Python stores and sends parts as text (saved_part.hpp).
+class PartialSwarm {
+ public:
+  explicit PartialSwarm(const SwarmArguments& arguments)
+      : options_(options_of(arguments)),
+        parts_(scenario::SeedList::of(ranges_of(std::get<SeedRanges>(arguments))), empty_swarm_result(options_),
+               options_.stop_at_first) {}
+  PartialSwarm(const PartialSwarm&) = delete;
+  PartialSwarm& operator=(const PartialSwarm&) = delete;
+
+  void add(const std::vector<std::string>& parts) {
+    for (const std::string& text : parts) parts_.add(scenario::parse_part(text));
   }
-  std::map<std::string, std::uint64_t> runs_by_bug;
-  for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
-  std::map<std::uint64_t, std::string> bug_by_seed;
-  for (const scenario::SwarmFailure& failure : result.failures) {
-    if (!failure.known_bug.empty()) bug_by_seed[failure.seed] = failure.known_bug;
+  [[nodiscard]] std::vector<std::string> parts() const {
+    std::vector<std::string> texts;
+    for (const auto& [first, part] : parts_.by_position()) texts.push_back(part_text(part));
+    return texts;
   }
-  return py::make_tuple(report::swarm_json(report::this_build(), facts, result), runs_by_bug, bug_by_seed,
-                        exception_of(stopped, result.engine_error));
-}
+  [[nodiscard]] std::uint64_t end() const { return parts_.end(); }
+  [[nodiscard]] SeedRanges missing(std::uint64_t first, std::uint64_t end) const {
+    SeedRanges gaps;
+    for (const scenario::SeedPositions& gap : parts_.missing({first, end})) gaps.emplace_back(gap.first, gap.end);
+    return gaps;
+  }
+
+  /// Returns what stopped it early, or None.
+  py::object run(std::uint64_t first, std::uint64_t end, int jobs, const std::optional<double>& seconds,
+                 const py::object& told, const PropertyArguments& predicate) {
+    using Clock = std::chrono::steady_clock;
+    const auto began = Clock::now();
+    const auto has_time = [&] { return !seconds || Clock::now() - began < std::chrono::duration<double>(*seconds); };
+    Progress progress(told, end - first);
+    PythonProperty property(predicate, search_ ? search_->path() : "<swarm>");
+    std::exception_ptr stopped;
+    const scenario::SwarmResult result = away_from_python(
+        [&](const std::atomic<bool>& going) {
+          scenario::SwarmOptions options = options_;
+          options.keep_going = [&] { return going && !property.raised() && has_time(); };
+          options.property = property.get();
+          return run_missing(parts_, {first, end}, jobs, options, [&](const scenario::SwarmPart&) { ++progress.done; });
+        },
+        [&] { progress.tell(); }, stopped);
+    property.rethrow();
+    if (!stopped) progress.tell();
+    return exception_of(stopped, result.engine_error);
+  }
+
+  /// `settings` and `home` are the options of a reproduction command. `jars` is the release in that directory.
+  [[nodiscard]] py::tuple report(std::int64_t wall_ns, bool interrupted, bool is_timed, const std::string& settings,
+                                 const std::string& home, const std::optional<std::string>& jars) const {
+    scenario::SwarmResult result = parts_.sum();
+    result.interrupted = interrupted;
+    report::SwarmFacts facts;
+    facts.seeds = parts_.seeds();
+    if (is_timed && facts.seeds.gaps.empty()) facts.seeds.last = std::max(facts.seeds.first, result.last);
+    facts.wall_ns = wall_ns;
+    facts.engine_release = jars.value_or(result.release);
+    facts.kafka_home_argument = home;
+    if (search_) {
+      facts.file_arguments = " " + scenario::shell_word(search_->path()) + settings + search_->options_text();
+      facts.notes = search_->notes();
+    }
+    std::map<std::string, std::uint64_t> runs_by_bug;
+    for (const auto& [name, bug] : result.known_bugs) runs_by_bug[name] = bug.runs;
+    std::vector<std::uint64_t> fatal_seeds;
+    for (const auto* failure : report::unexplained_first(result)) fatal_seeds.push_back(failure->seed);
+    return py::make_tuple(report::swarm_json(report::this_build(), facts, result), line(result.verdict()), runs_by_bug,
+                          fatal_seeds);
+  }
+
+ private:
+  /// Sets `search_`, to which the options refer.
+  scenario::SwarmOptions options_of(const SwarmArguments& arguments) {
+    const auto& [seeds, mode, engine, release, search, stop_at_first, allow_known_bugs] = arguments;
+    scenario::SwarmOptions options;
+    options.stop_at_first = stop_at_first;
+    options.allow_known_bugs = allow_known_bugs;
+    if (search) {
+      options.search = &search_.emplace(fault_search(*search));
+    } else {
+      options.coordination = mode_named(mode);
+      options.engine = swarm_engine(mode, engine, release);
+      options.release = release;
+    }
+    return options;
+  }
+
+  std::optional<scenario::FaultSearch> search_;
+  scenario::SwarmOptions options_;
+  scenario::SwarmParts parts_;
+};
 
 }  // namespace
 
 void bind_swarm(py::module_& module) {
   module.attr("PROPERTY_FAILURE") = std::string(scenario::kPropertyFailure);
-  module.def("swarm", &swarm, py::arg("seeds"), py::arg("jobs"), py::arg("seconds"),
-             py::arg("stop_at_first"), py::arg("coordination"), py::arg("progress"), py::arg("engine"),
-             py::arg("release"), py::arg("search") = py::none(), py::arg("property") = py::none(),
-             "The result object as JSON, the runs by known bug, the known bug by failing seed, and what stopped it "
-             "early.");
+  py::class_<PartialSwarm>(module, "PartialSwarm", "A swarm and the parts that it has so far.")
+      .def(py::init<const SwarmArguments&>())
+      .def("add", &PartialSwarm::add, "Adds parts. Raises ValueError for one that partly overlaps another.")
+      .def_property_readonly("parts", &PartialSwarm::parts)
+      .def_property_readonly("end", &PartialSwarm::end)
+      .def("missing", &PartialSwarm::missing, "The ranges of positions without runs, from the first up to the end.")
+      .def("run", &PartialSwarm::run, "Runs the missing seeds among these positions. Returns what stopped it early.")
+      .def("report", &PartialSwarm::report,
+           "The result as JSON, its verdict, the runs by known bug, and the seeds that fail the swarm.");
   module.def(
       "draw_faults",
       [](std::uint64_t seed, const SearchArguments& search) {
@@ -135,7 +172,7 @@ void bind_swarm(py::module_& module) {
       "draw",
       [](std::uint64_t seed, const std::string& coordination, const std::string& engine, const std::string& release) {
         return scenario::text_of(
-            scenario::draw_scenario(seed, named(coordination), swarm_engine(coordination, engine, release), release));
+            draw_scenario(seed, mode_named(coordination), swarm_engine(coordination, engine, release), release));
       },
       py::arg("seed"), py::arg("coordination"), py::arg("engine") = "native", py::arg("release") = "",
       "The text of the scenario that a seed draws.");

@@ -1,113 +1,80 @@
 // Many runs in Python.
-#include "sim/run/sweep.hpp"
-
-#include <fmt/format.h>
 #include <pybind11/stl.h>
 
 #include <algorithm>
 #include <iterator>
 
-#include "core/base/digest.hpp"
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
-#include "sim/experiment/sweep_plan.hpp"
+#include "python/bindings/sides.hpp"
+#include "sim/experiment/sweep_runner.hpp"
 
 namespace kraftsim::python {
 namespace {
 
 namespace py = pybind11;
 using scenario::RunResult;
-using scenario::SeedRange;
 
-/// Of an interrupted sweep, the seeds before the first one that lacks a run.
-std::vector<RunResult> whole_seeds(scenario::SweepResult result, std::size_t coordinations) {
-  result.runs.resize(result.whole - result.whole % coordinations);
-  return std::move(result.runs);
-}
+using Gap = std::tuple<std::size_t, std::uint64_t, std::uint64_t>;  // a report::Piece
 
-using Gap = std::tuple<std::size_t, std::uint64_t, std::uint64_t>;  // a point, its first seed's index, and the end
-
-std::vector<const scenario::Scenario*> addresses_of(const std::vector<ScenarioPtr>& scenarios) {
-  std::vector<const scenario::Scenario*> addresses;
-  for (const ScenarioPtr& each : scenarios) addresses.push_back(each.get());
-  return addresses;
+std::vector<report::Piece> pieces_of(const std::vector<Gap>& gaps) {
+  std::vector<report::Piece> pieces;
+  for (const auto& [point, first, end] : gaps) pieces.push_back({point, first, end});
+  return pieces;
 }
 
 std::vector<Gap> gaps_of(const std::vector<report::Piece>& pieces) {
   std::vector<Gap> gaps;
-  for (const report::Piece& piece : pieces) gaps.emplace_back(piece.point, piece.seeds.first, piece.seeds.last + 1);
+  for (const report::Piece& piece : pieces) gaps.emplace_back(piece.point, piece.first, piece.end);
   return gaps;
 }
 
-std::vector<report::Frame> sweep_frames(const scenario::Scenario& subject, scenario::SweepResult result) {
-  const std::vector<RunResult> runs = whole_seeds(std::move(result), subject.coordination.size());
+std::vector<report::Frame> sweep_frames(const scenario::Scenario& subject, const std::vector<RunResult>& runs) {
   std::vector<report::Frame> tables;
   for (const measure::TableCard& table : measure::tables()) tables.push_back(report::frame(table, runs));
-  std::ranges::move(detail_frames(subject, runs), std::back_inserter(tables));
+  std::ranges::move(private_frames(subject, runs), std::back_inserter(tables));
   return tables;
 }
 
-py::tuple sweep_variants(std::vector<ScenarioPtr> subjects, const SeedRanges& seeds, int jobs,
-                         const std::optional<std::string>& coordination, const py::object& told) {
+py::tuple sweep(std::vector<ScenarioPtr> subjects, const SeedRanges& seeds, const std::vector<Gap>& gaps, int jobs,
+                const std::optional<std::string>& coordination, const py::object& told) {
+  std::vector<const scenario::Scenario*> scenarios;
   for (ScenarioPtr& subject : subjects) {
     if (coordination) subject = std::make_shared<scenario::Scenario>(only(*subject, choose(*subject, coordination)));
+    scenarios.push_back(subject.get());
   }
-  const std::vector<SeedRange> ranges = ranges_of(seeds);
+  const std::vector<report::Piece> pieces = pieces_of(gaps);
   std::uint64_t planned = 0;
-  for (const SeedRange& range : ranges) {
-    planned += range.count() * subjects.at(0)->coordination.size() * subjects.size();
-  }
+  for (const report::Piece& piece : pieces) planned += piece.count() * scenarios.at(piece.point)->coordination.size();
 
   Progress progress(told, planned);
+  std::vector<std::pair<Gap, std::vector<report::Frame>>> parts;
+  report::SweepRunner runner{.jobs = jobs, .on_run = [&](std::size_t, const RunResult&) { ++progress.done; }};
+  runner.on_batch = [&](const report::Piece& batch, scenario::SweepResult result) {
+    const scenario::Scenario& subject = *scenarios[batch.point];
+    const std::uint64_t whole_seeds = result.whole / subject.coordination.size();  // before the first that lacks a run
+    if (whole_seeds == 0) return;
+    result.runs.resize(whole_seeds * subject.coordination.size());
+    parts.emplace_back(Gap(batch.point, batch.first, batch.first + whole_seeds), sweep_frames(subject, result.runs));
+  };
   std::exception_ptr stopped;
-  std::optional<external::EngineError> engine_error;
-  std::vector<std::vector<report::Frame>> frames = away_from_python(
+  const report::Stop stop = away_from_python(
       [&](const std::atomic<bool>& going) {
-        const scenario::SweepOptions options{.keep_going = [&going] { return going.load(); }};
-        std::vector<scenario::SweepResult> results = scenario::sweep_variants(
-            addresses_of(subjects), ranges, jobs, options, [&](std::size_t, const RunResult&) { ++progress.done; });
-        engine_error = results.front().engine_error;
-        std::vector<std::vector<report::Frame>> tables;
-        for (std::size_t i = 0; i < subjects.size(); ++i) {
-          tables.push_back(sweep_frames(*subjects[i], std::move(results[i])));
-        }
-        return tables;
+        runner.options.keep_going = [&going] { return going.load(); };
+        return run_pieces(scenarios, ranges_of(seeds), pieces, runner);
       },
       [&] { progress.tell(); }, stopped);
   if (!stopped) progress.tell();
-  py::list by_variant;
-  for (std::vector<report::Frame>& tables : frames) by_variant.append(shown(std::move(tables)));
-  return py::make_tuple(by_variant, exception_of(stopped, engine_error));
+  py::list completed;
+  for (auto& [gap, tables] : parts) completed.append(py::make_tuple(gap, shown(std::move(tables))));
+  return py::make_tuple(completed, exception_of(stopped, stop.engine_error));
 }
 
-py::tuple sweep(const ScenarioPtr& scenario, const SeedRanges& seeds, int jobs,
-                const std::optional<std::string>& coordination, const py::object& told) {
-  const py::tuple result = sweep_variants({scenario}, seeds, jobs, coordination, told);
-  return py::make_tuple(result[0].cast<py::list>()[0], result[1]);
-}
-
-std::vector<std::vector<Gap>> group_variants(const std::vector<Gap>& gaps, const std::vector<ScenarioPtr>& scenarios) {
-  std::vector<report::Piece> pieces;
-  for (const auto& [point, first, end] : gaps) pieces.push_back({point, {first, end - 1}});
-  std::vector<std::vector<Gap>> groups;
-  for (const auto& group : report::group_variants(pieces, addresses_of(scenarios))) groups.push_back(gaps_of(group));
-  return groups;
-}
-
-std::vector<Gap> shard(std::size_t points, std::uint64_t seeds, std::uint64_t number, std::uint64_t of) {
-  return gaps_of(report::shard_indices(points, seeds, number, of));
-}
-
-/// Over the digests of runs, in their order; each list is a side.
-std::string digest(const std::vector<std::vector<std::string>>& sides) {
-  std::vector<std::uint64_t> all;
-  for (const auto& side : sides) {
-    std::vector<std::uint64_t> digests;
-    for (const std::string& hex : side) digests.push_back(std::stoull(hex, nullptr, 16));
-    all.push_back(report::digest_of(digests));
-  }
-  return kraft::hex(report::digest_of(all));
+SeedRanges seeds_of_gap(const Gap& gap, const SeedRanges& seeds) {
+  SeedRanges some;
+  for (const auto& [first, last] : seeds_of(pieces_of({gap}).front(), ranges_of(seeds))) some.emplace_back(first, last);
+  return some;
 }
 
 py::list metrics() {
@@ -140,16 +107,28 @@ std::vector<scenario::SeedRange> ranges_of(const SeedRanges& seeds) {
 }
 
 void bind_sweep(py::module_& module) {
-  module.def("sweep", &sweep, py::arg("scenario"), py::arg("seeds"), py::arg("jobs"), py::arg("coordination"),
-             py::arg("progress"), "The tables of all runs that ended, and what stopped it early.");
-  module.def("sweep_variants", &sweep_variants, py::arg("scenarios"), py::arg("seeds"), py::arg("jobs"),
-             py::arg("coordination"), py::arg("progress"), "As sweep, with tables for each scenario of a group.");
-  module.def("group_variants", &group_variants, py::arg("gaps"), py::arg("scenarios"),
-             "Groups the gaps whose runs can share their warm-up. The scenarios are those of the grid points.");
+  module.def("sweep", &sweep, py::arg("scenarios"), py::arg("seeds"), py::arg("gaps"), py::arg("jobs"),
+             py::arg("coordination"), py::arg("progress"),
+             "Runs the gaps. Returns those that were completed, each with its tables, and what stopped it early.");
+  module.def(
+      "empty_tables", [](const ScenarioPtr& scenario) { return shown(sweep_frames(*scenario, {})); },
+      "The tables of a sweep without runs.");
+  module.def("expect_none_replaced", &report::expect_none_replaced, py::arg("settings"), py::arg("axes"),
+             "Raises ValueError if an axis of a grid would replace a setting or an earlier axis.");
   module.def("grid_indices", &report::grid_indices, py::arg("sizes"), "For each grid point, an index for each axis.");
-  module.def("shard", &shard, py::arg("points"), py::arg("seeds"), py::arg("number"), py::arg("of"),
-             "A shard's runs: the grid point, the index of the first seed, and the index after the last.");
-  module.def("digest", &digest, py::arg("sides"), "Over the digests of runs, which stand in a list per side.");
+  module.def(
+      "shard",
+      [](std::size_t points, std::uint64_t seeds, std::uint64_t number, std::uint64_t of) {
+        return gaps_of(report::shard_of(points, seeds, {number, of}));
+      },
+      "A shard's gaps: the grid point, the position of the first seed, and the position after the last.");
+  module.def(
+      "missing",
+      [](const std::vector<Gap>& wanted, const std::vector<Gap>& completed) {
+        return gaps_of(missing_of(pieces_of(wanted), pieces_of(completed)));
+      },
+      "The parts of the wanted gaps that are not among the completed ones, which are sorted.");
+  module.def("seeds_of", &seeds_of_gap, py::arg("gap"), py::arg("seeds"), "The ranges of seeds in a gap.");
   module.def("column_names", &report::names_of, py::arg("pointers"), "What the columns of a grid's values are called.");
   module.def("metrics", &metrics, "Name, unit, per, what, kafka: of each metric.");
 }

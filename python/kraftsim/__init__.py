@@ -31,13 +31,14 @@ from .engine import EngineError
 from .explaining import Explanation, explain
 from .failures import CheckFailed, NotHeld
 from .incidents import Incident, InferredFault, LeaderChange, incident
+from .merging import merge
 from .results import Interrupted, Run
 from .scenarios import Diagnostic, Scenario, ScenarioError, load
 from .shrinking import Shrunk, materialise, shrink
 from .simulate import Metric, metrics, run, sweep
 from .simulation import Node, Partition, Simulation
 from .swarms import Swarm, swarm
-from .sweeps import Sweep, Unfinished, merge
+from .sweeps import Sweep, Unfinished
 from .tables import Table, Timeline
 from .testing import check
 

@@ -4,14 +4,15 @@ from __future__ import annotations
 import html
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from . import _core, deprecated, sides
 from .bounds import Observed, observed
 from .engine_choice import all_modes, choose, engine_for, one_mode
 from .kafka_home import Directory
+from .plan import seed_ranges
 from .results import Shown
-from .scenarios import Scenario, Source, load
+from .scenarios import Scenario, Source, load, load_for
 from .simulate import sweep
 from .spec import Mode
 from .sweeps import Sweep
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
     from concurrent.futures import Executor
 
     from matplotlib.axes import Axes
+
+_BASELINE = "a"  # its name in Comparison.designs
 
 
 class Difference(NamedTuple):
@@ -66,6 +69,14 @@ class _QualifiedDifference(Difference):
         return f"{Difference(*self)!r}, {why}"
 
 
+class LimitResult(NamedTuple):
+    """Whether one variant is within one of the `limits` of a comparison."""
+
+    design: str
+    limit: str           #: as it was written
+    passed: bool | None  #: None if the result is inconclusive
+
+
 class Comparison:
     """The result of `compare`: a sweep for each configuration, and the differences from the first, the baseline.
 
@@ -80,25 +91,41 @@ class Comparison:
     `designs` maps the name of each configuration to its sweep.
     """
 
+    _labels: list[str] | None = None  # in a comparison that an earlier release pickled
+
     def __init__(self, designs: Mapping[str, Sweep], matters: float = 0.1, looks: Iterable[tuple[int, float]] = (),
-                 last: bool = True, metrics: Iterable[str] = ()) -> None:
+                 last: bool = True, metrics: Iterable[str] = (), limits: Iterable[str] = (), *,
+                 _labels: list[str] | None = None, _varied: Iterable[list[str]] = ()) -> None:
         self.designs = dict(designs)
         self.a, self.b = [*self.designs.values()][:2]  #: the sweeps of the baseline and the first variant
         self.matters = matters
-        self._analysis = (matters, [*looks], last, [*metrics])
+        self._labels = _labels
+        self._analysis = (matters, [*looks], last, [*metrics], [*limits], [*_varied])
         #: `looks`: the interim analyses, each as the number of seeds and the information fraction
         self._findings, self._outcomes, self.looks, self.enough, self._error = _core.compare(
-            [*map(self._data, self.designs)], self._analysis)
+            self._summaries, self._analysis)
         self._differences: dict[str, dict[str, _core.MeanDifference]] = {}
 
-    def _data(self, name: str | None = None) -> _core.SideData:
-        name = [*self.designs][0] if name is None else name
-        return sides.sides_of(self.designs[name])[0].data(name)
+    @cached_property
+    def _summaries(self) -> _core.Sides:
+        return _summaries_of(self.designs.values(), self._labels or [*self.designs])
+
+    def _number(self, design: str | None) -> int:
+        """The position of a configuration, by default of the first variant. Raises KeyError."""
+        return 1 if design is None else {name: number for number, name in enumerate(self.designs)}[design]
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in self.__dict__.items() if name != "_summaries"}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        self.__dict__.update(state)
+        if "_analysis" in state:  # earlier releases stored neither limits nor pointers
+            self._analysis = (*state["_analysis"], [], [], [])[:6]
 
     def __getitem__(self, which: str | tuple[str, str]) -> Difference:
         metric, name = which if isinstance(which, tuple) else (which, [*self.designs][1])
         if name not in self._differences:
-            self._differences[name] = _core.mean_differences(self._data(), self._data(name), self._error)
+            self._differences[name] = _core.mean_differences(self._summaries, self._number(name), self._error)
         pairs, mean, low, high, bounded, reason = self._differences[name][known_metric(metric)]
         [unit] = [unit for one, unit, *_ in _core.metrics() if one == metric]
         a, b = (side.timeline.table_of(metric)[metric].drop_missing() for side in (self.a, self.designs[name]))
@@ -117,21 +144,37 @@ class Comparison:
         confidence interval includes the limit, a variant that is within the limit so far has fewer than 20 seeds, or a
         value is only a lower bound. Raises KeyError for an unknown metric or variant.
         """
-        name = design if design is not None else [*self.designs][1]
-        return _core.within_limit(self._data(), self._data(name), metric, share, self._error)
+        return _core.within_limit(self._summaries, self._number(design), metric, share, self._error)
+
+    @property
+    def limits(self) -> list[LimitResult]:
+        """The result of each of the `limits` that `compare` was given, for each variant."""
+        _, limits = _core.compared_verdict(self._summaries, self._analysis)
+        return [LimitResult([*self.designs][side], text, passed) for side, text, passed in limits]
+
+    @property
+    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
+        """The verdict over all runs, expectations and `limits`, for which `kraftsim compare` exits with 0, 1 or 4."""
+        return _core.compared_verdict(self._summaries, self._analysis)[0]
 
     def _sides(self) -> list[tuple[str, sides.Side]]:
-        return [(name, sides.sides_of(sweep)[0]) for name, sweep in self.designs.items()]
+        return [(name, sweep._sides[0]) for name, sweep in self.designs.items()]
+
+    @property
+    def _engine_notes(self) -> list[str]:
+        return [note for name, side in self._sides() for note in side.engine_notes(name)]
 
     @property
     def caveats(self) -> list[str]:
-        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
-        return sides.caveats(self._sides())
+        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled,
+        then `different_roles`.
+        """
+        return self._summaries.caveats
 
     @cached_property
     def notes(self) -> list[str]:
         """Why metrics were not compared, what one commit is in each metadata mode, and how many operations failed."""
-        return _core.comparison_notes([*map(self._data, self.designs)], self._analysis)
+        return _core.comparison_notes(self._summaries, self._analysis)
 
     def _samples(self, side: int, metric: str) -> list[Observed]:
         table = [*self.designs.values()][side].timeline.table_of(metric)
@@ -144,7 +187,7 @@ class Comparison:
         the stages of a commit, and the metrics that could not be compared.
         """
         units = {name: unit for name, unit, *_ in _core.metrics()}
-        rows = _core.compared_quantiles([*map(self._data, self.designs)], self._analysis, self._samples)
+        rows = _core.compared_quantiles(self._summaries, self._analysis, self._samples)
         return Table("quantiles", "the distribution of each metric in each configuration", [
             _core.column("design", "", "the configuration's name", [[*self.designs][row[0]] for row in rows]),
             _core.column("metric", "", "the metric's name", [row[1] for row in rows]),
@@ -162,8 +205,7 @@ class Comparison:
         """A warning for each fault that affects different roles in a variant and in the baseline, such as a dedicated
         controller in one and a broker in the other. Such a comparison is not like for like.
         """
-        (baseline_name, baseline), *others = self._sides()
-        return [text for name, side in others for text in baseline.different_roles(baseline_name, side, name)]
+        return self._summaries.different_roles
 
     @cached_property
     def outcomes(self) -> Table:
@@ -241,10 +283,8 @@ class Comparison:
         """Returns the HTML report that `kraftsim compare --html` writes: the findings, every run and example runs."""
         code = [f"kraftsim.run(comparison.designs[{name!r}].scenario, {{seed}}, coordination={side.coordination!r}).show()"
                 for name, side in self._sides()]
-        notes = [*self.caveats, *(result.text for one in self.designs.values() for result in one.expectations),
-                 *self.different_roles, *sides.engine_notes(self._sides())]
         with engine_for(*(one_mode(side.scenario, side.coordination) for _, side in self._sides())):
-            return _core.sweep_page([*map(self._data, self.designs)], notes, code, self._analysis, self._samples)
+            return _core.sweep_page(self._summaries, self._engine_notes, code, self._analysis, self._samples)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -252,7 +292,9 @@ class Comparison:
 
     @property
     def _notes(self) -> list[str]:
-        return [*sides.engine_notes(self._sides()), *self.caveats, *self.different_roles, *self.notes]
+        words = {True: "passed", False: "exceeded", None: "inconclusive"}
+        limits = [f"Limit {one.limit} for {one.design}: {words[one.passed]}" for one in self.limits]
+        return [*self._engine_notes, *self.caveats, *self.notes, *limits]
 
     def __repr__(self) -> str:
         return "\n".join([*self._notes,
@@ -263,10 +305,19 @@ class Comparison:
         return notes + self.findings._repr_html_()
 
 
+def _summaries_of(sweeps: Iterable[Sweep], labels: list[str]) -> _core.Sides:
+    compared = [sides.sides_of(sweep)[0] for sweep in sweeps]
+    for side, label in zip(compared, labels):
+        side.expect_values()
+        side.name, side.grid_values = label, []
+    return _core.Sides(compared)
+
+
 def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: Iterable[int] | str | None = None, *,
             coordination: Mode | None = None, find: float = 0.1, jobs: int | None = None, executor: Executor | None = None,
             progress: Callable[[int, int], object] | None = None, engine: str | None = None,
-            kafka_home: Directory | None = None, metrics: Iterable[str] | str = ()) -> Comparison:
+            kafka_home: Directory | None = None, metrics: Iterable[str] | str = (),
+            limits: Iterable[str] | str = ()) -> Comparison:
     """Compares variants with a baseline over the same seeds, as `kraftsim compare` does.
 
         kraftsim.compare("demo")["controller_failover"].mean
@@ -274,53 +325,65 @@ def compare(a: Source, b: Source | Mapping[str, Source] | None = None, seeds: It
         kraftsim.compare(scenario, {"five": scenario.with_({"/cluster/controllers/count": 5}), "seven": ...})
 
     - a: the baseline, as any source that `load` accepts.
-    - b: a variant, or a mapping of names to variants. Default: compare the two metadata modes of `a`.
+    - b: a variant, or a mapping of names to variants. Default: compare the metadata modes of `a`.
     - seeds: as for `sweep`. Default: add seeds, up to 1,000, until a difference of `find` would be detected with 80 %
       power.
     - find: the smallest relevant difference, as a fraction of the mean.
-    - coordination: the metadata mode, "kraft" or "zookeeper", for scenarios that list both.
+    - coordination: the metadata mode. Default: every mode of each scenario is a configuration of its own.
     - metrics: the metrics to compare. Default: client-visible impact, and latencies if there are metadata writes.
+    - limits: the largest acceptable regressions, as for `--limit`: "unavailable_controller=10%", "commit_latency=5ms" or
+      "records_lost=0". `Comparison.limits` and `Comparison.verdict` have the results.
     - jobs, executor, progress: as for `sweep`. `progress` counts each configuration separately.
     - engine, kafka_home: as for `run`, for every KRaft configuration. To compare engines or releases, make the variants
       with `Scenario.with_engine`.
 
     Raises ValueError if there is no variant, and any exception that `sweep` raises.
     """
-    a = load(a)
     metrics = [known_metric(name) for name in ([metrics] if isinstance(metrics, str) else metrics)]
+    limits = [limits] if isinstance(limits, str) else list(limits)
     if not find >= 0:
         raise ValueError(f"find: expected a non-negative fraction such as 0.1, got {find!r}")
-    if isinstance(b, Mapping) and not b:
-        raise ValueError("b: expected a scenario or several by name, got an empty mapping")
-    designs: dict[str, tuple[Scenario, str | None]]
-    if b is None:
-        if len(a.coordination) != 2 or coordination:
-            raise ValueError(f"{a.name}: expected two configurations to compare; pass a variant as b, or a scenario "
-                             "with two metadata modes and no coordination argument")
-        designs = {one: (a, one) for one in a.coordination}
-    else:
-        several = isinstance(b, Mapping) and "version" not in b  # which every scenario has
-        others = {name: load(one) for name, one in b.items()} if several else {"b": load(b)}
-        designs = {name: (one, coordination) for name, one in {"a": a, **others}.items()}
-        for one, _ in designs.values():
-            if len(one.coordination) > 1 and not coordination:
-                raise ValueError(f"{one.name}: expected one metadata mode, got {' and '.join(one.coordination)}; "
-                                 "choose one with coordination=")
-    chosen = choose([all_modes(one, of) for one, of in designs.values()], engine, kafka_home)
-    designs = {name: (one, of) for (name, (_, of)), one in zip(designs.items(), chosen)}
+    given = _configurations(load(a), b, coordination)
+    chosen = choose([all_modes(load_for(one, coordination), coordination) for one in given.values()], engine, kafka_home)
+    labels, varied = _core.compared_sides(
+        [(one._checked, "" if name == _BASELINE else name, _varied_pointers(given[_BASELINE], given[name]))
+         for name, one in zip(given, chosen)], coordination)
+    planned = [(name, one, mode) for name, one in zip(given, chosen) for mode in all_modes(one, coordination).modes]
+    names = [name if coordination or len(one.coordination) == 1 else label
+             for (name, one, _), label in zip(planned, labels)]
     deprecated.warn_of_seed_pair(seeds)
     stated = seeds if seeds is None or isinstance(seeds, str) else list(seeds)
+    most = _core.MOST_COMPARED_SEEDS if stated is None else sum(last - first + 1 for first, last in seed_ranges(stated))
+    sweeps: list[Sweep] = []
 
-    def more(upto: Iterable[int] | str, before: Comparison | None) -> dict[str, Sweep]:
-        return {name: sweep(one, upto, coordination=of, jobs=jobs, executor=executor, progress=progress,
-                            resume=before.designs[name] if before else None)
-                for name, (one, of) in designs.items()}
+    def run_seeds(count: int) -> _core.Sides:
+        sweeps[:] = [sweep(one, stated or f"1-{count}", coordination=mode, jobs=jobs, executor=executor,
+                           progress=progress, resume=sweeps[number] if sweeps else None)
+                     for number, (_, one, mode) in enumerate(planned)]
+        return _summaries_of(sweeps, labels)
 
-    if stated is not None:
-        return Comparison(more(stated, None), find, metrics=metrics)
-    comparison, count, most = None, 0, _core.MOST_COMPARED_SEEDS
-    while comparison is None or not (comparison.enough or count == most):
-        count = _core.next_look(count, most)
-        comparison = Comparison(more(f"1-{count}", comparison), find, comparison.looks if comparison else (),
-                                last=count == most, metrics=metrics)
-    return comparison
+    looks = _core.run_comparison((find, [], False, metrics, limits, varied), most, stated is None, run_seeds)
+    return Comparison(dict(zip(names, sweeps)), find, looks[:-1], sweeps[0].plan.seeds == most, metrics, limits,
+                      _labels=labels, _varied=varied)
+
+
+def _configurations(a: Scenario, b: Source | Mapping[str, Source] | None, coordination: str | None) -> dict[str, Scenario]:
+    """The baseline and the variants, by name. Raises ValueError unless there is something to compare."""
+    if b is None:
+        if len(a.coordination) < 2 or coordination:
+            raise ValueError(f"{a.name}: expected two configurations to compare; pass a variant as b, or a scenario "
+                             "with two metadata modes and no coordination argument")
+        return {_BASELINE: a}
+    if not isinstance(b, Mapping) or "version" in b:  # which every scenario has
+        return {_BASELINE: a, "b": load(b)}
+    if not b:
+        raise ValueError("b: expected a scenario or several by name, got an empty mapping")
+    if _BASELINE in b:
+        raise ValueError(f"b: expected other names than '{_BASELINE}', which is the baseline's")
+    return {_BASELINE: a, **{name: load(one) for name, one in b.items()}}
+
+
+def _varied_pointers(baseline: Scenario, variant: Scenario) -> list[str]:
+    """What `with_` has changed. The report lists all other differences, which may be unintended."""
+    settings = variant._settings if variant._text == baseline._text else ()
+    return [pointer for pointer, value in settings if (pointer, value) not in baseline._settings]

@@ -1,20 +1,20 @@
 """Runs on somebody else's processes: any `concurrent.futures.Executor`, on this machine or on many.
 
-What travels is a scenario as text and some seeds, and plain tables come back. A unit of work is as many seeds as take
-about a second, so that handing it over costs next to nothing; the first ones are single seeds, which tell how many
+Sweeps and swarms both divide their seeds here, and say what a worker does with some. A unit of work is as many seeds as
+take about a second, so that handing it over costs next to nothing; the first ones are single seeds, which tell how many
 that is.
 """
 from __future__ import annotations
 
+import math
 import queue
+import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from . import _core
 from .engine import EngineError
-from .engine_choice import all_modes, engine_for
-from .plan import Gap, Part, Plan, Stretch
-from .scenarios import Scenario
+from .plan import Gap
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -30,30 +30,32 @@ class ExecutorError(RuntimeError):
     """The executor failed, and goes on failing."""
 
 
-def work(version: str, scenario: Scenario, seeds: list[Stretch], coordination: str | None) -> list[Any]:
-    """One unit, in a worker."""
+def work(version: str, function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[Any, int]:
+    """One unit, in a worker. Returns its result and the nanoseconds that it took."""
     if version != _BUILD:
         raise RuntimeError(f"expected kraftsim {version} on the worker, got {_BUILD}; install the same build there")
-    with engine_for(all_modes(scenario, coordination)):
-        frames, stopped = _core.sweep(scenario._checked, seeds, 1, coordination, None)
-    if stopped:
-        raise stopped
-    return frames
+    began = time.monotonic_ns()
+    return function(*arguments), time.monotonic_ns() - began
 
 
-def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tell: Callable[[int], object]) -> None:
-    """Makes these runs and adds them to `parts`, in any order. Raises ExecutorError, EngineError, and whatever `tell`
-    does."""
+def fill(executor: Executor, gaps: list[Gap], function: Callable[..., Any],
+         arguments_of: Callable[[Gap], tuple[Any, ...]], collect: Callable[[Gap, Any], object],
+         end: Callable[[], float] = lambda: math.inf) -> None:
+    """Divides the gaps into units, calls `function(*arguments_of(unit))` in a worker for each, and passes the results
+    to `collect` in any order. Units that start at position `end()` or later are cancelled; it must not increase.
+
+    Raises ExecutorError, EngineError, and whatever `collect` does.
+    """
     ended: queue.SimpleQueue[Any] = queue.SimpleQueue()
     under_way: dict[Any, tuple[Gap, int]] = {}
     pace: dict[int, int] = {}  # ns for one seed, by point
     room = _FIRST_UNITS
     waiting = gaps[::-1]
+    limit = math.inf
 
     def submit(unit: Gap, attempt: int) -> None:
         try:
-            future = executor.submit(work, _BUILD, plan.points[unit.point].scenario, plan.some(unit),
-                                     plan.coordination)
+            future = executor.submit(work, _BUILD, function, arguments_of(unit))
         except Exception as error:
             raise ExecutorError(f"the executor rejected a task: {error!r}") from error
         under_way[future] = unit, attempt
@@ -61,19 +63,26 @@ def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tel
 
     try:
         while waiting or under_way:
+            if (now := end()) < limit:
+                limit, waiting = now, [gap._replace(last=int(min(gap.last, now))) for gap in waiting if gap.first < now]
+                for future in [future for future, (unit, _) in under_way.items() if unit.first >= now]:
+                    future.cancel()
+                    del under_way[future]
             while waiting and len(under_way) < room:
                 point, first, last = waiting.pop()
-                end = min(last, first + max(1, _UNIT_NS // pace.get(point, _UNIT_NS)))
-                if end < last:
-                    waiting.append(Gap(point, end, last))
-                submit(Gap(point, first, end), 1)
+                split = min(last, first + max(1, _UNIT_NS // pace.get(point, _UNIT_NS)))
+                if split < last:
+                    waiting.append(Gap(point, split, last))
+                submit(Gap(point, first, split), 1)
             try:
                 future = ended.get(timeout=0.1)  # so that Ctrl-C is heard
             except queue.Empty:
                 continue
+            if future not in under_way:  # it was cancelled
+                continue
             unit, attempt = under_way.pop(future)
             try:
-                frames = future.result()
+                result, took_ns = future.result()
             except Exception as error:
                 if isinstance(error, EngineError) and (error.kind != "failed" or attempt == _ATTEMPTS):
                     raise
@@ -81,11 +90,9 @@ def fill(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part], tel
                     raise ExecutorError(f"a worker failed {attempt} times: {error!r}") from error
                 submit(unit, attempt + 1)
                 continue
-            parts.append(Part(unit, plan.labelled(unit.point, frames)))
-            [runs] = [table for table in parts[-1].tables if table.name == "runs"]
-            pace[unit.point] = max(1, sum(runs["wall_ns"]) // (unit.last - unit.first))
+            pace[unit.point] = max(1, took_ns // (unit.last - unit.first))
             room = min(room + 1, _MOST_UNITS)
-            tell(runs.rows)
+            collect(unit, result)
     finally:
         for future in under_way:  # none, unless something went wrong
             future.cancel()

@@ -92,7 +92,13 @@ class PropertyFailed(NotHeld):
         self.commands = [_this_program() or "# run this code again; the same seed gives the same run"]
 
     def _headline(self) -> str:
-        return f"Property failed: {self.detail}"
+        replayed = f"\nThis is the run saved in {self.replayed_from}, whatever the test's own arguments are."
+        return f"Property failed: {self.detail}" + replayed * bool(self.replayed_from)
+
+    def add_note(self, note: str) -> None:
+        """Ignores the "Falsifying example" that Hypothesis adds to a replay, which fails with every example."""
+        if not self.replayed_from:
+            super().add_note(note)
 
     def replay_scenario(self) -> Scenario:
         """The run's scenario, with everything that a replay needs."""

@@ -53,8 +53,6 @@ class Plan:
         given: dict[str, list[Any]] = {}
         for name, values in (grid or {}).items():
             key = name if callable(scenario) else _core.setting_pointer(name, "grid")
-            if key in given:
-                raise ValueError(f"grid {name}: expected each parameter once, got {key} twice")
             given[key] = list(values) if isinstance(values, Iterable) else []
             if isinstance(values, (str, Mapping)) or not given[key]:
                 raise ValueError(f"grid {name}: expected a list of values such as [3, 5], got {values!r}")
@@ -93,9 +91,7 @@ class Plan:
 
     def shard(self, number: int, of: int) -> list[Gap]:
         """One of so many parts that are as equal as can be."""
-        if not 1 <= number <= of:
-            raise ValueError(f"shard: expected (i, n) with i from 1 to n, got ({number}, {of})")
-        return [Gap(*gap) for gap in _core.shard(len(self.points), self.seeds, number, of)]
+        return shard_gaps(len(self.points), self.seeds, number, of)
 
     def upto(self, seeds: int) -> Plan:
         """The same with the first so many seeds."""
@@ -105,15 +101,7 @@ class Plan:
 
     def some(self, gap: Gap) -> list[Stretch]:
         """Its seeds."""
-        some = []
-        place = 0
-        for low, high in self.stretches:
-            count = high - low + 1
-            begin, end = max(gap.first - place, 0), min(gap.last - place, count)
-            if begin < end:
-                some.append((low + begin, low + end - 1))
-            place += count
-        return some
+        return _core.seeds_of(gap, self.stretches)
 
     def labelled(self, point: int, frames: list[tuple[str, str, list[_core.Column]]]) -> list[Table]:
         """Tables in which every row says to which point it belongs."""
@@ -146,6 +134,22 @@ class Plan:
     def _same_question(self, other: Plan) -> bool:
         return (self.grid == other.grid and self.coordination == other.coordination
                 and [point.scenario for point in self.points] == [point.scenario for point in other.points])
+
+
+def shard_gaps(points: int, seeds: int, number: int, of: int) -> list[Gap]:
+    """One shard of so many points with so many seeds each. Raises ValueError."""
+    if not 1 <= number <= of:
+        raise ValueError(f"shard: expected (i, n) with i from 1 to n, got ({number}, {of})")
+    return [Gap(*gap) for gap in _core.shard(points, seeds, number, of)]
+
+
+def expect_grid_replaces_nothing(grid: Grid, settings: list[str]) -> None:
+    """Raises ValueError if a parameter would silently replace one of these pointers, or another parameter."""
+    axes = [_core.setting_pointer(name, "grid") for name in grid]
+    try:
+        _core.expect_none_replaced(settings, axes)
+    except ValueError as error:
+        raise ValueError(f"grid: {error}; do not also set it with with_() or another argument") from None
 
 
 def _argument_columns(names: list[str]) -> list[str]:

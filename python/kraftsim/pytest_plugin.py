@@ -8,14 +8,17 @@ Supports pytest 7 to 9 and pytest-xdist, whose workers each collect the same tes
 """
 from __future__ import annotations
 
+import functools
 import hashlib
+import inspect
 import json
 import os
 import re
 import shlex
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +28,7 @@ import kraftsim
 from kraftsim import _core, engine_choice, kafka_home, saving
 from kraftsim.failures import REPLAY_VARIABLE, PropertyFailed
 from kraftsim.plan import stretches
+from kraftsim.status import Status
 
 SEEDS = 100  #: the default number of seeds per scenario
 
@@ -68,6 +72,49 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFi
     if file_path.name.endswith(".kraftsim.json"):
         return ScenarioFile.from_parent(parent, path=file_path)
     return None
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
+    """Shows progress while Hypothesis shrinks a failed simulation, which it does silently."""
+    handle = getattr(getattr(item, "obj", None), "hypothesis", None)
+    test = getattr(handle, "inner_test", None)
+    if test is None or inspect.iscoroutinefunction(test):
+        yield
+        return
+    handle.inner_test = _with_status(test, item)
+    yield
+    handle.inner_test = test
+
+
+def _with_status(test: Callable[..., Any], item: pytest.Item) -> Callable[..., Any]:
+    status, examples = _status(item.config), 0  # since the first failure
+
+    @functools.wraps(test)
+    def counted(*arguments: Any, **keywords: Any) -> Any:
+        __tracebackhide__ = True
+        nonlocal examples
+        if examples:
+            status.update(f"{item.name} failed; Hypothesis is shrinking it, example {examples:,}")
+            examples += 1
+        try:
+            return test(*arguments, **keywords)
+        except kraftsim.NotHeld:
+            examples = examples or 1
+            raise
+
+    return counted
+
+
+def _status(config: pytest.Config) -> Status:
+    """Progress that reaches the terminal although pytest captures the output."""
+    capture = config.pluginmanager.getplugin("capturemanager")
+
+    def write(line: str) -> None:
+        with capture.global_and_fixture_disabled() if capture else nullcontext():
+            print(line, file=sys.stderr, flush=True)
+
+    return Status(write)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -125,7 +172,7 @@ class Session:
             return
         run = failure.run
         folder = self._out / _file_name(item.nodeid)
-        shrunk = self._shrunk(failure)
+        shrunk = self._shrunk(failure, _status(item.config))
         files: dict[Path, str | bytes] = {}
         if not self._out.exists():  # an existing folder may hold files that the user wants in git
             files[self._out / ".gitignore"] = "*\n"
@@ -151,7 +198,7 @@ class Session:
         except OSError as error:
             failure.commands = [*commands, f"# no files were saved: {error}"]
 
-    def _shrunk(self, failure: kraftsim.NotHeld) -> kraftsim.Scenario | None:
+    def _shrunk(self, failure: kraftsim.NotHeld, status: Status) -> kraftsim.Scenario | None:
         """The smaller scenario, of which the failure then tells."""
         run, seconds = failure.run, self._shrink_seconds
         predicate = failure.checked.arguments if isinstance(failure, PropertyFailed) else {}
@@ -159,7 +206,8 @@ class Session:
             return None
         try:
             found = kraftsim.shrink(run.scenario, None if run._shuffle_ties else run.seed,
-                                    coordination=run.coordination, seconds=seconds, **predicate)
+                                    coordination=run.coordination, seconds=seconds, progress=status.shrinking,
+                                    **predicate)
         except TimeoutError:
             failure.shrunk = f"No smaller scenario was found within {seconds:g} s; increase --kraftsim-shrink."
             return None
@@ -207,20 +255,11 @@ class ScenarioTest(pytest.Item):
         for name in ("engine", "engine_release", "known_bugs"):
             if values := sorted({word for text in sweep.runs.get(name, ()) for word in text.split()}):
                 self.user_properties.append((name, " ".join(values)))
+        self.user_properties += [("caveat", caveat) for caveat in sweep.caveats]
         kraftsim.check(sweep)
-        if missing := self._never_met():
+        if missing := sweep._summaries.unmet_markers:
             pytest.fail(f"Inconclusive: no run with seeds {_text(self.seeds)} hit these coverage markers, which the "
                         f"scenario lists under \"sometimes\": {', '.join(missing)}", pytrace=False)
-
-    def _never_met(self) -> list[str]:
-        """The markers that are to be met in some run and were not."""
-        missing = self.scenario.to_dict().get("sometimes", []) if self.coordination == "kraft" else []
-        for seed in self.seeds:
-            if not missing:
-                break
-            run, = kraftsim.run(self.scenario, seed, coordination=self.coordination).to_dict()["runs"]
-            missing = [marker for marker in missing if not run["markers"][marker]]
-        return missing
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         if not isinstance(excinfo.value, (kraftsim.NotHeld, kraftsim.EngineError, kraftsim.ScenarioError)):

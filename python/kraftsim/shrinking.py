@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import os
 import shlex
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
@@ -18,6 +19,7 @@ from .properties import Predicate, Property
 from .results import Interrupted, Run
 from .scenarios import Scenario, Source
 from .spec import Mode
+from .status import Status
 
 
 class Size(NamedTuple):
@@ -57,7 +59,8 @@ class Shrunk:
 
 def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | None = None,
            seconds: Duration | None = 60, engine: str | None = None, kafka_home: Directory | None = None,
-           fails: Predicate | None = None, holds: Predicate | None = None) -> Shrunk:
+           fails: Predicate | None = None, holds: Predicate | None = None,
+           progress: Callable[[Size], object] | None = None) -> Shrunk:
     """Reduces a failing scenario to the faults, nodes and settings that its failure requires.
 
     - scenario: any source that `load` accepts.
@@ -68,6 +71,7 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     - fails: a function of a Run that defines the failure, by returning a true value or raising AssertionError. Only
       faults and load are then reduced; the cluster, the duration and the run's own verdict stay the same.
     - holds: the same with the opposite result, as `check` takes it.
+    - progress: called a few times per second with the smallest size so far. Default: a line on stderr every 5 s.
 
     Otherwise a smaller scenario has the same failure if it violates the same invariant, or fails the same expectation
     with the same cause. The cause is the reason for the longest controller outage (the column "why" of
@@ -83,9 +87,11 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
     home = scenario._home if planned.release else None
     checked = Property.of(holds, fails)
     requested_replay.check(checked)
+    tell = progress or Status().shrinking
     with engine_for(planned):
         text, run, before, after, minimal, runs, decided, stopped = _core.shrink(
-            scenario.text, path, seed, coordination, seconds, checked.for_core(home) if checked else None)
+            scenario.text, path, seed, coordination, seconds, checked.for_core(home) if checked else None,
+            lambda size: tell(Size(*size)))
     small = Scenario(text, path, home=home)
     judged = Run(small, *run, shuffle_ties=small._checked.replay_shuffles_ties)  # its verdict is the property's
     if judged.verdict == "violated":
@@ -93,8 +99,10 @@ def shrink(scenario: Source, seed: int | None = None, *, coordination: Mode | No
                        minimal, runs, f"{judged.invariant}: {judged.detail}")
         if isinstance(stopped, EngineError):
             raise with_result(stopped, f"shrunk so far: {found.before} -> {found.after}", found)
-        if stopped:
+        if isinstance(stopped, KeyboardInterrupt):
             raise Interrupted(f"shrunk so far: {found.before} -> {found.after}", found) from stopped
+        if stopped:
+            raise stopped
         return found
     if stopped:
         raise stopped

@@ -2,23 +2,23 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Iterator, Mapping
+import warnings
+from collections.abc import Callable, Iterable, Mapping
+from itertools import groupby
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _core, deprecated, elsewhere, precision
 from .engine import EngineError
 from .engine_choice import all_modes, choose, engine_for, load_to_run, one_mode, with_result
 from .kafka_home import Directory
-from .plan import Gap, Grid, Part, Plan, checked
+from .plan import Gap, Grid, Part, Plan, Stretch, checked, expect_grid_replaces_nothing
 from .results import Interrupted, Run
-from .scenarios import Scenario, Source, load_for
+from .scenarios import Scenario, Source, load, load_for
 from .spec import Mode
 from .sweeps import Sweep, Unfinished
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
-
-_LEAST_SEEDS_PER_JOB = 8  # in a batch, so that threads are rarely idle
 
 
 class Metric(NamedTuple):
@@ -42,7 +42,8 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
 
     - scenario: any source that `load` accepts.
     - seed: an integer from 0 to 2**64 - 1.
-    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - coordination: the metadata mode: "kraft", "zookeeper" or "migration". Default: the scenario's first mode, with a
+      warning if it has several. `kraftsim run` runs all of them.
     - trace: record every event in `Run.trace`, which can be large.
     - engine: the code that the KRaft controllers run: "native", "kafka" (Apache Kafka's Raft client and controller) or
       "kafka-raft" (only its Raft client). Default: the scenario's "engine". See `kraftsim.engine`.
@@ -54,6 +55,10 @@ def run(scenario: Source, seed: int = 1, *, coordination: Mode | None = None, tr
     is unavailable or fails.
     """
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
+    if coordination is None and len(modes := scenario.coordination) > 1:
+        warnings.warn(f"run() simulates only the first of the metadata modes of {scenario.name}: {modes[0]}, not "
+                      f"{' or '.join(modes[1:])}. Choose one with coordination=, or use sweep() or compare() for all",
+                      stacklevel=2)
     with engine_for(one_mode(scenario, coordination)):
         return Run(scenario, *_core.run(scenario._checked, checked(seed), coordination, trace, engine_log))
 
@@ -75,7 +80,8 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
       tuple of two means two seeds, not a range, and causes a warning.
     - grid: lists of values by Kafka configuration key or JSON pointer, or by the function's keyword argument. Every
       combination runs with the same seeds. The tables get a column for each parameter. That of a pointer is named after
-      its last segment, or after the whole pointer if that name is taken.
+      its last segment, or after the whole pointer if that name is taken. A parameter that `with_` or another argument
+      has set is an error.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: all modes of the scenario.
     - engine, kafka_home: as for `run`. Each job runs its own JVM. The workers of an executor need the same installation.
     - until: stop when quantiles reach a target precision in every mode and at every grid point.
@@ -111,6 +117,10 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
         assert callable(scenario)
         return prepared(scenario(**values))
 
+    if not callable(scenario):
+        scenario = load(scenario)
+        arguments = [pointer for pointer, value in (("/engine", engine), ("/coordination", coordination)) if value]
+        expect_grid_replaces_nothing(grid or {}, [*(pointer for pointer, _ in scenario._settings), *arguments])
     base = built if callable(scenario) else prepared(scenario)
     deprecated.warn_of_seed_pair(seeds)
     if until and shard:
@@ -139,7 +149,7 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
         parts = sweep.parts.copy()
         try:
             if executor:
-                elsewhere.fill(plan, gaps, executor, parts, tell)
+                _fill_elsewhere(plan, gaps, executor, parts, tell)
             else:
                 _fill(plan, gaps, threads, parts, tell)
         except KeyboardInterrupt as stopped:
@@ -158,43 +168,48 @@ def sweep(scenario: Source | Callable[..., Source], seeds: Iterable[int] | str |
     return precision.reach(plan, earlier, until, complete) if until else complete(plan, earlier)
 
 
-def _batches(plan: Plan, gaps: list[Gap], jobs: int) -> Iterator[list[Gap]]:
-    """Gaps with the same seeds, whose runs share their warm-up.
-
-    The full results of a batch are held until it ends, so a batch has about as many runs as one gap.
-    """
-    for group in _core.group_variants(gaps, [point.scenario._checked for point in plan.points]):
-        _, first, last = group[0]
-        size = max((last - first + len(group) - 1) // len(group), _LEAST_SEEDS_PER_JOB * jobs)
-        for begin in range(first, last, size):
-            yield [Gap(point, begin, min(begin + size, last)) for point, _, _ in group]
-
-
 def _fill(plan: Plan, gaps: list[Gap], jobs: int, parts: list[Part], tell: Callable[[int], object]) -> None:
     """Makes these runs here and adds them to `parts`. Raises what interrupts it, and what `tell` does."""
+    planned = [all_modes(point.scenario, plan.coordination) for point in plan.points]
     for point in dict.fromkeys(gap.point for gap in gaps):
-        with engine_for(all_modes(plan.points[point].scenario, plan.coordination)):
+        with engine_for(planned[point]):
             pass  # an unavailable release fails before the first run
-    for batch in _batches(plan, gaps, jobs):
-        told = 0
+    for _, same_home in groupby(gaps, lambda gap: planned[gap.point].scenario._home):  # one is selected at a time
+        some, told = list(same_home), 0
 
         def progress(done: int, planned: int) -> None:
             nonlocal told
             told, new = done, done - told
             tell(new)
 
-        scenarios = [plan.points[gap.point].scenario for gap in batch]
-        with engine_for(all_modes(scenarios[0], plan.coordination)):  # a run on an engine is alone in its batch
-            results, stopped = _core.sweep_variants([scenario._checked for scenario in scenarios], plan.some(batch[0]),
-                                                    jobs, plan.coordination, progress)
-        for gap, frames in zip(batch, results):
-            tables = plan.labelled(gap.point, frames)
-            [runs] = [table.rows for table in tables if table.name == "runs"]
-            seeds = runs // plan.runs(Gap(gap.point, 0, 1))
-            if seeds:
-                parts.append(Part(gap._replace(last=gap.first + seeds), tables))
+        with engine_for(*(planned[point] for point in dict.fromkeys(gap.point for gap in some))):
+            completed, stopped = _core.sweep([one.scenario._checked for one in planned], plan.stretches, some, jobs,
+                                             plan.coordination, progress)
+        parts += [Part(Gap(*gap), plan.labelled(gap[0], frames)) for gap, frames in completed]
         if stopped:
             raise stopped
+
+
+def _fill_elsewhere(plan: Plan, gaps: list[Gap], executor: Executor, parts: list[Part],
+                    tell: Callable[[int], object]) -> None:
+    """The same on an executor."""
+    def collect(unit: Gap, frames: list[_core.Frame]) -> None:
+        parts.append(Part(unit, plan.labelled(unit.point, frames)))
+        tell(plan.runs(unit))
+
+    elsewhere.fill(executor, gaps, _run_unit,
+                   lambda unit: (plan.points[unit.point].scenario, plan.some(unit), plan.coordination), collect)
+
+
+def _run_unit(scenario: Scenario, seeds: list[Stretch], coordination: str | None) -> list[_core.Frame]:
+    """In a worker."""
+    whole = Gap(0, 0, sum(last - first + 1 for first, last in seeds))
+    with engine_for(all_modes(scenario, coordination)):
+        completed, stopped = _core.sweep([scenario._checked], seeds, [whole], 1, coordination, None)
+    if stopped:
+        raise stopped
+    [(_, frames)] = completed
+    return frames
 
 
 def checked_jobs(jobs: int | None) -> int:

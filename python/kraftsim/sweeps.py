@@ -6,7 +6,7 @@ import json
 import math
 from collections.abc import Iterable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core, deprecated, grid, overview, precision, sides
 from .bounds import Observed, at_least_name, observed, warn_of_lower_bounds
@@ -23,9 +23,9 @@ if TYPE_CHECKING:
 
 
 class Unfinished(RuntimeError):
-    """Raised if the executor of a sweep fails. `result` is a sweep with the completed runs."""
+    """Raised if the executor of a sweep or a swarm fails. `result` has the completed runs."""
 
-    def __init__(self, text: str, result: Sweep) -> None:
+    def __init__(self, text: str, result: Any) -> None:
         super().__init__(text, result)
         self.result = result
 
@@ -65,8 +65,7 @@ class Sweep:
         """All tables of the sweep."""
         parts = [part.tables for part in self.parts]
         if not parts:
-            nothing, _ = _core.sweep(self.scenario._checked, [], 1, None, None)
-            parts = [self.plan.labelled(0, nothing)]
+            parts = [self.plan.labelled(0, _core.empty_tables(self.scenario._checked))]
         by_name = {tables[0].name: tables for tables in zip(*parts)}
         public = {name: together(tables) for name, tables in by_name.items() if not name.startswith("_")}
         if any(point.scenario.engine != "native" for point in self.plan.points):
@@ -108,29 +107,50 @@ class Sweep:
         warn_of_lower_bounds(chosen, metric, stacklevel=2)
         return chosen[metric].drop_missing()
 
+    @cached_property
+    def _sides(self) -> list[sides.Side]:
+        return sides.sides_of(self)
+
+    @cached_property
+    def _summaries(self) -> _core.Sides:
+        return _core.Sides(self._sides)
+
+    def _expectations_of(self, number: int) -> list[Expectation]:
+        side = self._sides[number]
+        return [Expectation(side.coordination, side.settings, *result) for result in self._summaries.expectations(number)]
+
     @property
     def expectations(self) -> list[Expectation]:
         """The results of the expectations with `"over": "sweep"`. `kraftsim.check` fails unless all of them passed."""
-        return [result for side in sides.sides_of(self) for result in side.expectations()]
+        return [result for number in range(len(self._sides)) for result in self._expectations_of(number)]
+
+    @property
+    def verdict(self) -> Literal["held", "violated", "inconclusive"]:
+        """The verdict over all runs, expectations and required coverage markers, for which `kraftsim sweep` exits with
+        0, 1 or 4. A sweep that lacks runs does not pass.
+        """
+        return "inconclusive" if self._summaries.verdict == "held" and self.gaps() else self._summaries.verdict
 
     @property
     def caveats(self) -> list[str]:
-        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled."""
-        return sides.caveats((side.label, side) for side in sides.sides_of(self))
+        """Warnings about lost records or metadata, then about behaviour that the runs depend on but is not modelled,
+        then `different_roles`.
+        """
+        return self._summaries.caveats
 
     @property
     def warnings(self) -> list[str]:
         """The warnings of the scenario at every grid point, such as a timeout that is too short to work."""
-        return list(dict.fromkeys(text for side in sides.sides_of(self) for text in side.scenario.warnings))
+        return list(dict.fromkeys(text for point in self.plan.points for text in point.scenario.warnings))
 
     @property
     def _engine_notes(self) -> list[str]:
-        return sides.engine_notes((side.label, side) for side in sides.sides_of(self))
+        return [note for side in self._sides for note in side.engine_notes(side.label)]
 
     @property
     def different_roles(self) -> list[str]:
         """A warning for each fault that affects different roles in the metadata modes, making them not comparable."""
-        return sides.different_roles(sides.sides_of(self))
+        return self._summaries.different_roles
 
     def column(self, metric: str) -> Column:
         """Deprecated: use `samples`."""
@@ -151,11 +171,7 @@ class Sweep:
         """A hash of all runs, as 16 hex digits. It does not depend on how the work was distributed, and equals the
         digest that `kraftsim sweep` prints.
         """
-        runs: dict[tuple[Any, ...], list[tuple[int, str]]] = {}
-        for *side, coordination, seed, digest in zip(*(self.runs[name] for name in self.plan.points[0].labels),
-                                                     *(self.runs[name] for name in ("coordination", "seed", "digest"))):
-            runs.setdefault((*side, coordination), []).append((seed, digest))
-        return _core.digest([[digest for _, digest in sorted(side)] for side in runs.values()])
+        return self._summaries.digest
 
     @property
     def missing(self) -> list[tuple[dict[str, Any], list[range]]]:
@@ -174,16 +190,8 @@ class Sweep:
 
     def gaps(self, within: list[Gap] | None = None) -> list[Gap]:
         """Returns the ranges of planned runs that have no results, optionally restricted to `within`."""
-        gaps = []
-        for gap in self.plan.gaps() if within is None else within:
-            place = gap.first
-            for part in self.parts:
-                if part.gap.point != gap.point or part.gap.last <= place:
-                    continue
-                gaps.append(Gap(gap.point, place, min(part.gap.first, gap.last)))
-                place = part.gap.last
-            gaps.append(Gap(gap.point, place, gap.last))
-        return [gap for gap in gaps if gap.first < gap.last]
+        wanted = self.plan.gaps() if within is None else within
+        return [Gap(*gap) for gap in _core.missing(wanted, [part.gap for part in self.parts])]
 
     def interval(self, metric: str, quantile: float = 0.5, **where: Any) -> Interval:
         """Returns a quantile of a metric with its 95 % confidence interval.
@@ -257,8 +265,9 @@ class Sweep:
         - where: selects lines by metadata mode (`coordination="kraft"`) or by grid column. Default: all lines.
 
         The dot marks the median, the triangle marks the 99th percentile, and the shading is a 95 % confidence band for
-        the whole distribution. A line ends below 1 if some runs never reached the measured state. A quantile that is
-        only a lower bound is labelled as in "> 49.9 s".
+        the whole distribution. With fewer than 50 runs, a bar shows the median's 95 % confidence interval instead. A
+        line ends below 1 if some runs never reached the measured state. A quantile that is only a lower bound is labelled
+        as in "> 49.9 s".
 
         Returns the Axes. Raises KeyError for an unknown metric, ValueError if there are no values or too many lines,
         and ImportError if Matplotlib is not installed.
@@ -283,13 +292,13 @@ class Sweep:
         """
         if not self.runs.rows:
             raise ValueError("this sweep has no runs")
-        found = [side for side in sides.sides_of(self) if side.runs]
+        found = [side for side in self._sides if side.runs]
+        for side in found:
+            side.expect_values()
         code = [f"kraftsim.run(sweep.scenario_at({side.first_row}), {{seed}}, coordination={side.coordination!r}).show()"
                 for side in found]
-        notes = [*self._engine_notes, *self.caveats, *(result.text for result in self.expectations), *self.different_roles]
         with engine_for(*(one_mode(side.scenario, side.coordination) for side in found)):
-            return _core.sweep_page([side.data(side.label) for side in found], notes, code, None,
-                                    points=[side.grid_values for side in found])
+            return _core.sweep_page(_core.Sides(found), self._engine_notes, code, None)
 
     def show(self, height: int = 700) -> Shown:
         """Displays the HTML report in a notebook cell, `height` pixels high."""
@@ -316,11 +325,11 @@ class Sweep:
         return self.runs.rows
 
     def __getstate__(self) -> dict[str, Any]:
-        return {name: value for name, value in self.__dict__.items() if name != "timeline"}
+        return {name: value for name, value in self.__dict__.items() if name not in ("timeline", "_sides", "_summaries")}
 
     def __repr__(self) -> str:
         held = list(self.runs["verdict"]).count("held")
-        losses = _core.passes_with_loss([row[1] for side in sides.sides_of(self) for row in side.rows("_run_values")])
+        losses = self._summaries.passes_with_loss
         passed = f"passed ({losses})" if losses else "passed"
         missing = sum(self.plan.runs(gap) for gap in self.gaps())
         of = f" of {len(self) + missing}" if missing else ""
@@ -368,15 +377,8 @@ def _joined(parts: Iterable[Part]) -> list[Part]:
                  [together(tables) for tables in zip(*(part.tables for part in group))]) for group in groups]
 
 
-def merge(sweeps: Iterable[Sweep]) -> Sweep:
-    """Combines parts of one sweep: shards, or an interrupted sweep and its remaining runs.
-
-    The result's `missing` lists any runs that are still absent. Raises ValueError if the parts belong to different
-    sweeps or contain the same run.
-    """
-    sweeps = list(sweeps)
-    if not sweeps:
-        raise ValueError("sweeps: expected at least one sweep to merge, got none")
+def merge_sweeps(sweeps: list[Sweep]) -> Sweep:
+    """See `kraftsim.merge`."""
     for sweep in sweeps[1:]:
         sweep.plan.expect_same_simulator(sweeps[0].plan)
         if sweep.plan != sweeps[0].plan:

@@ -11,7 +11,6 @@ from .commands import replay
 from .failures import CheckFailed, NotHeld, PropertyFailed, SweepNotHeld, requested_replay  # noqa: F401
 from .properties import Predicate, Property
 from .results import Run
-from .sides import sides_of
 from .simulate import run as run_once
 from .swarms import Swarm
 from .sweeps import Sweep
@@ -59,12 +58,12 @@ def _run_at(sweep: Sweep, row: int) -> Run:
 
 def _check_swarm(swarm: Swarm) -> None:
     __tracebackhide__ = True
-    if not swarm.failures:
+    if not (failures := swarm._fatal_failures):
         if not swarm.to_dict()["held"]:
             raise AssertionError(f"Inconclusive: no run passed in {swarm!r}")
         return
-    first = swarm.failures[0]
-    run, others = replay(first.scenario).run, f"; {len(swarm.failures)} of {len(swarm)} runs failed"
+    first = failures[0]
+    run, others = replay(first.scenario).run, f"; {len(failures)} of {len(swarm)} runs failed"
     if swarm._property and first.invariant == _core.PROPERTY_FAILURE:
         raise PropertyFailed(run, swarm._property, first.detail, others)
     raise NotHeld(run, others)
@@ -74,8 +73,8 @@ def _check_sweep(result: Sweep) -> None:
     __tracebackhide__ = True
     verdicts = list(result.runs["verdict"])
     failed = [row for row, verdict in enumerate(verdicts) if verdict != "held"]
-    missed = [(side, number, expectation) for side in sides_of(result)
-              for number, expectation in enumerate(side.expectations()) if not expectation.held]
+    missed = [(side, number, expectation) for place, side in enumerate(result._sides)
+              for number, expectation in enumerate(result._expectations_of(place)) if not expectation.held]
     violated = [miss for miss in missed if miss[2].held is False]
     if "violated" not in verdicts and (violated or missed and not failed):
         side, number, expectation = (violated or missed)[0]

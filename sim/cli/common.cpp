@@ -1,5 +1,4 @@
-// Shared options, loading and output. The environment is read in this room only: NO_COLOR here, about colour, and
-// GITHUB_ACTIONS in swarm.cpp, about annotations.
+// Shared options, loading and output. Only this file of the module reads the environment: NO_COLOR and GITHUB_ACTIONS.
 #include "sim/cli/common.hpp"
 
 #include <cerrno>
@@ -17,6 +16,7 @@
 #include "sim/cli/engine_options.hpp"
 #include "sim/cli/exit_code.hpp"
 #include "sim/experiment/frame.hpp"
+#include "sim/experiment/sweep_runner.hpp"
 #include "sim/ops/config/detect_format.hpp"
 #include "sim/ops/log_file.hpp"
 #include "sim/report/data/csv.hpp"
@@ -244,6 +244,8 @@ report::TextOptions text_options(const Arguments& arguments) {
   return {.colour = isatty(STDOUT_FILENO) == 1 && (no_color == nullptr || *no_color == '\0'), .verbose = verbose};
 }
 
+bool is_under_github_actions() { return std::getenv("GITHUB_ACTIONS") != nullptr; }
+
 void print(const std::string& text) {
   if (std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0) return;
   throw OutputError(fmt::format("stdout cannot be written: {}", std::strerror(errno)));
@@ -272,16 +274,25 @@ void warn(const Arguments& arguments, const std::vector<const scenario::Scenario
   }
 }
 
-int exit_code(const std::vector<scenario::RunResult>& runs) {
-  int code = kHeld;
-  for (const scenario::RunResult& run : runs) {
-    switch (run.verdict) {
-      case scenario::Verdict::kHeld: break;
-      case scenario::Verdict::kViolated: return kViolated;
-      case scenario::Verdict::kInconclusive: code = kInconclusive; break;
-    }
+void announce_caveats(const Arguments& arguments, const std::vector<std::string>& caveats) {
+  const bool is_report = format(arguments) == Format::kText || format(arguments) == Format::kJson;
+  if (is_report && !arguments.contains("table")) return;
+  for (const std::string& caveat : caveats) announce(arguments, "note: " + caveat);
+}
+
+int exit_code(scenario::Verdict verdict) {
+  switch (verdict) {
+    case scenario::Verdict::kHeld: break;
+    case scenario::Verdict::kViolated: return kViolated;
+    case scenario::Verdict::kInconclusive: return kInconclusive;
   }
-  return code;
+  return kHeld;
+}
+
+int exit_code(const std::vector<scenario::RunResult>& runs) {
+  scenario::Verdict verdict = scenario::Verdict::kHeld;
+  for (const scenario::RunResult& run : runs) verdict = report::worse_of(verdict, run.verdict);
+  return exit_code(verdict);
 }
 
 }  // namespace kraftsim::cli

@@ -62,6 +62,7 @@ void expect_no_settings(const std::string& path);
 [[nodiscard]] std::string said_coordination(const Arguments& arguments);
 
 [[nodiscard]] report::TextOptions text_options(const Arguments& arguments);
+[[nodiscard]] bool is_under_github_actions();
 /// Writes a result to stdout. Throws OutputError.
 void print(const std::string& text);
 /// Reserves the file that an option names, if it is given. Call it after the inputs are read and before long work.
@@ -74,6 +75,10 @@ void warn(const Arguments& arguments, const scenario::Scenario& scenario);
 /// Prints a warning that several of the scenarios have once.
 void warn(const Arguments& arguments, const std::vector<const scenario::Scenario*>& scenarios);
 
+/// Prints the caveats on stderr if the result is a table or a trace, which has no place for them.
+void announce_caveats(const Arguments& arguments, const std::vector<std::string>& caveats);
+
+[[nodiscard]] int exit_code(scenario::Verdict verdict);
 /// The exit code of some runs: violated before inconclusive before held.
 [[nodiscard]] int exit_code(const std::vector<scenario::RunResult>& runs);
 

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/cli/exit_code.hpp"
 #include "sim/cli/interrupt.hpp"
 #include "sim/report/sweep_notes.hpp"
 #include "sim/cli/seed.hpp"
@@ -18,6 +17,16 @@ namespace {
 namespace po = boost::program_options;
 
 constexpr int kMostJobs = 1024;
+
+report::Shard parse_shard(const std::string& text) {
+  const std::size_t slash = text.find('/');
+  const std::uint64_t number = parse_seed(text.substr(0, slash)).value_or(Seed{0}).value;
+  const std::uint64_t of = slash == std::string::npos ? 0 : parse_seed(text.substr(slash + 1)).value_or(Seed{0}).value;
+  if (number < 1 || number > of || of > 1'000'000) {
+    throw UsageError(fmt::format("--shard: expected I/N with 1 <= I <= N <= 1000000, such as 3/16, got '{}'", text));
+  }
+  return {number, of};
+}
 
 }  // namespace
 
@@ -30,6 +39,19 @@ void add_sweep_options(Options& options, const Seeds& seeds, const char* said) {
       ("samples", po::bool_switch(), "include individual samples in JSON and CSV output");
   add_html_option(options);
   add_run_options(options);
+}
+
+void add_shard_options(Options& options) {
+  options.add_options()
+      ("save,keep", po::value<std::string>()->value_name("FILE"),
+       "save each result to this file, and skip the runs that it already contains")
+      ("shard", po::value<std::string>()->value_name("I/N")->notifier([](const std::string& text) {
+        static_cast<void>(parse_shard(text));
+      }), "run only shard I of N; save it with --save and combine the shards with 'kraftsim merge'");
+}
+
+report::Shard shard(const Arguments& arguments) {
+  return arguments.contains("shard") ? parse_shard(arguments["shard"].as<std::string>()) : report::Shard{};
 }
 
 void add_metric_option(Options& options, const char* what) {
@@ -63,13 +85,6 @@ void announce_missing_samples(const std::vector<report::Summary>& sides,
   }
 }
 
-int exit_code(const std::vector<report::Summary>& sides) {
-  const auto any = [&](scenario::Verdict verdict) {
-    return std::ranges::count(sides, verdict, &report::Summary::verdict) > 0;
-  };
-  return any(scenario::Verdict::kViolated) ? kViolated : any(scenario::Verdict::kInconclusive) ? kInconclusive : kHeld;
-}
-
 int jobs(const Arguments& arguments) {
   const int given = arguments["jobs"].as<int>();
   if (given < 0 || given > kMostJobs) {
@@ -95,27 +110,22 @@ void Tally::add(const scenario::RunResult& run) {
 
 void Tally::show() { progress_.update(done_, violated_ > 0 ? fmt::format("{} violated", violated_.load()) : ""); }
 
-scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
-                                const Arguments& arguments, Tally& tally) {
-  return std::move(sweep_all({&scenario}, seeds, arguments, tally, /*fail_fast=*/false, {}).front());
-}
-
-std::vector<scenario::SweepResult> sweep_all(
-    const std::vector<const scenario::Scenario*>& variants, const scenario::SeedList& seeds, const Arguments& arguments,
-    Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result) {
+report::SweepRunner sweep_runner(const Arguments& arguments, Tally& tally) {
   watch_for_interrupt();
-  scenario::SweepOptions options;
-  options.shuffle_ties = flag(arguments, "shuffle-ties");
-  options.fail_fast = fail_fast;
-  options.keep_going = [&] {
+  const auto keep_going = [&tally] {
     tally.show();
     return !interrupted();
   };
-  const auto count = [&](std::size_t variant, const scenario::RunResult& run) {
-    tally.add(run);
-    if (on_result) on_result(variant, run);
-  };
-  return scenario::sweep_variants(variants, seeds.ranges(), jobs(arguments), options, count);
+  return {.jobs = jobs(arguments),
+          .options = {.shuffle_ties = flag(arguments, "shuffle-ties"), .keep_going = keep_going},
+          .on_run = [&tally](std::size_t, const scenario::RunResult& run) { tally.add(run); }};
+}
+
+scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
+                                const Arguments& arguments, Tally& tally) {
+  const report::SweepRunner runner = sweep_runner(arguments, tally);
+  return scenario::sweep(scenario, seeds.ranges(), runner.jobs, runner.options,
+                         [&](const scenario::RunResult& run) { tally.add(run); });
 }
 
 std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides) {

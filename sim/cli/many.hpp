@@ -1,5 +1,5 @@
-// Many runs from the command line: seeds, jobs, progress and Ctrl-C, for `sweep`, `compare` and `swarm`. How seeds are
-// spread over threads is sim/run/sweep.hpp's.
+// Many runs from the command line: seeds, jobs, progress and Ctrl-C, for `sweep`, `compare` and `swarm`. The runs are
+// made by sim/experiment/sweep_runner.hpp.
 #pragma once
 
 #include <atomic>
@@ -9,13 +9,17 @@
 #include "sim/cli/common.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/experiment/sweep_runner.hpp"
 #include "sim/report/data/json.hpp"
-#include "sim/run/sweep.hpp"
 
 namespace kraftsim::cli {
 
 /// --seeds, --jobs, --samples, beside what `run` has.
 void add_sweep_options(Options& options, const Seeds& seeds = {{1, 100}}, const char* said = "1-100");
+/// --save and --shard.
+void add_shard_options(Options& options);
+/// What --shard says.
+[[nodiscard]] report::Shard shard(const Arguments& arguments);
 /// --metric, with its help text.
 void add_metric_option(Options& options, const char* what);
 /// Throws UsageError.
@@ -44,17 +48,13 @@ class Tally {
   std::atomic<std::uint64_t> violated_ = 0;
 };
 
-/// Sweeps and heeds Ctrl-C.
+/// Applies --jobs and --shuffle-ties, counts the runs in `tally`, and stops at Ctrl-C. The caller sets `on_batch`.
+[[nodiscard]] report::SweepRunner sweep_runner(const Arguments& arguments, Tally& tally);
+/// Sweeps one scenario in that way.
 [[nodiscard]] scenario::SweepResult sweep_all(const scenario::Scenario& scenario, const scenario::SeedList& seeds,
                                               const Arguments& arguments, Tally& tally);
-/// The same for several scenarios, as scenario::sweep_variants.
-[[nodiscard]] std::vector<scenario::SweepResult> sweep_all(
-    const std::vector<const scenario::Scenario*>& variants, const scenario::SeedList& seeds, const Arguments& arguments,
-    Tally& tally, bool fail_fast, const std::function<void(std::size_t, const scenario::RunResult&)>& on_result);
 /// `sides` must outlive what is returned.
 [[nodiscard]] std::vector<report::Summary> summaries_of(const std::vector<report::Side>& sides);
 [[nodiscard]] report::SweepFacts facts(const Arguments& arguments, bool interrupted);
-/// Of the runs of all sides and of their expectations over the sweep: violated before inconclusive before held.
-[[nodiscard]] int exit_code(const std::vector<report::Summary>& sides);
 
 }  // namespace kraftsim::cli

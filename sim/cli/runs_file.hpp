@@ -1,30 +1,20 @@
-// The file of `sweep --keep`: a header line with the plan and the simulator, then one line for each run.
-// Results of different simulators are never mixed, but any later build can report on a file.
+// The results file of a sweep (results_file.hpp).
+// Its header has the plan, and each later line has one run.
 #pragma once
 
 #include <cstddef>
 #include <string>
 #include <vector>
 
+#include "sim/cli/results_file.hpp"
 #include "sim/cli/sweep_options.hpp"
 
 namespace kraftsim::cli {
 
-/// The file that a sweep resumes from and appends to.
-class RunsFile {
- public:
-  /// Adds the runs that the file already has to `points`. Throws OutputError, and leaves the file unchanged, if it
-  /// belongs to another sweep or another simulator.
-  RunsFile(const OutputFile& file, const Plan& plan, std::vector<Point>& points);
-  /// Does not throw, because worker threads call it; see close().
-  void add(std::size_t point, const scenario::RunResult& run);
-  /// Throws OutputError if a run could not be written.
-  void close() const;
-
- private:
-  const OutputFile& file_;
-  std::string error_;
-};
+/// Adds the runs that the file already has to `points`. Throws OutputError if it belongs to another sweep.
+[[nodiscard]] ResultsFile open_runs_file(const OutputFile& file, const Plan& plan, std::vector<Point>& points);
+/// The line of one run.
+[[nodiscard]] std::string run_line(std::size_t point, const scenario::RunResult& run);
 
 struct MergedRuns {
   Plan plan;

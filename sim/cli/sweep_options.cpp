@@ -2,16 +2,17 @@
 #include "sim/cli/sweep_options.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include <fmt/format.h>
 
-#include "sim/cli/exit_code.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/report/build.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/html/page.hpp"
 #include "sim/report/sweep_junit.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -30,6 +31,19 @@ Axis axis_of(const std::string& text) {
   }
   axis.pointer = scenario::setting_pointer(axis.pointer, "--grid " + text);
   return axis;
+}
+
+void expect_grid_replaces_nothing(const Plan& plan) {
+  std::vector<std::string> settings;
+  std::vector<std::string> axes;
+  for (const scenario::Override& set : plan.settings) settings.push_back(set.pointer);
+  if (plan.coordination) settings.emplace_back("/coordination");
+  for (const Axis& axis : plan.grid) axes.push_back(axis.pointer);
+  try {
+    report::expect_none_replaced(settings, axes);
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("--grid: {}; remove the other option that sets it", error.what()));
+  }
 }
 
 }  // namespace
@@ -74,17 +88,12 @@ Plan plan_of(const Arguments& arguments) {
   plan.text = scenario::scenario_text(plan.path);
   plan.settings = overrides(arguments);
   if (arguments.count("grid") > 0) {
-    for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) {
-      Axis axis = axis_of(text);
-      if (std::ranges::count(plan.grid, axis.pointer, &Axis::pointer) > 0) {
-        throw UsageError(fmt::format("--grid: expected each parameter once, got {} twice", axis.pointer));
-      }
-      plan.grid.push_back(std::move(axis));
-    }
+    for (const std::string& text : arguments["grid"].as<std::vector<std::string>>()) plan.grid.push_back(axis_of(text));
   }
   plan.coordination = only(arguments);
   plan.shuffle_ties = flag(arguments, "shuffle-ties");
   plan.seeds = seed_list(arguments);
+  expect_grid_replaces_nothing(plan);
   return plan;
 }
 
@@ -123,6 +132,7 @@ std::string SweepReport::page(const std::string& command, bool stopped, const Ar
 
 std::string SweepReport::text(report::SweepFacts facts, const Arguments& arguments) const {
   facts.metrics = chosen_metrics(arguments);
+  announce_caveats(arguments, report::caveat_sentences(summaries_));
   if (arguments.count("table") > 0) {
     if (!facts.metrics.empty()) announce(arguments, "note: --table prints the whole table and ignores --metric");
     std::string all;
@@ -148,10 +158,6 @@ std::string SweepReport::junit(const std::string& incomplete) const {
   return report::sweep_junit(summaries_, incomplete);
 }
 
-int SweepReport::exit_code() const {
-  const int code = cli::exit_code(summaries_);
-  const bool unmet = std::ranges::any_of(summaries_, [](const report::Summary& side) { return !side.unmet.empty(); });
-  return code == kHeld && unmet ? kInconclusive : code;
-}
+int SweepReport::exit_code() const { return cli::exit_code(report::sweep_verdict(summaries_)); }
 
 }  // namespace kraftsim::cli

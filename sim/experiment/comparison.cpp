@@ -98,11 +98,6 @@ measure::Pairs pairs_of(const Summary& a, const Summary& b, const Metric& metric
   return pairs;
 }
 
-std::uint64_t next_look(std::uint64_t done, std::uint64_t most) {
-  constexpr std::uint64_t kFirstLook = 50;
-  return std::min(most, std::max(kFirstLook, 2 * done));
-}
-
 std::optional<bool> held(const Limit& limit, const measure::Pairs& pairs, double error) {
   std::vector<double> worse;  // by how much, beyond what is allowed
   for (std::size_t i = 0; i < pairs.baseline.size(); ++i) {

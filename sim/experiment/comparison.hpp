@@ -92,8 +92,6 @@ struct Comparison {
 
 /// The default limit of a sequential comparison.
 inline constexpr std::uint64_t kMostComparedSeeds = 1000;
-/// The number of seeds at the next interim analysis, after `done` seeds. The caller stops at Comparison::enough.
-[[nodiscard]] std::uint64_t next_look(std::uint64_t done, std::uint64_t most);
 
 /// Returns the samples of all runs of a side that it is compared by.
 using SampleLookup = std::function<measure::Censored(std::size_t side, const measure::Metric& metric)>;

@@ -148,17 +148,22 @@ std::string checksum(std::string_view text) {
 
 }  // namespace
 
+std::string with_checksum(const std::string& text) { return checksum(text) + text; }
+
+std::string_view without_checksum(std::string_view line) {
+  constexpr std::size_t kChecksum = 16;
+  if (line.size() < kChecksum || line.substr(0, kChecksum) != checksum(line.substr(kChecksum))) {
+    throw std::runtime_error("its checksum does not match, so it was edited or truncated");
+  }
+  return line.substr(kChecksum);
+}
+
 std::string kept_text(const RunResult& run) {
-  const std::string text = encoded(run).dump(-1, ' ', false, Json::error_handler_t::replace);
-  return checksum(text) + text;
+  return with_checksum(encoded(run).dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
 RunResult kept_run(std::string_view text, int format) {
-  constexpr std::size_t kChecksum = 16;
-  if (text.size() < kChecksum || text.substr(0, kChecksum) != checksum(text.substr(kChecksum))) {
-    throw std::runtime_error("its checksum does not match, so it was edited or truncated");
-  }
-  Json json = scenario::parse_document(text.substr(kChecksum));
+  Json json = scenario::parse_document(without_checksum(text));
   if (format == 1) json = from_format1(json);
   RunResult run;
   decode(json, run);

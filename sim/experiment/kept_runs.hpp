@@ -15,6 +15,11 @@ namespace kraftsim::report {
 
 inline constexpr int kKeptFormat = 2;
 
+/// A line of a results file starts with a checksum of its text.
+[[nodiscard]] std::string with_checksum(const std::string& text);
+/// Throws std::runtime_error unless the checksum matches.
+[[nodiscard]] std::string_view without_checksum(std::string_view line);
+
 /// One line, without a line break.
 [[nodiscard]] std::string kept_text(const scenario::RunResult& run);
 /// Throws std::exception for text that is not a run in this format.

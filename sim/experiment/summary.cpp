@@ -172,13 +172,18 @@ Summary summarise(const Side& side) {
   }
   summary.digest = digest_of(digests);
   summary.caveats = summarise_caveats(caveats);
-  if (side.coordination == cluster::Coordination::kKraft) {
-    for (const check::Marker marker : side.scenario->sometimes) {
-      if (summary.markers[static_cast<std::size_t>(marker)] == 0) summary.unmet.push_back(marker);
-    }
-  }
+  summary.unmet = unmet_markers(side, summary.markers);
   for (const measure::Metric& metric : measure::metrics()) summary.metrics.push_back(samples_on(side, metric));
   return summary;
+}
+
+std::vector<check::Marker> unmet_markers(const Side& side, const check::MarkerCounts& hits) {
+  std::vector<check::Marker> unmet;
+  for (const check::Marker marker : side.scenario->sometimes) {
+    const bool is_hit = hits[static_cast<std::size_t>(marker)] > 0;
+    if (side.coordination == Coordination::kKraft && !is_hit) unmet.push_back(marker);
+  }
+  return unmet;
 }
 
 std::uint64_t digest_of(std::span<const std::uint64_t> digests) {

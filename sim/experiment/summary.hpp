@@ -103,6 +103,8 @@ struct Summary {
   [[nodiscard]] scenario::Verdict verdict() const;
 };
 [[nodiscard]] Summary summarise(const Side& side);
+/// Summary::unmet.
+[[nodiscard]] std::vector<check::Marker> unmet_markers(const Side& side, const check::MarkerCounts& hits);
 /// Of runs, a side's; of sides, a sweep's: in order.
 [[nodiscard]] std::uint64_t digest_of(std::span<const std::uint64_t> digests);
 /// The one digest of a sweep, however its runs were divided.

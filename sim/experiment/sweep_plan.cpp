@@ -2,9 +2,12 @@
 // The runs of a grid point are sorted by seed and coordination, whichever shard produced them.
 #include "sim/experiment/sweep_plan.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <stdexcept>
 #include <utility>
 
 #include "sim/experiment/frame.hpp"
@@ -20,7 +23,25 @@ std::size_t place_of(const scenario::Scenario& scenario, const RunResult& run) {
                                   scenario.coordination.begin());
 }
 
+std::uint64_t position_of(std::uint64_t seed, const scenario::SeedList& seeds) {
+  std::uint64_t position = seed - seeds.first;
+  for (const scenario::SeedRange& gap : seeds.gaps) position -= gap.last < seed ? gap.count() : 0;
+  return position;
+}
+
 }  // namespace
+
+void expect_none_replaced(const std::vector<std::string>& settings, const std::vector<std::string>& axes) {
+  std::vector<std::string> earlier = settings;
+  for (const std::string& axis : axes) {
+    for (const std::string& pointer : earlier) {
+      if (pointer != axis && !pointer.starts_with(axis + "/")) continue;
+      throw std::invalid_argument(fmt::format("expected each parameter once, got {} twice{}", pointer,
+                                              pointer == axis ? "" : ", because it is part of " + axis));
+    }
+    earlier.push_back(axis);
+  }
+}
 
 std::vector<std::vector<std::size_t>> grid_indices(const std::vector<std::size_t>& sizes) {
   std::vector<std::vector<std::size_t>> choices(1);
@@ -56,44 +77,53 @@ std::vector<Point> points_of(const Plan& plan, bool side_files) {
   return points;
 }
 
-std::vector<Piece> shard_indices(std::size_t points, std::uint64_t seeds, std::uint64_t number, std::uint64_t of) {
-  const std::uint64_t begin = seeds * points * (number - 1) / of;
-  const std::uint64_t end = seeds * points * number / of;
+std::vector<scenario::SeedRange> seeds_of(const Piece& piece, std::span<const scenario::SeedRange> all) {
+  std::vector<scenario::SeedRange> some;
+  std::uint64_t offset = 0;
+  for (const scenario::SeedRange& range : all) {
+    const std::uint64_t from = std::max(piece.first, offset);
+    const std::uint64_t to = std::min(piece.end, offset + range.count());
+    if (from < to) some.push_back({range.first + (from - offset), range.first + (to - offset - 1)});
+    offset += range.count();
+  }
+  return some;
+}
+
+std::vector<Piece> shard_of(std::size_t points, std::uint64_t seeds, Shard shard) {
+  const std::uint64_t begin = seeds * points * (shard.number - 1) / shard.of;
+  const std::uint64_t end = seeds * points * shard.number / shard.of;
   std::vector<Piece> pieces;
   for (std::size_t point = 0; point < points; ++point) {
     const std::uint64_t offset = point * seeds;
     const std::uint64_t from = std::max(begin, offset);
     const std::uint64_t to = std::min(end, offset + seeds);
-    if (from < to) pieces.push_back({point, {from - offset, to - offset - 1}});
+    if (from < to) pieces.push_back({point, from - offset, to - offset});
   }
   return pieces;
 }
 
-std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of) {
-  std::size_t points = 1;
-  for (const Axis& axis : plan.grid) points *= axis.values.size();
-  std::vector<Piece> pieces = shard_indices(points, plan.seeds.count(), number, of);
-  for (Piece& piece : pieces) piece.seeds = plan.seeds.slice({piece.seeds.first, piece.seeds.last});
-  return pieces;
+std::vector<Piece> completed_of(const std::vector<Point>& points, const scenario::SeedList& seeds) {
+  std::vector<Piece> completed;
+  for (std::size_t point = 0; point < points.size(); ++point) {
+    std::map<std::uint64_t, std::size_t> runs_by_seed;
+    for (const RunResult& run : points[point].result.runs) ++runs_by_seed[run.seed];
+    for (const auto& [seed, runs] : runs_by_seed) {
+      const std::uint64_t position = position_of(seed, seeds);
+      if (runs == points[point].scenario.coordination.size()) completed.push_back({point, position, position + 1});
+    }
+  }
+  return completed;
 }
 
-std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points) {
+std::vector<Piece> missing_of(const std::vector<Piece>& wanted, const std::vector<Piece>& completed) {
   std::vector<Piece> missing;
-  for (const Piece& piece : pieces) {
-    const Point& point = points[piece.point];
-    std::map<std::uint64_t, std::size_t> there;  // runs by seed
-    for (const RunResult& run : point.result.runs) ++there[run.seed];
-    for (const scenario::SeedRange& range : piece.seeds.ranges()) {
-      std::uint64_t next = range.first;
-      bool over = false;
-      for (const auto& [seed, runs] : there) {
-        if (over || seed < next || seed > range.last || runs < point.scenario.coordination.size()) continue;
-        if (seed > next) missing.push_back({piece.point, {next, seed - 1}});
-        over = seed == range.last;
-        next = seed + 1;
-      }
-      if (!over) missing.push_back({piece.point, {next, range.last}});
+  for (Piece rest : wanted) {
+    for (const Piece& done : std::ranges::equal_range(completed, rest.point, {}, &Piece::point)) {
+      if (done.end <= rest.first || done.first >= rest.end) continue;
+      if (done.first > rest.first) missing.push_back({rest.point, rest.first, done.first});
+      rest.first = done.end;
     }
+    if (rest.first < rest.end) missing.push_back(rest);
   }
   return missing;
 }
@@ -106,7 +136,7 @@ std::vector<std::vector<Piece>> group_variants(const std::vector<Piece>& pieces,
     const auto end = groups.rbegin() + std::min(std::ssize(groups), kMostCompared);
     const auto group = std::find_if(groups.rbegin(), end, [&](const std::vector<Piece>& members) {
       const Piece& other = members.front();
-      return other.seeds.first == piece.seeds.first && other.seeds.last == piece.seeds.last &&
+      return other.first == piece.first && other.end == piece.end &&
              scenario::are_variants(*scenarios.at(other.point), *scenarios.at(piece.point));
     });
     (group == end ? groups.emplace_back() : *group).push_back(piece);

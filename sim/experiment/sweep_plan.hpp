@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,9 @@ struct Plan {
   scenario::SeedList seeds;
 };
 
+/// Throws std::invalid_argument if an axis of a grid would replace a setting or an earlier axis. Both are pointers.
+void expect_none_replaced(const std::vector<std::string>& settings, const std::vector<std::string>& axes);
+
 /// Every combination of one index for each axis, given the numbers of their values. The last axis varies fastest.
 [[nodiscard]] std::vector<std::vector<std::size_t>> grid_indices(const std::vector<std::size_t>& sizes);
 
@@ -42,18 +46,28 @@ struct Point {
 /// Every combination of the grid's values; without a grid one. `side_files` as in ReadOptions. Throws ScenarioError.
 [[nodiscard]] std::vector<Point> points_of(const Plan& plan, bool side_files = true);
 
-/// Some seeds of one point.
+/// The seeds of one point from position `first` in the list of seeds up to, but not including, position `end`.
 struct Piece {
   std::size_t point = 0;
-  scenario::SeedList seeds;
+  std::uint64_t first = 0;
+  std::uint64_t end = 0;
+
+  [[nodiscard]] std::uint64_t count() const { return end - first; }
 };
-/// Part `number` of `of`, from 1, of all points' seeds one after the other.
-[[nodiscard]] std::vector<Piece> shard_of(const Plan& plan, std::uint64_t number, std::uint64_t of);
-/// The same by position: `seeds` of a piece are indices into the list of seeds, which has `seeds` entries.
-[[nodiscard]] std::vector<Piece> shard_indices(std::size_t points, std::uint64_t seeds, std::uint64_t number,
-                                               std::uint64_t of);
-/// What is missing among the points' results, of these pieces. Each piece of the result is one range.
-[[nodiscard]] std::vector<Piece> missing_of(const std::vector<Piece>& pieces, const std::vector<Point>& points);
+/// The seeds of a piece. `all` is the list of seeds, in any order.
+[[nodiscard]] std::vector<scenario::SeedRange> seeds_of(const Piece& piece, std::span<const scenario::SeedRange> all);
+
+/// Part `number` of `of`, counted from 1. The default is the whole.
+struct Shard {
+  std::uint64_t number = 1;
+  std::uint64_t of = 1;
+};
+/// Divides all points' seeds, one after the other. Each point has `seeds` of them. No piece is empty.
+[[nodiscard]] std::vector<Piece> shard_of(std::size_t points, std::uint64_t seeds, Shard shard = {});
+/// The seeds that have a run in every metadata mode of their point.
+[[nodiscard]] std::vector<Piece> completed_of(const std::vector<Point>& points, const scenario::SeedList& seeds);
+/// The parts of `wanted` that are not in `completed`, which is sorted by point and position.
+[[nodiscard]] std::vector<Piece> missing_of(const std::vector<Piece>& wanted, const std::vector<Piece>& completed);
 /// Groups the pieces that have the same seeds and can share their warm-up (scenario::sweep_variants), in the order of
 /// their first pieces. `scenarios` are those of the points.
 [[nodiscard]] std::vector<std::vector<Piece>> group_variants(const std::vector<Piece>& pieces,

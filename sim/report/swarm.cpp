@@ -164,16 +164,14 @@ std::string file_failures_text(const SwarmFacts& facts, const SwarmResult& resul
 std::string file_notes_text(const SwarmFacts& facts, const SwarmResult& result) {
   std::string text;
   for (const std::string& note : facts.notes) text += paragraph(note);
-  for (const auto& [mechanism, gap] : result.not_modelled) {
-    const std::string runs = count_text(gap.runs, "run", "runs");
-    text += paragraph(fmt::format("Not modelled in {}, for example: {}", runs, gap.text));
-  }
+  for (const std::string& caveat : swarm_caveats(result)) text += paragraph(caveat);
   return text + "\n";
 }
 
 void add_file_keys(const SwarmFacts& facts, const SwarmResult& result, Json& json) {
   if (!result.of_file) return;
   json["notes"] = facts.notes;
+  json["caveats"] = swarm_caveats(result);
   json["not_modelled"] = Json::array();
   for (const auto& [mechanism, gap] : result.not_modelled) {
     json["not_modelled"].push_back({{"mechanism", mechanism}, {"runs", gap.runs}, {"text", gap.text}});
@@ -228,6 +226,18 @@ std::vector<const SwarmFailure*> unexplained_first(const SwarmResult& result) {
   return failures;
 }
 
+std::vector<std::string> swarm_caveats(const SwarmResult& result) {
+  std::vector<std::string> caveats;
+  if (!result.passed_with_loss.empty()) {
+    caveats.push_back(fmt::format("Runs that passed include {}.", passes_with_loss(result.passed_with_loss)));
+  }
+  for (const auto& [mechanism, gap] : result.not_modelled) {
+    const std::string runs = count_text(gap.runs, "run", "runs");
+    caveats.push_back(fmt::format("Not modelled in {}, for example: {}", runs, gap.text));
+  }
+  return caveats;
+}
+
 std::string shrunk_text(const ShrinkResult& result) {
   return fmt::format("{} -> {}{}; {}", size_text(result.before), size_text(result.after),
                      result.minimal ? ", 1-minimal" : ", stopped early", count_text(result.runs, "run", "runs"));
@@ -265,10 +275,12 @@ std::string swarm_text(const Build& build, const SwarmFacts& facts, const SwarmR
                       count_text(result.violated), count_text(result.runs() - result.held - result.violated));
   text += engine_summary(facts, result);
   const double s = static_cast<double>(facts.wall_ns) / 1e9;
-  const double rate = static_cast<double>(result.runs()) / std::max(s, 1e-9);
-  text += fmt::format("{}, {} simulated, {:.1f} s, {:.{}f} runs/s, digest {}\n",
-                      count_text(result.events, "event", "events"), duration_text(result.simulated.count()), s,
-                      rate, rate < 10 ? 2 : 0, kraft::hex(result.digest));
+  const std::uint64_t new_runs = result.runs() - std::min(facts.saved_runs, result.runs());
+  const double rate = static_cast<double>(new_runs) / std::max(s, 1e-9);
+  const std::string speed =
+      facts.is_merged ? "" : fmt::format("{:.1f} s, {:.{}f} runs/s, ", s, rate, rate < 10 ? 2 : 0);
+  text += fmt::format("{}, {} simulated, {}digest {}\n", count_text(result.events, "event", "events"),
+                      duration_text(result.simulated.count()), speed, kraft::hex(result.digest));
   return text + fmt::format("kraftsim {} ({}, {})\n", build.version, build.commit, build.compiler);
 }
 
@@ -343,7 +355,7 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
   if (result.engine_error) {
     incomplete = "the Kafka engine failed";
   } else if (result.interrupted) {
-    incomplete = "the swarm was interrupted";
+    incomplete = facts.is_merged ? "seeds are missing" : "the swarm was interrupted";
   } else if (result.lacks_evidence()) {
     incomplete = "inconclusive: no run passed";
   }
@@ -371,6 +383,9 @@ std::string swarm_junit(const SwarmFacts& facts, const SwarmResult& result) {
                         result.engine_error ? "engine" : "completion", incomplete,
                         markup_text(result.engine_error ? result.engine_error->what() : ""));
   }
+  std::string caveats;
+  for (const std::string& caveat : swarm_caveats(result)) caveats += caveat + "\n";
+  if (!caveats.empty()) text += fmt::format("<system-out>{}</system-out>\n", markup_text(caveats));
   return text + "</testsuite>\n</testsuites>\n";
 }
 

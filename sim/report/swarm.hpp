@@ -27,6 +27,8 @@ struct Kept {
 struct SwarmFacts {
   scenario::SeedList seeds;
   std::int64_t wall_ns = 0;
+  std::uint64_t saved_runs = 0;  // that were read from a file, and took none of that time
+  bool is_merged = false;        // all runs were; SwarmResult::interrupted then means that seeds are missing
   std::vector<Kept> kept;
   std::string engine_release{};       // of the Kafka jars that ran; empty for the native engine
   std::string kafka_home_argument{};  // " --kafka-home DIR", which every command for a failure then needs
@@ -37,6 +39,9 @@ struct SwarmFacts {
 
 /// The failures that match no known Kafka bug, then the others unless they are allowed, each by seed.
 [[nodiscard]] std::vector<const scenario::SwarmFailure*> unexplained_first(const scenario::SwarmResult& result);
+
+/// Runs that passed but lost data, then behaviour that is not modelled. Only `swarm FILE` measures these.
+[[nodiscard]] std::vector<std::string> swarm_caveats(const scenario::SwarmResult& result);
 
 [[nodiscard]] std::string swarm_text(const Build& build, const SwarmFacts& facts, const scenario::SwarmResult& result,
                                      const TextOptions& options);

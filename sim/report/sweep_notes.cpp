@@ -40,9 +40,12 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
   std::vector<SideCaveats> all;
   all.reserve(sides.size());
   for (const Summary& summary : sides) {
-    all.push_back({shown_label(*summary.side), summary.side->runs.size(), summary.caveats});
+    const auto& [held, violated, inconclusive] = summary.verdicts;
+    all.push_back({shown_label(*summary.side), held + violated + inconclusive, summary.caveats});
   }
-  return caveat_texts(all);
+  std::vector<std::string> sentences = caveat_texts(all);
+  for (std::string& sentence : role_sentences(sides)) sentences.push_back(std::move(sentence));
+  return sentences;
 }
 
 std::string assumptions_sentence(const std::vector<Summary>& sides) {
@@ -79,8 +82,21 @@ std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides) {
       continue;
     }
     for (const RoleDifference& roles : role_differences(sides[baseline].roles, sides[i].roles)) {
-      found.push_back({baseline, i, roles,
+      found.push_back({baseline, i, roles, line(first.scenario->faults.at(roles.baseline.fault).action),
                        role_difference_text(roles, *first.scenario, shown_title(first), shown_title(*sides[i].side))});
+    }
+  }
+  return found;
+}
+
+std::vector<SidesDiffer> different_roles(const scenario::Scenario& scenario,
+                                         const std::vector<scenario::RunResult>& runs) {
+  std::vector<SidesDiffer> found;
+  for (std::size_t i = 1; i < runs.size(); ++i) {
+    for (const RoleDifference& roles : role_differences(roles_hit(scenario, runs[0]), roles_hit(scenario, runs[i]))) {
+      const std::string text =
+          role_difference_text(roles, scenario, title(runs[0].coordination), title(runs[i].coordination));
+      found.push_back({0, i, roles, line(scenario.faults.at(roles.baseline.fault).action), text});
     }
   }
   return found;

@@ -25,7 +25,7 @@ inline constexpr std::string_view kLowerBoundNote =
 [[nodiscard]] std::string passes_with_loss(std::span<const Summary> sides);
 [[nodiscard]] std::string passes_with_loss(const std::map<measure::DataLoss, std::uint64_t>& runs);
 
-/// The caveats of all sides, losses first.
+/// The caveats of all sides: losses, behaviour that is not modelled, and `role_sentences`. Every rendering has them.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides);
 /// The sizes and rates that the sides assume; empty without the recovery model.
 [[nodiscard]] std::string assumptions_sentence(const std::vector<Summary>& sides);
@@ -38,11 +38,15 @@ struct SidesDiffer {
   std::size_t baseline = 0;  // indices of sides
   std::size_t variant = 0;
   RoleDifference roles;
+  std::string fault;  // "crash active_controller"
   std::string text;
 };
 /// Each side against the first one of its grid point.
 [[nodiscard]] std::vector<SidesDiffer> different_roles(const std::vector<Summary>& sides);
-/// Their texts, without repetitions.
+/// The same for the runs of one seed in several metadata modes, each against the first.
+[[nodiscard]] std::vector<SidesDiffer> different_roles(const scenario::Scenario& scenario,
+                                                       const std::vector<scenario::RunResult>& runs);
+/// The texts of `different_roles`, without repetitions.
 [[nodiscard]] std::vector<std::string> role_sentences(const std::vector<Summary>& sides);
 
 /// "KRaft: controller_failover p99 below 4s over all seeds: passed (observed 3.1s)".

@@ -1,12 +1,9 @@
-// What each run adds is kept by number until the end, a few words for each: with "stop at the first" only then is it
-// known which of them count.
+// Each seed gives a result of its own, and the result of a swarm is their sum.
 #include "sim/swarm/swarm.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
-#include <mutex>
 #include <optional>
 #include <set>
 
@@ -16,9 +13,9 @@
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/run/timeline_check.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/support/workers.hpp"
 #include "sim/swarm/draw.hpp"
 #include "sim/swarm/fault_search.hpp"
+#include "sim/swarm/swarm_parts.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -38,8 +35,10 @@ std::string reason_of(const std::string& detail) {
   std::string reason;
   for (const char c : detail.substr(0, detail.find(';'))) {
     const bool digit = c >= '0' && c <= '9';
-    if (!digit) reason += c;
-    else if (!reason.ends_with('N')) reason += 'N';
+    if (!digit)
+      reason += c;
+    else if (!reason.ends_with('N'))
+      reason += 'N';
   }
   return reason;
 }
@@ -67,47 +66,64 @@ void describe_engine(const Scenario& scenario, SwarmResult& result) {
   }
 }
 
-void add(std::uint64_t seed, const std::set<std::string>& kinds, const RunResult& run,
-         std::optional<measure::DataLoss> loss, SwarmResult& total) {
+SwarmResult result_of(std::uint64_t seed, const Document& document, const RunResult& run, const SwarmOptions& options) {
+  SwarmResult result = empty_swarm_result(options);
   switch (run.verdict) {
-    case Verdict::kHeld:
-      ++total.held;
-      if (loss) ++total.passed_with_loss[*loss];
-      break;
-    case Verdict::kInconclusive: {
-      SwarmResult::Alike& alike = total.inconclusive[reason_of(run.detail)];
-      if (alike.runs++ == 0 || seed < alike.seed) alike.seed = seed;
-      break;
-    }
+    case Verdict::kHeld: result.held = 1; break;
+    case Verdict::kInconclusive: result.inconclusive[reason_of(run.detail)] = {.runs = 1, .seed = seed}; break;
     case Verdict::kViolated:
-      ++total.violated;
-      total.failures.push_back(failure_of(seed, run));
+      result.violated = 1;
+      result.failures.push_back(failure_of(seed, run));
       break;
   }
   for (const check::KnownBugHit& hit : run.known_bugs) {
-    SwarmKnownBug& bug = total.known_bugs[hit.name];
-    if (bug.runs++ == 0) bug.seed = seed;
-    bug.summary = hit.summary;
-    bug.affects_safety = bug.affects_safety || hit.affects_safety;
+    result.known_bugs[hit.name] = {hit.summary, hit.affects_safety, 1, seed};
   }
-  for (const measure::NotModelled& gap : run.measures.not_modelled) {
-    SwarmResult::Gap& counted = total.not_modelled[gap.mechanism];
-    if (counted.runs++ == 0) counted.text = gap.text;
+  if (result.of_file) {  // generated clusters are not measured
+    if (const auto loss = data_loss(run.measures); loss && result.held > 0) result.passed_with_loss[*loss] = 1;
+    for (const measure::NotModelled& gap : run.measures.not_modelled) {
+      result.not_modelled.emplace(gap.mechanism, SwarmResult::Gap{.runs = 1, .text = gap.text});
+    }
   }
-  total.last = std::max(total.last, seed);
-  total.events += run.events;
-  total.simulated += run.simulated;
+  result.last = seed;
+  result.events = run.events;
+  result.simulated = run.simulated;
   kraft::Digest digest;
   digest.add(seed);
   digest.add(run.digest);
-  total.digest ^= digest.value();
-  for (const std::string& kind : kinds) ++total.faults[kind];
-  for (std::size_t i = 0; i < check::kMarkers; ++i) {
-    if (run.markers[i] > 0) ++total.markers[i];
+  result.digest = digest.value();
+  for (const std::string& kind : kinds_of(document)) result.faults[kind] = 1;
+  for (std::size_t i = 0; i < check::kMarkers; ++i) result.markers[i] = run.markers[i] > 0 ? 1 : 0;
+  return result;
+}
+
+/// Adds up the runs under each name. The other members remain those of the first run.
+template <class Counted>
+void add_runs(std::map<std::string, Counted>& total, const std::map<std::string, Counted>& later) {
+  for (const auto& [name, counted] : later) {
+    if (const auto [known, is_new] = total.emplace(name, counted); !is_new) known->second.runs += counted.runs;
   }
 }
 
 }  // namespace
+
+void SwarmResult::append(const SwarmResult& later) {
+  ENSURE(runs() == 0 || last < later.last, "runs are appended in the order of their seeds");
+  last = later.last;
+  held += later.held;
+  violated += later.violated;
+  events += later.events;
+  simulated += later.simulated;
+  digest ^= later.digest;
+  failures.insert(failures.end(), later.failures.begin(), later.failures.end());
+  add_runs(inconclusive, later.inconclusive);
+  add_runs(not_modelled, later.not_modelled);
+  add_runs(known_bugs, later.known_bugs);
+  for (const auto& [name, bug] : later.known_bugs) known_bugs[name].affects_safety |= bug.affects_safety;
+  for (const auto& [loss, count] : later.passed_with_loss) passed_with_loss[loss] += count;
+  for (const auto& [kind, count] : later.faults) faults[kind] += count;
+  for (std::size_t i = 0; i < check::kMarkers; ++i) markers[i] += later.markers[i];
+}
 
 std::uint64_t SwarmResult::runs() const {
   std::uint64_t count = held + violated;
@@ -131,6 +147,11 @@ std::vector<check::Marker> SwarmResult::unmet() const {
   return never;
 }
 
+Verdict SwarmResult::verdict() const {
+  if (fatal() > 0) return Verdict::kViolated;
+  return lacks_evidence() || !unmet().empty() ? Verdict::kInconclusive : Verdict::kHeld;
+}
+
 std::string known_bug_of(const RunResult& run) {
   if (run.verdict != Verdict::kViolated) return {};
   const auto hit = std::ranges::find(run.known_bugs, true, &check::KnownBugHit::affects_safety);
@@ -151,83 +172,47 @@ Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options) {
                                    : draw_scenario(seed, options.coordination, options.engine, options.release);
 }
 
+SwarmResult empty_swarm_result(const SwarmOptions& options) {
+  SwarmResult result;
+  result.coordination = options.coordination;
+  result.engine = options.engine;
+  // The native engine reproduces the one known bug of the protocol on purpose, so finding it again is not a failure.
+  result.allow_known_bugs =
+      options.allow_known_bugs || (options.engine == SwarmEngine::kNative && options.search == nullptr);
+  if (options.engine != SwarmEngine::kNative) result.release = external::full_release(options.release);
+  result.of_file = options.search != nullptr;
+  if (result.of_file) describe_engine(options.search->scenario(), result);
+  return result;
+}
+
+std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions& options,
+                                          const std::function<bool()>& keep_going) {
+  const bool of_file = options.search != nullptr;
+  const Document document = swarm_scenario(seed, options);
+  bool stopped = false;
+  RunOptions run_options;
+  constexpr std::uint64_t kSeedsPerTimeline = 10;
+  run_options.verdict_only = !of_file && options.property == nullptr && seed % kSeedsPerTimeline != 0;
+  run_options.keep_going = [&](std::uint64_t, Time) {
+    stopped = stopped || !keep_going();
+    return !stopped;
+  };
+  const std::string path = of_file ? options.search->path() : fmt::format("swarm seed {}", seed);
+  RunResult run = run_document(document, path, run_options);
+  if (stopped) return std::nullopt;
+  if (!of_file) check_timeline(run);
+  if (!of_file) exempt_epoch_lockout(run);
+  if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->mark_failure(document, run);
+  return result_of(seed, document, run, options);
+}
+
 SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
                   const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run) {
-  struct Ended {
-    std::set<std::string> kinds;
-    RunResult run;
-    std::optional<measure::DataLoss> loss;
-  };
-  SwarmResult total;
-  total.coordination = options.coordination;
-  total.engine = options.engine;
-  // The native engine reproduces the one known bug of the protocol on purpose, so finding it again is not a failure.
-  total.allow_known_bugs =
-      options.allow_known_bugs || (options.engine == SwarmEngine::kNative && options.search == nullptr);
-  if (options.engine != SwarmEngine::kNative) total.release = external::full_release(options.release);
-  total.of_file = options.search != nullptr;
-  if (total.of_file) describe_engine(options.search->scenario(), total);
-  total.planned = seeds.count();
-  std::map<std::uint64_t, Ended> waiting;  // ended, while an earlier one has not
-  std::uint64_t next = 0;                  // all before it are in `total`
+  SwarmParts parts(seeds, empty_swarm_result(options), options.stop_at_first);
   std::uint64_t ended = 0;
-  Mutex mutex;
-  std::atomic<bool> engine_stopped = false;
-  Workers workers(total.planned, [&] { return !engine_stopped && (!options.keep_going || options.keep_going()); });
-  workers.work(jobs, [&](std::uint64_t number) {
-    const std::uint64_t seed = seeds.at(number);
-    const Document document = swarm_scenario(seed, options);
-    bool stopped = false;
-    RunOptions run_options;
-    constexpr std::uint64_t kSeedsPerTimeline = 10;
-    run_options.verdict_only = !total.of_file && options.property == nullptr && seed % kSeedsPerTimeline != 0;
-    run_options.keep_going = [&](std::uint64_t, Time) {
-      stopped = stopped || !workers.keep_going();
-      return !stopped;
-    };
-    RunResult run;
-    try {
-      const std::string path = total.of_file ? options.search->path() : fmt::format("swarm seed {}", seed);
-      run = run_document(document, path, run_options);
-    } catch (const external::EngineError& error) {
-      engine_stopped = true;
-      const std::lock_guard lock(mutex);
-      if (error.kind() != external::EngineError::Kind::kInterrupted && !total.engine_error) {
-        total.engine_error.emplace(error.kind(), fmt::format("seed {}: {}", seed, error.what()));
-      }
-      return;
-    }
-    if (stopped) return;
-    if (!total.of_file) check_timeline(run);
-    if (!total.of_file) exempt_epoch_lockout(run);
-    if (options.property != nullptr && run.verdict == Verdict::kHeld) options.property->mark_failure(document, run);
-    const auto loss = total.of_file ? data_loss(run.measures) : std::nullopt;
-    std::vector<measure::NotModelled> gaps = std::move(run.measures.not_modelled);
-    run.measures = {};
-    if (total.of_file) run.measures.not_modelled = std::move(gaps);
-    run.faults = {};
-    const std::lock_guard lock(mutex);
-    ++ended;
-    std::optional<SwarmFailure> failure;
-    if (run.verdict == Verdict::kViolated) {
-      failure = failure_of(seed, run);
-      if (options.stop_at_first && failure->is_fatal(total.allow_known_bugs)) workers.end_after(number);
-    }
-    waiting.emplace(number, Ended{kinds_of(document), std::move(run), loss});
-    for (auto first = waiting.begin(); first != waiting.end() && first->first == next; first = waiting.begin()) {
-      const Ended& one = first->second;
-      if (workers.wanted(next)) add(seeds.at(next), one.kinds, one.run, one.loss, total);
-      waiting.erase(first);
-      ++next;
-    }
-    if (on_run) on_run(ended, failure ? &*failure : nullptr);
+  return run_missing(parts, {0, seeds.count()}, jobs, options, [&](const SwarmPart& one) {
+    if (on_run) on_run(++ended, one.result.failures.empty() ? nullptr : &one.result.failures.front());
   });
-  // Of an interrupted swarm, what ended after a run that was cut off counts too.
-  for (const auto& [number, one] : waiting) {
-    if (workers.wanted(number)) add(seeds.at(number), one.kinds, one.run, one.loss, total);
-  }
-  total.interrupted = (engine_stopped || workers.interrupted()) && !total.engine_error;
-  return total;
 }
 
 }  // namespace kraftsim::scenario

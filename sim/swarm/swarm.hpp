@@ -83,6 +83,9 @@ struct SwarmResult {
   /// The first failure of the engine, which ended the swarm. The result covers the runs that finished.
   std::optional<external::EngineError> engine_error{};
 
+  /// Adds the runs of later seeds of the same swarm.
+  void append(const SwarmResult& later);
+
   [[nodiscard]] std::uint64_t runs() const;
   /// The number of violations that match no known Kafka bug.
   [[nodiscard]] std::uint64_t unexplained() const;
@@ -94,6 +97,8 @@ struct SwarmResult {
   }
   /// Markers that no run met, of a swarm that is large enough for each: what it draws has lost something.
   [[nodiscard]] std::vector<check::Marker> unmet() const;
+  /// Of the runs that it has: violated if `fatal`, inconclusive if `lacks_evidence` or `unmet`.
+  [[nodiscard]] Verdict verdict() const;
 };
 
 struct SwarmOptions {
@@ -110,8 +115,14 @@ struct SwarmOptions {
 /// The scenario that a swarm runs for this seed.
 [[nodiscard]] Document swarm_scenario(std::uint64_t seed, const SwarmOptions& options);
 
-/// `on_run` is called after each run with how many have ended and what this one broke, or nullptr: by one thread at a
-/// time.
+/// The result of a swarm with these options before its first run.
+[[nodiscard]] SwarmResult empty_swarm_result(const SwarmOptions& options);
+/// The result of this seed alone. None if `keep_going` ended its run. Throws ScenarioError or EngineError.
+[[nodiscard]] std::optional<SwarmResult> run_swarm_seed(std::uint64_t seed, const SwarmOptions& options,
+                                                        const std::function<bool()>& keep_going);
+
+/// Runs all seeds. To divide or resume a swarm, see swarm_parts.hpp. `on_run` is called after each run, by one thread
+/// at a time, with the number of ended runs and this one's violation or nullptr.
 [[nodiscard]] SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
                                 const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run = {});
 

@@ -192,11 +192,11 @@ TEST_CASE("a grid groups its variants, and their sweep has the results of separa
   std::vector<const Scenario*> scenarios;
   scenarios.reserve(points.size());
   for (const report::Point& point : points) scenarios.push_back(&point.scenario);
-  const auto groups = report::group_variants(report::shard_of(plan, 1, 1), scenarios);
+  const auto groups = report::group_variants(report::shard_of(points.size(), 2), scenarios);
   REQUIRE(groups.size() == 2);
   REQUIRE(groups.front().size() == 2);
   CHECK(groups.front().back().point == 2);
-  CHECK(report::group_variants({{0, {1, 2}}, {2, {2, 2}}}, scenarios).size() == 2);
+  CHECK(report::group_variants({{0, 0, 2}, {2, 1, 2}}, scenarios).size() == 2);
 
   const std::vector<const Scenario*> variants{scenarios[0], scenarios[2]};
   const std::vector<SweepResult> together = sweep_variants(variants, plan.seeds.ranges(), 2);

@@ -1,6 +1,7 @@
 """Sweeps over a grid, in parts, on other processes: always the same result."""
 from __future__ import annotations
 
+import json
 import os
 import pickle
 import signal
@@ -167,8 +168,33 @@ def test_compare(leader_killed):
     failover = two["controller_failover"]
     assert failover.pairs == 5 and failover.low <= failover.mean <= failover.high
     assert "controller_failover" in list(two.differences["metric"])
-    with pytest.raises(ValueError, match="choose one with coordination="):
-        kraftsim.compare(leader_killed, leader_killed)
+    four = kraftsim.compare(leader_killed, leader_killed, "1-2")
+    assert [*four.designs] == ["KRaft", "ZooKeeper", "KRaft, b", "ZooKeeper, b"]
+    with pytest.raises(ValueError, match="the baseline's"):
+        kraftsim.compare(leader_killed, {"a": leader_killed, "b": leader_killed})
+
+
+@pytest.mark.parametrize(("settings", "grid", "arguments"), [
+    ({"/duration": "5s"}, {"/duration": ["6s"]}, {}),
+    ({"controller.quorum.fetch.timeout.ms": 900}, {[*GRID][1]: [1000]}, {}),
+    ({"/cluster/brokers/count": 2}, {"/cluster/brokers": [{"count": 1}]}, {}),
+    ({}, {"/cluster/brokers/count": [2], "/cluster/brokers": [{"count": 1}]}, {}),
+    ({}, {"/coordination": ["kraft", "zookeeper"]}, {"coordination": "kraft"}),
+])
+def test_a_grid_replaces_no_other_setting(scenario, command, tmp_path, settings, grid, arguments):
+    with pytest.raises(ValueError, match="expected each parameter once"):
+        kraftsim.sweep(scenario.with_(settings), "1", grid=grid, **arguments)
+    (tmp_path / "s.json").write_text(scenario.text)
+    options = [f"--set={key}={json.dumps(value)}" for key, value in settings.items()]
+    options += [f"--grid={key}={','.join(map(json.dumps, values))}" for key, values in grid.items()]
+    options += [f"--{name}={value}" for name, value in arguments.items()]
+    done = subprocess.run([command, "sweep", tmp_path / "s.json", "--seeds=1", *options], capture_output=True, text=True)
+    assert done.returncode == 2 and "expected each parameter once" in done.stderr
+
+
+def test_a_grid_may_vary_a_part_of_a_setting(scenario):
+    sweep = kraftsim.sweep(scenario.with_({"/cluster/brokers": {"count": 1}}), "1", grid={"/cluster/brokers/count": [2]})
+    assert sweep.scenario_at(0).to_dict()["cluster"]["brokers"] == {"count": 2}
 
 
 def test_swarm():

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import html
 import json
 import re
 import subprocess
+import warnings
 from pathlib import Path
+from xml.etree import ElementTree
 
 import kraftsim
 import pytest
@@ -33,12 +36,47 @@ def test_every_format_names_the_roles(command: Path, tmp_path: Path, verb: str, 
     if verb == "sweep":
         assert kraftsim.sweep(scenario, "1-2").different_roles == [sentence] * differs
     else:
-        assert kraftsim.compare(scenario, seeds="1-2").different_roles == [DEMO.format("kraft", "zookeeper")] * differs
+        assert kraftsim.compare(scenario, seeds="1-2").different_roles == [sentence] * differs
+
+
+@pytest.mark.parametrize(("scenario", "differs"), [("demo", True), ("demo_like_for_like", False)])
+def test_a_run_in_both_modes_names_the_roles(command: Path, tmp_path: Path, scenario: str, differs: bool) -> None:
+    sentence, page = DEMO.format("KRaft", "ZooKeeper"), tmp_path / "page.html"
+    text = " ".join(output(command, "run", scenario, "--html", page).split())
+    assert ("Not like for like" in text, sentence in text, sentence in page.read_text()) == (differs,) * 3
+    found = json.loads(output(command, "run", scenario, "--format", "json"))["different_roles"]
+    assert [one["text"] for one in found] == [sentence] * differs
+
+
+def test_every_rendering_has_the_caveats(command: Path, tmp_path: Path) -> None:
+    sentence, saved = DEMO.format("KRaft", "ZooKeeper"), tmp_path / "demo.runs"
+    sweep = ["sweep", "demo", "--seeds", "1-2", "--save", saved]
+    for arguments in (sweep, ["merge", saved]):
+        junit = tmp_path / f"{arguments[0]}.xml"
+        assert sentence in " ".join(output(command, *arguments, "--junit", junit).split())
+        assert sentence in "".join(ElementTree.parse(junit).getroot().itertext())
+    for arguments in (sweep, ["merge", saved], ["compare", "demo", "--seeds", "1-2"]):
+        assert json.loads(output(command, *arguments, "--format", "json"))["caveats"][-1] == sentence
+    for arguments in (sweep, ["merge", saved], ["compare", "demo", "--seeds", "1-2"], ["run", "demo"]):
+        done = subprocess.run([command, *arguments, "--format", "csv"], capture_output=True, text=True, check=True)
+        assert f"note: {sentence}" in done.stderr
+    for result in (kraftsim.sweep("demo", "1-2"), kraftsim.compare("demo", seeds="1-2")):
+        assert result.caveats[-1] == sentence and repr(result).count(sentence) == 1
+        assert html.escape(sentence) in result._repr_html_() and sentence in result.to_html()
+
+
+def test_python_says_that_it_runs_only_one_mode() -> None:
+    with pytest.warns(UserWarning, match="only the first of the metadata modes of demo: kraft, not zookeeper"):
+        assert kraftsim.run("demo").coordination == "kraft"
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        kraftsim.run("demo", coordination="kraft")
+        kraftsim.run(kraftsim.Scenario(duration="1s"))
 
 
 def test_combined_nodes_differ_from_dedicated_ones() -> None:
     comparison = kraftsim.compare("demo", "demo_like_for_like", "1-2", coordination="kraft")
-    assert comparison.different_roles == [DEMO.format("a", "b")]
+    assert comparison.different_roles == [DEMO.format("baseline", "b")]
 
 
 def test_the_same_broker_differs_where_it_is_the_zookeeper_controller() -> None:

@@ -35,6 +35,8 @@ def test_notebook(path: Path, command: Path, monkeypatch: pytest.MonkeyPatch):
     executed = nbformat.read(path, as_version=4)
     nbclient.NotebookClient(executed, timeout=900, record_timing=False,
                             resources={"metadata": {"path": path.parent}}).execute()
+    for cell in (cell for cell in executed.cells if cell.cell_type == "code"):  # progress depends on the machine
+        cell.outputs = [one for one in cell.outputs if not one.get("text", "").startswith("kraftsim: shrinking")]
     if os.environ.get("KRAFTSIM_REWRITE"):
         executed.metadata = committed.metadata  # not the versions of this machine
         nbformat.write(executed, path)

@@ -41,7 +41,7 @@ def test_rows_stand_by_seed_and_coordination(sweep):
     assert list(sweep.runs["seed"]) == [seed for seed in range(1, 9) for _ in range(2)]
     assert list(sweep.runs["coordination"]) == ["kraft", "zookeeper"] * 8
     assert set(sweep.runs["verdict"]) == {"held"}
-    assert repr(sweep).startswith("<sweep of leader_killed: 16 runs, 16 passed, ")
+    assert repr(sweep).splitlines()[-1].startswith("<sweep of leader_killed: 16 runs, 16 passed, ")
 
 
 def test_rows_are_those_of_single_runs(sweep):

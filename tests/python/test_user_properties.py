@@ -173,4 +173,17 @@ def test_the_plugin_saves_a_shrunk_file_and_a_command_that_fails_on_it(tmp_path,
     for each in commands:
         again = shell(each, tmp_path)
         assert again.returncode == 1 and "Property failed" in again.stdout and each in again.stdout
+        assert "Falsifying example" not in again.stdout
         assert {path: path.read_bytes() for path in tmp_path.glob(".kraftsim/*/*")} == saved
+
+
+def test_shrinking_shows_progress_although_pytest_captures_the_output(tmp_path):
+    (tmp_path / "conftest.py").write_text("import kraftsim.status\nkraftsim.status.PERIOD_SECONDS = 0\n")
+    (tmp_path / "test_mine.py").write_text(
+        f"{HEAD}\nimport time\nfrom hypothesis import given, settings, strategies\n"
+        "@settings(deadline=None, database=None)\n@given(strategies.integers(1, 9))\ndef test_it(seed):\n"
+        "    kraftsim.check(kraftsim.run(scenario, seed), lambda run: time.sleep(0.06) or not run.failovers)"
+    )
+    progress = shell(f"{sys.executable} -m pytest -q", tmp_path).stderr
+    assert "test_it failed; Hypothesis is shrinking it, example 1" in progress
+    assert "kraftsim: shrinking the scenario, so far to " in progress

@@ -1,12 +1,9 @@
 // `compare`: designs against the first of them, with the same seeds, so that their differences are paired. Designs are
 // the coordinations of a scenario, scenarios, or one scenario with other settings.
-//
-// Unless --seeds says which, more and more seeds are run until enough is known; what may be looked at when is
-// sim/stats/looks.hpp's.
+// This file reads them from the options; sim/experiment/comparison_runner.hpp has the course of a comparison.
 #include <algorithm>
-#include <cmath>
-#include <cstdlib>
 #include <iterator>
+#include <stdexcept>
 
 #include <fmt/format.h>
 
@@ -15,12 +12,13 @@
 #include "sim/cli/many.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/sweep_options.hpp"
+#include "sim/experiment/comparison_runner.hpp"
 #include "sim/experiment/frame.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
-#include "sim/support/duration_text.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -91,36 +89,9 @@ Design design_of(const std::string& text) {
   return design;
 }
 
-/// "10%" is 0.1; none for what is no share.
-std::optional<double> share_of(const std::string& text) {
-  char* end = nullptr;
-  const double percent = std::strtod(text.c_str(), &end);
-  const bool is_share = end != text.c_str() && std::string_view(end) == "%" && std::isfinite(percent);
-  return is_share ? std::optional(percent / 100) : std::nullopt;
-}
-
-report::Limit limit_of(const std::string& text) {
-  const std::size_t equals = text.find('=');
-  report::Limit limit{.metric = &metric_named("limit", text.substr(0, equals)), .share = {}, .text = text};
-  const std::string much = equals == std::string::npos ? std::string() : text.substr(equals + 1);
-  limit.share = share_of(much);
-  if (limit.share) return limit;
-  if (limit.metric->unit == measure::Unit::kCount) {
-    char* end = nullptr;
-    limit.amount = std::strtod(much.c_str(), &end);
-    if (!much.empty() && *end == '\0' && std::isfinite(limit.amount)) return limit;
-  } else if (const auto length = scenario::parse_duration(much); length.value) {
-    limit.amount = static_cast<double>(length.value->count());
-    return limit;
-  }
-  throw UsageError(fmt::format("--limit: expected the largest acceptable regression, such as {0}=10% or {0}={1}, "
-                               "got '{2}'",
-                               limit.metric->name, limit.metric->unit == measure::Unit::kCount ? "3" : "500ms", text));
-}
-
 double matters(const Arguments& arguments) {
   const std::string text = arguments["effect-size"].as<std::string>();
-  const auto share = share_of(text);
+  const auto share = report::parse_percentage(text);
   if (!share || *share < 0.001 || *share > 1) {
     throw UsageError(fmt::format("--effect-size: expected a percentage from 0.1% to 100%, got '{}'", text));
   }
@@ -129,7 +100,11 @@ double matters(const Arguments& arguments) {
 
 report::Question question_of(const Arguments& arguments) {
   report::Question question{.matters = matters(arguments), .metrics = chosen_metrics(arguments)};
-  for (const std::string& text : texts(arguments, "limit")) question.limits.push_back(limit_of(text));
+  try {
+    for (const std::string& text : texts(arguments, "limit")) question.limits.push_back(report::parse_limit(text));
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("--limit: {}", error.what()));
+  }
   return question;
 }
 
@@ -249,31 +224,11 @@ std::vector<Design> designs_of(const Arguments& arguments, std::string& set_note
   return designs;
 }
 
-std::vector<report::Side> sides_of(const std::vector<Design>& designs, const std::vector<SweepResult>& results) {
-  std::vector<report::Side> sides;
-  for (std::size_t i = 0; i < designs.size(); ++i) {
-    std::ranges::move(report::sides_of(designs[i].scenario, results[i]), std::back_inserter(sides));
-  }
-  const bool several = std::ranges::any_of(
-      sides, [&](const report::Side& side) { return side.coordination != sides.front().coordination; });
-  if (designs.size() == 1) return sides;
-  for (report::Side& side : sides) {
-    const auto design = std::ranges::find_if(designs, [&](const Design& d) { return &d.scenario == side.scenario; });
-    const bool enough = design->named && design->scenario.coordination.size() == 1;
-    std::string label = several && !enough ? report::title(side.coordination) : std::string();
-    if (!design->name.empty()) label += (label.empty() ? "" : ", ") + design->name;
-    side.label = label.empty() ? "as it is" : label;
-  }
-  return sides;
-}
-
-/// By side, what is meant to differ.
-std::vector<std::vector<std::string>> named(const std::vector<Design>& designs) {
-  std::vector<std::vector<std::string>> all;
+std::vector<report::Configuration> configurations_of(const std::vector<Design>& designs) {
+  std::vector<report::Configuration> all;
   for (const Design& design : designs) {
-    std::vector<std::string> pointers;
-    for (const Override& set : design.settings) pointers.push_back(set.pointer);
-    all.insert(all.end(), design.scenario.coordination.size(), pointers);
+    all.push_back({.scenario = &design.scenario, .name = design.name, .is_named = design.named});
+    for (const Override& set : design.settings) all.back().pointers.push_back(set.pointer);
   }
   return all;
 }
@@ -312,22 +267,12 @@ std::string result_text(const std::vector<report::Side>& sides, const std::vecto
   return {};
 }
 
-int worst_code(const std::vector<report::Summary>& summaries, const report::Comparison& comparison) {
-  int worst = exit_code(summaries);
-  const auto add = [&](int code) {
-    if (worst != kViolated && code != kHeld) worst = code;
-  };
-  for (const report::LimitKept& kept : comparison.limits) {
-    add(!kept.held ? kInconclusive : *kept.held ? kHeld : kViolated);
-  }
-  return worst;
-}
-
 int compare_main(const Arguments& arguments) {
   report::Question question = question_of(arguments);
   std::string set_note;
   const std::vector<Design> designs = designs_of(arguments, set_note);
-  question.named = named(designs);
+  const std::vector<report::Configuration> configurations = configurations_of(designs);
+  question.named = varied_pointers(configurations);
   const scenario::SeedList range = seed_list(arguments);
   const bool growing = arguments["seeds"].defaulted() || !arguments["effect-size"].defaulted();
   const std::optional<OutputFile> page = html(arguments);
@@ -344,35 +289,32 @@ int compare_main(const Arguments& arguments) {
   std::vector<SweepResult> results(designs.size());
   std::vector<report::Side> sides;
   std::vector<report::Summary> summaries;
-  report::Comparison comparison;
-  bool interrupted = false;
-  std::optional<external::EngineError> engine_error;
+  report::Stop stop;
   std::uint64_t done = 0;
-  while (done < range.count() && !interrupted) {
-    const std::uint64_t next = growing ? report::next_look(done, range.count()) : range.count();
-    Tally tally((next - done) * question.named.size(), arguments);
-    while (done < next && !interrupted) {  // by turns, so that an interrupted comparison has runs of every design
-      const std::uint64_t upto = std::min(next, done + kTurn * static_cast<std::uint64_t>(jobs(arguments)));
-      const scenario::SeedList some = range.slice({done, upto - 1});
-      for (std::size_t i = 0; i < designs.size() && !interrupted; ++i) {
-        SweepResult more = sweep_all(designs[i].scenario, some, arguments, tally);
-        interrupted = more.interrupted;
-        engine_error = more.engine_error;
-        std::ranges::move(more.runs, std::back_inserter(results[i].runs));
-      }
-      done = upto;
+  const auto run_seeds = [&](std::uint64_t seeds) -> const std::vector<report::Summary>& {
+    Tally tally((seeds - done) * question.named.size(), arguments);
+    report::SweepRunner runner = sweep_runner(arguments, tally);
+    runner.on_batch = [&](const Piece& batch, SweepResult more) {
+      std::ranges::move(more.runs, std::back_inserter(results[batch.point].runs));
+    };
+    while (done < seeds && !stop.interrupted) {  // by turns, so that an interrupted comparison has runs of every design
+      const std::uint64_t end = std::min(seeds, done + kTurn * static_cast<std::uint64_t>(runner.jobs));
+      std::vector<Piece> turn;
+      for (std::size_t i = 0; i < designs.size(); ++i) turn.push_back({i, done, end});
+      stop = run_pieces(scenarios, range.ranges(), turn, runner);
+      done = end;
     }
-    sides = sides_of(designs, results);
-    for (report::Side& side : sides) side.complete = !interrupted;
-    summaries = summaries_of(sides);
-    comparison =
-        report::compare(summaries, question, std::move(comparison.looks), interrupted || done == range.count());
-    if (comparison.enough) break;
-  }
+    sides = sides_of(configurations, results);
+    for (report::Side& side : sides) side.complete = !stop.interrupted;
+    return summaries = summaries_of(sides);
+  };
+  const report::Comparison comparison = run_comparison(question, range.count(), growing, run_seeds);
+  const auto& [interrupted, engine_error] = stop;
   const auto is_empty = [](const SweepResult& result) { return result.runs.empty(); };
   if (engine_failed(engine_error) && std::ranges::all_of(results, is_empty)) return report_engine_error(*engine_error);
   report::SweepFacts what = facts(arguments, interrupted);
   what.seeds = range.slice({0, done - 1});
+  announce_caveats(arguments, report::caveat_sentences(summaries));
   announce_missing_samples(summaries, question.metrics, arguments);
   print(result_text(sides, summaries, what, comparison, arguments));
   if (page) page->write(report::page(summaries, again, &comparison, interrupted));
@@ -383,7 +325,7 @@ int compare_main(const Arguments& arguments) {
     std::fputs("kraftsim: interrupted; the result covers the completed runs only\n", stderr);
     return kInterrupted;
   }
-  return worst_code(summaries, comparison);
+  return exit_code(comparison_verdict(summaries, comparison));
 }
 
 }  // namespace

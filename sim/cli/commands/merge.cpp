@@ -1,9 +1,10 @@
-// `merge`: the report of a sweep that was divided.
+// `merge`: the report of a sweep or a swarm that was divided.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/cli/exit_code.hpp"
 #include "sim/cli/runs_file.hpp"
+#include "sim/cli/swarm_results.hpp"
 #include "sim/cli/sweep_options.hpp"
 
 namespace kraftsim::cli {
@@ -16,11 +17,49 @@ void merge_options(Options& options) {
   add_result_options(options, 3);
 }
 
-int merge_main(const Arguments& arguments) {
+/// Lists the first of the missing seeds, and returns the exit code of a merge whose runs alone would give `code`.
+int report_missing(const std::vector<std::string>& missing, int code) {
+  constexpr std::size_t kMostNamed = 10;
+  for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
+    std::fputs(fmt::format("kraftsim: missing seeds {}\n", missing[i]).c_str(), stderr);
+  }
+  return code == kHeld && !missing.empty() ? kInconclusive : code;
+}
+
+int merge_swarm(const Arguments& arguments) {
+  if (arguments.contains("table") || arguments.contains("metric") || flag(arguments, "samples") ||
+      format(arguments) == Format::kCsv) {
+    throw UsageError("--table, --metric, --samples and --format csv: expected the files of a sweep, got a swarm's");
+  }
+  const auto [facts, parts] = merge_swarm_files(operands(arguments));
+  if (const ResultsOrigin origin = read_origin(operands(arguments).front());
+      origin.simulator != report::simulator_id()) {
+    announce(arguments, fmt::format("note: these runs were recorded by kraftsim {}; the simulator differs in this "
+                                    "version, so rerunning a seed may give a different result",
+                                    origin.build));
+  }
+  std::vector<std::string> missing;
+  for (const scenario::SeedPositions& gap : parts.missing({0, facts.seeds.count()})) {
+    missing.push_back(line(facts.seeds.slice({gap.first, gap.end - 1})));
+  }
+  scenario::SwarmResult result = parts.sum();
+  result.interrupted = !missing.empty();
+  print_swarm(facts, result, arguments, output(arguments, "junit"));
+  return report_missing(missing, exit_code(result.verdict()));
+}
+
+int merge_sweep(const Arguments& arguments) {
   auto [plan, points, recorded_by, not_recorded] = merge_files(operands(arguments));
   const std::optional<OutputFile> junit = output(arguments, "junit");
   prepare_jmx_table(arguments, points, /*runs_are_saved=*/true);
-  const std::vector<Piece> missing = missing_of(shard_of(plan, 1, 1), points);
+  std::vector<std::string> missing;
+  for (const Piece& piece :
+       missing_of(report::shard_of(points.size(), plan.seeds.count()), completed_of(points, plan.seeds))) {
+    missing.push_back(line(plan.seeds.slice({piece.first, piece.end - 1})));
+    for (const report::PointValue& value : points[piece.point].values) {
+      missing.back() += fmt::format(" {}={}", value.pointer, value.value);
+    }
+  }
   if (!not_recorded.empty()) {
     announce(arguments,
              fmt::format("note: not recorded by kraftsim {}: {}", recorded_by, fmt::join(not_recorded, ", ")));
@@ -32,17 +71,12 @@ int merge_main(const Arguments& arguments) {
                      .recorded_by = recorded_by},
                     arguments));
   if (junit) junit->write(result.junit(missing.empty() ? "" : "seeds are missing"));
-  if (missing.empty()) return result.exit_code();
-  constexpr std::size_t kMostNamed = 10;
-  for (std::size_t i = 0; i < missing.size() && i < kMostNamed; ++i) {
-    std::string where;
-    for (const report::PointValue& value : points[missing[i].point].values) {
-      where += fmt::format(" {}={}", value.pointer, value.value);
-    }
-    std::fputs(fmt::format("kraftsim: missing seeds {}{}\n", line(missing[i].seeds), where).c_str(), stderr);
-  }
-  const int code = result.exit_code();
-  return code == kHeld ? kInconclusive : code;
+  return report_missing(missing, result.exit_code());
+}
+
+int merge_main(const Arguments& arguments) {
+  const bool is_swarm = read_origin(operands(arguments).front()).kind == ResultsKind::kSwarm;
+  return is_swarm ? merge_swarm(arguments) : merge_sweep(arguments);
 }
 
 }  // namespace
@@ -50,7 +84,7 @@ int merge_main(const Arguments& arguments) {
 Command merge_command() {
   return {
       .name = "merge",
-      .summary = "combine the shards of a sweep into one report",
+      .summary = "combine the shards of a sweep or a swarm into one report",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
@@ -58,6 +92,8 @@ Command merge_command() {
           "Reads the results that 'kraftsim sweep --save' saved for each --shard, and prints the same report as\n"
           "an unsharded sweep. Files from earlier releases are accepted; metrics that they lack are shown as\n"
           "not recorded.\n\n"
+          "The files of 'kraftsim swarm --save' are merged in the same way. Each shard has already saved and\n"
+          "shrunk its failing scenarios, so the merged report only gives the command that reproduces each.\n\n"
           "Exit code 4 means that seeds are missing; they are listed on stderr.\n\n"
           "  kraftsim merge part-*.runs\n"
           "  kraftsim merge part-1.runs part-2.runs --format json > result.json",

@@ -18,6 +18,7 @@
 #include "sim/report/data/json.hpp"
 #include "sim/report/html/events.hpp"
 #include "sim/report/html/page.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/report/trace/mermaid.hpp"
 #include "sim/report/trace/openmetrics.hpp"
 #include "sim/report/trace/perfetto.hpp"
@@ -196,6 +197,9 @@ int run_main(const Arguments& arguments) {
   }
   log.write(runs);
   if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
+  for (const report::SidesDiffer& roles : report::different_roles(scenario, runs)) {
+    announce_caveats(arguments, {roles.text});
+  }
   print(result_text(scenario, runs, arguments));
   if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
   if (dirs) write_log_dirs(runs, dirs->path());

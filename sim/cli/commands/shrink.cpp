@@ -76,7 +76,7 @@ int shrink_main(const Arguments& arguments) {
     }
     const bool passed = result.run.verdict == scenario::Verdict::kHeld;
     print(fmt::format("{}: {}; nothing to shrink\n", path, passed ? "passed" : "inconclusive"));
-    return exit_code({result.run});
+    return exit_code(result.run.verdict);
   }
   scenario::Document smaller = result.document;
   if (const auto profile = file.is_stream() ? std::nullopt : scenario::relocate(smaller, path, out)) {

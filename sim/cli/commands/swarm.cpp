@@ -1,7 +1,6 @@
 // `swarm`: look for a broken promise in scenarios drawn from seeds. What fails is kept as a scenario and shrunk.
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
 #include <limits>
 #include <optional>
@@ -17,10 +16,12 @@
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/swarm_file.hpp"
+#include "sim/cli/swarm_results.hpp"
 #include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
 #include "sim/output/side_files.hpp"
 #include "sim/report/swarm.hpp"
+#include "sim/swarm/saved_part.hpp"
 
 namespace kraftsim::cli {
 namespace {
@@ -45,6 +46,7 @@ void swarm_options(Options& options) {
       "junit", po::value<std::string>()->value_name("FILE"), "also write the result as JUnit XML");
   options.add_options()("allow-known-bugs", po::bool_switch(),
                         "with a Kafka engine, fail and stop only on violations that no known Kafka bug explains");
+  add_shard_options(options);
   add_coordination_option(options, "metadata mode (default: kraft, or the modes of FILE in turn)");
   add_swarm_file_options(options);
   add_engine_options(options, scenario::kSwarmEngineNames);
@@ -63,9 +65,7 @@ scenario::SwarmOptions selected_options(const Arguments& arguments) {
   scenario::SwarmOptions options;
   options.coordination = only(arguments).value_or(cluster::Coordination::kKraft);
   if (arguments.contains("engine")) {
-    const auto& names = scenario::kSwarmEngineNames;
-    const auto found = std::ranges::find(names, arguments["engine"].as<std::string>());
-    options.engine = static_cast<scenario::SwarmEngine>(found - names.begin());
+    options.engine = scenario::swarm_engine_named(arguments["engine"].as<std::string>());
   }
   options.release = selected_release(arguments);
   if (const auto error = scenario::swarm_usage_error(options.coordination, options.engine, options.release)) {
@@ -117,66 +117,113 @@ void keep(scenario::SwarmResult& result, const scenario::SwarmOptions& options, 
   }
 }
 
+/// The seeds of --seeds, or with --for all from the first.
+scenario::SeedList swarm_seeds(const Arguments& arguments) {
+  scenario::SeedList seeds = seed_list(arguments);
+  if (has_swarm_file(arguments) && arguments["seeds"].defaulted()) seeds = {kFileSeeds.first, kFileSeeds.last};
+  if (!arguments.contains("for")) return seeds;
+  if (!seeds.gaps.empty()) throw UsageError("--for: expected --seeds to give the first seed, got a list");
+  if (arguments.contains("shard") || arguments.contains("save")) {
+    throw UsageError("--for: expected a fixed range of seeds with --shard or --save; use --seeds A-B instead");
+  }
+  constexpr std::uint64_t kEndless = 100'000'000;
+  seeds.last = seeds.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - seeds.first);
+  return seeds;
+}
+
+/// What a report states about the swarm, before any run.
+report::SwarmFacts swarm_facts(const scenario::SeedList& seeds, const scenario::SwarmOptions& options,
+                               const Arguments& arguments) {
+  report::SwarmFacts facts;
+  facts.seeds = seeds;
+  facts.engine_release = external::kafka_home_release().value_or(empty_swarm_result(options).release);
+  facts.kafka_home_argument = kafka_home_argument(arguments);
+  if (options.search == nullptr) return facts;
+  facts.file_arguments = swarm_file_arguments(arguments, *options.search);
+  facts.notes = options.search->notes();
+  return facts;
+}
+
+/// The `generator` of SwarmResultsFile. It has no paths, which may differ between shards.
+std::string generator_of(const scenario::SwarmOptions& options, const Arguments& arguments) {
+  const scenario::FaultSearch* search = options.search;
+  return (search == nullptr ? "" : kraft::hex(search->scenario().hash) + search->options_text()) +
+         build_change_arguments(arguments);
+}
+
+/// Runs the seeds of --shard that `parts` lacks, until Ctrl-C or the end of --for, and saves them if there is a `file`.
+scenario::SwarmResult run_shard(scenario::SwarmParts& parts, scenario::SwarmOptions options, const Arguments& arguments,
+                                std::optional<SwarmResultsFile>& file) {
+  scenario::SeedPositions wanted;
+  for (const report::Piece& piece : shard_of(1, parts.seeds().count(), shard(arguments))) {
+    wanted = {piece.first, piece.end};
+  }
+  std::uint64_t planned = 0;
+  for (const scenario::SeedPositions& gap : parts.missing(wanted)) planned += gap.count();
+  Progress progress("seeds", planned, flag(arguments, "quiet"));
+  Clock::time_point saved_at = Clock::now();
+  const Clock::time_point end =
+      arguments.contains("for") ? saved_at + duration(arguments, "for") : Clock::time_point::max();
+  options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
+  std::uint64_t done = 0;
+  std::uint64_t fatal = 0;
+  std::string note;
+  const auto on_run = [&](const scenario::SwarmPart& run) {
+    if (run.result.fatal() > 0) {
+      note = fmt::format("{} violated, latest: seed {} ({})", ++fatal, run.result.last,
+                         run.result.failures.front().invariant);
+    }
+    progress.update(++done, note);
+    if (!file) return;
+    file->add(run);
+    constexpr std::chrono::seconds kSavePeriod(2);
+    if (run.result.violated == 0 && Clock::now() < saved_at + kSavePeriod) return;
+    file->flush();
+    saved_at = Clock::now();
+  };
+  scenario::SwarmResult result = run_missing(parts, wanted, jobs(arguments), options, on_run);
+  if (file) file->flush();
+  result.interrupted = interrupted() || result.engine_error;  // and not because its time was over
+  return result;
+}
+
 int swarm_main(const Arguments& arguments) {
-  scenario::SeedList range = seed_list(arguments);
+  const scenario::SeedList seeds = swarm_seeds(arguments);
   const std::optional<scenario::FaultSearch> search = swarm_file(arguments);
-  if (search && arguments["seeds"].defaulted()) range = {kFileSeeds.first, kFileSeeds.last};
   scenario::SwarmOptions options;
   if (search) {
     options.search = &*search;
   } else {
     options = selected_options(arguments);
   }
+  options.stop_at_first = flag(arguments, "stop-at-first");
+  options.allow_known_bugs = flag(arguments, "allow-known-bugs");
   if (flag(arguments, "print")) {
-    print(scenario::text_of(scenario::swarm_scenario(range.first, options)));
+    print(scenario::text_of(scenario::swarm_scenario(seeds.first, options)));
     return kHeld;
   }
-  const bool json = format(arguments) == Format::kJson;
   if (search) {
     prepare_engines(arguments, {&search->scenario()});
   } else if (options.engine != scenario::SwarmEngine::kNative) {
     prepare_release(arguments, external::full_release(options.release));
   }
-  const Clock::time_point began = Clock::now();
-  Clock::time_point end = Clock::time_point::max();
-  if (arguments.contains("for")) {
-    if (!range.gaps.empty()) throw UsageError("--for: expected --seeds to give the first seed, got a list");
-    constexpr std::uint64_t kEndless = 100'000'000;
-    end = began + duration(arguments, "for");
-    range.last = range.first + std::min(kEndless - 1, std::numeric_limits<std::uint64_t>::max() - range.first);
-  }
   const std::optional<OutputFile> junit = output(arguments, "junit");
+  const std::optional<OutputFile> save = output(arguments, "save", OutputFile::Mode::kAppend);
   const OutputFile folder(arguments["out"].as<std::string>(), "--out", OutputFile::Mode::kDirectory);
-  const std::string file_arguments = search ? swarm_file_arguments(arguments, *search) : "";
-  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", file_arguments, line(range),
+  report::SwarmFacts facts = swarm_facts(seeds, options, arguments);
+  announce(arguments, fmt::format("kraftsim swarm{} --seeds {}{}", facts.file_arguments, line(seeds),
                                   search ? "" : said_coordination(arguments) + engine_arguments(arguments)));
   if (search) warn(arguments, search->scenario());
   watch_for_interrupt();
-  scenario::SwarmResult result;
-  {
-    Progress progress("seeds", range.count(), flag(arguments, "quiet"));
-    options.stop_at_first = flag(arguments, "stop-at-first");
-    options.allow_known_bugs = flag(arguments, "allow-known-bugs");
-    options.keep_going = [&] { return !interrupted() && Clock::now() < end; };
-    std::uint64_t violated = 0;
-    std::string note;
-    result = scenario::swarm(
-        range, jobs(arguments), options, [&](std::uint64_t done, const scenario::SwarmFailure* failure) {
-          if (failure != nullptr) {
-            note = fmt::format("{} violated, latest: seed {} ({})", ++violated, failure->seed, failure->invariant);
-          }
-          progress.update(done, note);
-        });
-  }
-  result.interrupted = interrupted() || result.engine_error;  // and not because its time was over
-  report::SwarmFacts facts;
+  scenario::SwarmParts parts(seeds, empty_swarm_result(options), options.stop_at_first);
+  std::optional<SwarmResultsFile> file;
+  if (save) file.emplace(*save, facts, generator_of(options, arguments), parts);
+  facts.saved_runs = parts.sum().runs();
+
+  const Clock::time_point began = Clock::now();
+  scenario::SwarmResult result = run_shard(parts, options, arguments, file);
   facts.wall_ns = std::chrono::duration_cast<Duration>(Clock::now() - began).count();
-  if (end != Clock::time_point::max()) range.last = std::max(range.first, result.last);
-  facts.seeds = range;
-  facts.engine_release = external::kafka_home_release().value_or(result.release);
-  facts.kafka_home_argument = kafka_home_argument(arguments);
-  facts.file_arguments = file_arguments;
-  if (search) facts.notes = search->notes();
+  if (arguments.contains("for")) facts.seeds.last = std::max(seeds.first, result.last);
   std::optional<OutputError> lost;
   try {
     keep(result, options, arguments, facts.kept);
@@ -184,21 +231,16 @@ int swarm_main(const Arguments& arguments) {
     lost = error;  // the result is said first
   }
   if (!engine_failed(result.engine_error)) result.engine_error.reset();
-  print(json ? report::swarm_json(report::this_build(), facts, result)
-             : report::swarm_text(report::this_build(), facts, result, text_options(arguments)));
-  if (junit) junit->write(report::swarm_junit(facts, result));
-  if (std::getenv("GITHUB_ACTIONS") != nullptr) std::fputs(report::swarm_annotations(facts, result).c_str(), stderr);
+  print_swarm(facts, result, arguments, junit);
   if (lost) throw OutputError(*lost);
+  if (file) file->close();
   if (result.engine_error) {
     return report_engine_error(*result.engine_error, fmt::format("the result covers {} completed runs", result.runs()));
   }
-  if (result.fatal() > 0) return kViolated;
-  if (result.interrupted) {
-    std::fprintf(stderr, "kraftsim: interrupted after %llu runs\n", static_cast<unsigned long long>(result.runs()));
-    return kInterrupted;
-  }
-  if (result.lacks_evidence()) return kInconclusive;
-  return result.unmet().empty() ? kHeld : kInconclusive;
+  if (!result.interrupted || result.fatal() > 0) return exit_code(result.verdict());
+  const char* const advice = save ? "; repeat the command to resume" : "";
+  std::fputs(fmt::format("kraftsim: interrupted after {} runs{}\n", result.runs(), advice).c_str(), stderr);
+  return kInterrupted;
 }
 
 }  // namespace
@@ -220,7 +262,8 @@ Command swarm_command() {
           "The first 100 failing scenarios are saved in --out. For up to three violated invariants, the first\n"
           "failing scenario is shrunk and printed with its replay command, and an HTML report of the failure is\n"
           "written. Under GitHub Actions, failures are also reported as annotations. Ctrl-C reports the\n"
-          "completed runs.\n\n"
+          "completed runs. If they were saved with --save, the same command resumes the swarm. 'kraftsim merge'\n"
+          "combines the files of several shards into the result of the whole swarm.\n\n"
           "With --engine, the controllers run Apache Kafka's own code; \"mixed\" chooses an engine for each\n"
           "controller. Runs are counted per known Kafka bug, and violations that match none are listed first.\n\n"
           "The exit code is 1 if a run failed, and 4 if a coverage marker (see 'kraftsim list markers') was\n"
@@ -229,6 +272,7 @@ Command swarm_command() {
           "  kraftsim swarm --seeds 1-10000\n"
           "  kraftsim swarm --for 10m --stop-at-first --junit swarm.xml\n"
           "  kraftsim swarm --coordination zookeeper\n"
+          "  kraftsim swarm --seeds 1-16000 --shard 3/16 --save swarm-3.runs\n"
           "  kraftsim swarm --seeds 17 --print\n"
           "  kraftsim swarm cluster.json --overlap 2 --faults crash,partition",
       .options = swarm_options,

@@ -9,7 +9,6 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/runs_file.hpp"
-#include "sim/cli/seed.hpp"
 #include "sim/cli/sweep_options.hpp"
 #include "sim/support/shell_word.hpp"
 
@@ -18,51 +17,22 @@ namespace {
 
 namespace po = boost::program_options;
 
-struct Shard {
-  std::uint64_t number = 1;
-  std::uint64_t of = 1;
-};
-
-Shard parse_shard(const std::string& text) {
-  const std::size_t slash = text.find('/');
-  const std::uint64_t number = parse_seed(text.substr(0, slash)).value_or(Seed{0}).value;
-  const std::uint64_t of = slash == std::string::npos ? 0 : parse_seed(text.substr(slash + 1)).value_or(Seed{0}).value;
-  if (number < 1 || number > of || of > 1'000'000) {
-    throw UsageError(fmt::format("--shard: expected I/N with 1 <= I <= N <= 1000000, such as 3/16, got '{}'", text));
-  }
-  return {number, of};
-}
-
 void sweep_options(Options& options) {
   add_grid_option(options);
   add_report_options(options);
   add_sweep_options(options);
-  options.add_options()
-      ("fail-fast", po::bool_switch(), "stop at the first seed with a violation")
-      ("save,keep", po::value<std::string>()->value_name("FILE"),
-       "save each result to this file, and skip the runs that it already contains")
-      ("shard", po::value<std::string>()->value_name("I/N")->notifier([](const std::string& text) {
-        static_cast<void>(parse_shard(text));
-      }), "run only shard I of N; save it with --save and combine the shards with 'kraftsim merge'");
+  options.add_options()("fail-fast", po::bool_switch(), "stop at the first seed with a violation");
+  add_shard_options(options);
 }
 
 /// " --grid /cluster/controllers/count=3,5", as it was said.
 std::string said(const Arguments& arguments, const char* option) {
   std::string text;
-  if (arguments.count(option) == 0) return text;
+  if (!arguments.contains(option)) return text;
   for (const std::string& one : arguments[option].as<std::vector<std::string>>()) {
     text += fmt::format(" --{} {}", option, scenario::shell_word(one));
   }
   return text;
-}
-
-/// The pieces that run together. --fail-fast ends at the first point with a violation, so each then runs alone.
-std::vector<std::vector<Piece>> sweep_order(const std::vector<Piece>& pieces,
-                                            const std::vector<const scenario::Scenario*>& scenarios, bool fail_fast) {
-  if (!fail_fast) return report::group_variants(pieces, scenarios);
-  std::vector<std::vector<Piece>> groups;
-  for (const Piece& piece : pieces) groups.push_back({piece});
-  return groups;
 }
 
 int sweep_main(const Arguments& arguments) {
@@ -70,13 +40,12 @@ int sweep_main(const Arguments& arguments) {
   const Plan plan = plan_of(arguments);
   std::vector<Point> points = points_of(plan);
   const std::optional<OutputFile> keep = output(arguments, "save", OutputFile::Mode::kAppend);
-  const Shard shard = arguments.count("shard") > 0 ? parse_shard(arguments["shard"].as<std::string>()) : Shard{};
   const std::optional<OutputFile> page = html(arguments);
   const std::optional<OutputFile> junit = output(arguments, "junit");
-  const std::string command = fmt::format("kraftsim sweep {} --seeds {}{}{}{}{}{}", scenario::shell_word(plan.path),
-                                          line(plan.seeds), said_coordination(arguments),
-                                          engine_arguments(arguments), said(arguments, "set"), said(arguments, "grid"),
-                                          plan.shuffle_ties ? " --shuffle-ties" : "");
+  const std::string command =
+      fmt::format("kraftsim sweep {} --seeds {}{}{}{}{}{}", scenario::shell_word(plan.path), line(plan.seeds),
+                  said_coordination(arguments), engine_arguments(arguments), said(arguments, "set"),
+                  said(arguments, "grid"), plan.shuffle_ties ? " --shuffle-ties" : "");
   announce(arguments, command);
   for (const Point& point : points) {
     warn(arguments, point.scenario);
@@ -84,38 +53,31 @@ int sweep_main(const Arguments& arguments) {
   }
 
   std::vector<const scenario::Scenario*> scenarios;
+  scenarios.reserve(points.size());
   for (const Point& point : points) scenarios.push_back(&point.scenario);
   prepare_engines(arguments, scenarios);
   prepare_jmx_table(arguments, points, /*runs_are_saved=*/keep.has_value());
-  std::optional<RunsFile> file;
-  if (keep) file.emplace(*keep, plan, points);
-  const std::vector<Piece> missing = missing_of(shard_of(plan, shard.number, shard.of), points);
+  std::optional<ResultsFile> file;
+  if (keep) file.emplace(open_runs_file(*keep, plan, points));
+  const std::vector<Piece> missing =
+      missing_of(shard_of(points.size(), plan.seeds.count(), shard(arguments)), completed_of(points, plan.seeds));
   std::uint64_t planned = 0;
-  for (const Piece& piece : missing) planned += piece.seeds.count() * points[piece.point].scenario.coordination.size();
+  for (const Piece& piece : missing) planned += piece.count() * points[piece.point].scenario.coordination.size();
   std::uint64_t done = 0;
-  bool stopped = false;
-  std::optional<external::EngineError> engine_error;
-  {
+  const auto [stopped, engine_error] = [&] {
     Tally tally(planned, arguments);
-    const bool fail_fast = flag(arguments, "fail-fast");
-    for (const std::vector<Piece>& group : sweep_order(missing, scenarios, fail_fast)) {
-      std::vector<const scenario::Scenario*> variants;
-      for (const Piece& piece : group) variants.push_back(scenarios[piece.point]);
-      const auto save = [&](std::size_t variant, const scenario::RunResult& run) {
-        if (file) file->add(group[variant].point, run);
-      };
-      std::vector<scenario::SweepResult> results =
-          sweep_all(variants, group.front().seeds, arguments, tally, fail_fast, save);
-      stopped = results.front().interrupted;
-      engine_error = results.front().engine_error;
-      const bool failed = fail_fast && exit_code(results.front().runs) == kViolated;
-      for (std::size_t variant = 0; variant < group.size(); ++variant) {
-        done += results[variant].runs.size();
-        add_runs(points[group[variant].point], std::move(results[variant].runs));
-      }
-      if (stopped || failed) break;
-    }
-  }
+    report::SweepRunner runner = sweep_runner(arguments, tally);
+    runner.options.fail_fast = flag(arguments, "fail-fast");
+    runner.on_run = [&](std::size_t point, const scenario::RunResult& run) {
+      tally.add(run);
+      if (file) file->append(run_line(point, run));
+    };
+    runner.on_batch = [&](const Piece& batch, scenario::SweepResult result) {
+      done += result.runs.size();
+      add_runs(points[batch.point], std::move(result.runs));
+    };
+    return run_pieces(scenarios, plan.seeds.ranges(), missing, runner);
+  }();
   const auto has_runs = [](const Point& point) { return !point.result.runs.empty(); };
   if (engine_failed(engine_error) && std::ranges::none_of(points, has_runs)) return report_engine_error(*engine_error);
   const SweepReport result(plan, points);

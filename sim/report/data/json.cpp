@@ -292,7 +292,7 @@ Json sweep_expectations_json(const Summary& summary) {
   return list;
 }
 
-Json different_roles_json(const std::vector<Summary>& sides) {
+Json different_roles_json(const std::vector<SidesDiffer>& differences) {
   const auto roles = [&](std::size_t side, const RolesHit& hit) {
     return Json{{"side", side},
                 {"times", hit.times},
@@ -301,8 +301,8 @@ Json different_roles_json(const std::vector<Summary>& sides) {
                 {"active_controller", hit.active_controller}};
   };
   Json list = Json::array();
-  for (const SidesDiffer& one : different_roles(sides)) {
-    list.push_back({{"fault", line(sides[one.baseline].side->scenario->faults[one.roles.baseline.fault].action)},
+  for (const SidesDiffer& one : differences) {
+    list.push_back({{"fault", one.fault},
                     {"baseline", roles(one.baseline, one.roles.baseline)},
                     {"variant", roles(one.variant, one.roles.variant)},
                     {"text", one.text}});
@@ -387,7 +387,8 @@ Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector
           {"seeds", seeds_json(facts.seeds)},
           {"interrupted", facts.interrupted},
           {"sides", std::move(list)},
-          {"recorded_by", text_or_null(facts.recorded_by)}};
+          {"recorded_by", text_or_null(facts.recorded_by)},
+          {"caveats", caveat_sentences(sides)}};
 }
 
 Json compared_quantiles_json(const MetricQuantiles& row, const std::string& design) {
@@ -480,10 +481,12 @@ std::string run_json(const Build& build, const scenario::Scenario& scenario, con
     add_metadata_disks_key(run.measures, list.back());
     add_rolling_restarts_key(run.measures, list.back());
   }
-  return dump({{"kraftsim", build_json(build)},
-               {"scenario", scenario_json(scenario)},
-               {"seed", std::to_string(runs.front().seed)},
-               {"runs", std::move(list)}});
+  Json json{{"kraftsim", build_json(build)},
+            {"scenario", scenario_json(scenario)},
+            {"seed", std::to_string(runs.front().seed)},
+            {"runs", std::move(list)}};
+  if (runs.size() > 1) json["different_roles"] = different_roles_json(different_roles(scenario, runs));
+  return dump(json);
 }
 
 scenario::Document seeds_json(const scenario::SeedList& seeds) {
@@ -494,7 +497,7 @@ scenario::Document seeds_json(const scenario::SeedList& seeds) {
 
 std::string sweep_json(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides) {
   Json json = sweep_object(build, facts, sides);
-  json["different_roles"] = different_roles_json(sides);
+  json["different_roles"] = different_roles_json(different_roles(sides));
   return dump(json);
 }
 
@@ -556,7 +559,7 @@ Json comparison_json(const std::vector<Summary>& sides, const Comparison& compar
           {"limits", std::move(limits)},  {"also_different", std::move(also)},
           {"to_be_weighed", to_be_weighed(sides, labels)},
           {"worst", std::move(worst)},
-          {"different_roles", different_roles_json(sides)},
+          {"different_roles", different_roles_json(different_roles(sides))},
           {"quantiles", std::move(quantiles)},
           {"notes", comparison_notes(sides, comparison)}};
 }

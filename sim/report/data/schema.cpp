@@ -430,6 +430,7 @@ Json sweep() {
                  {"interrupted", flag()},
                  {"sides", list_of(ref("side"))},
                  {"recorded_by", maybe(text())},
+                 {"caveats", list_of(text())},
                  {"different_roles", different_roles_schema()},
                  {"differences", by_name(metrics(), std::move(difference))},
                  {"comparison", comparison()}},
@@ -445,7 +446,9 @@ std::string result_schema() {
   const Json run_object = object({{"kraftsim", ref("build")},
                                   {"scenario", ref("scenario")},
                                   {"seed", ref("seed")},
-                                  {"runs", list_of(ref("run"))}});
+                                  {"runs", list_of(ref("run"))},
+                                  {"different_roles", different_roles_schema()}},
+                                 {"different_roles"});
   Json schema{
       {"$schema", "https://json-schema.org/draft/2020-12/schema"},
       {"title", "kraftsim result"},

@@ -175,6 +175,17 @@ Document side_for_page(const Summary& summary, const RunLookup& run_at, bool wit
           {"open", std::move(open)}};
 }
 
+std::vector<std::string> notes_for_page(const std::vector<Summary>& sides, const PageSource& source) {
+  std::vector<std::string> notes = caveat_sentences(sides);
+  if (std::string assumed = assumptions_sentence(sides); !assumed.empty()) notes.push_back(std::move(assumed));
+  notes.insert(notes.end(), source.engine_notes.begin(), source.engine_notes.end());
+  for (const Summary& side : sides) {
+    for (const auto& result : side.expect) notes.push_back(expectation_sentence(side, result));
+  }
+  for (const std::string& sentence : missing_metric_sentences(sides, source.requested)) notes.push_back(sentence);
+  return notes;
+}
+
 }  // namespace
 
 std::string page(const scenario::Scenario& scenario, const std::string& result, const std::string& command,
@@ -195,17 +206,10 @@ std::string page(const scenario::Scenario& scenario, const std::string& result, 
 
 std::string page(const std::vector<Summary>& sides, const std::string& command, const Comparison* comparison,
                  bool stopped, const std::vector<const measure::Metric*>& requested) {
-  PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
-                    .notes = caveat_sentences(sides),
-                    .stopped = stopped};
-  if (std::string assumed = assumptions_sentence(sides); !assumed.empty()) source.notes.push_back(std::move(assumed));
-  for (const std::string& sentence : engine_sentences(sides)) source.notes.push_back(sentence);
-  for (const Summary& side : sides) {
-    for (const auto& result : side.expect) source.notes.push_back(expectation_sentence(side, result));
-  }
-  for (const std::string& sentence : role_sentences(sides)) source.notes.push_back(sentence);
-  for (const std::string& sentence : missing_metric_sentences(sides, requested)) source.notes.push_back(sentence);
-  for (const measure::Metric* metric : requested) source.preferred.emplace_back(metric->name);
+  const PageSource source{.run_at = [](const Summary& side, std::size_t place) { return *side.side->runs[place]; },
+                          .engine_notes = engine_sentences(sides),
+                          .stopped = stopped,
+                          .requested = requested};
   return page(sides, command, comparison, source);
 }
 
@@ -224,7 +228,7 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
   for (std::size_t i = 0; i < sides.size(); ++i) {
     list[i]["coordination"] = line(sides[i].side->coordination);
     Document& point = list[i]["point"] = Document::array();
-    for (const PointValue& value : source.points.empty() ? sides[i].side->point : source.points.at(i)) {
+    for (const PointValue& value : sides[i].side->point) {
       point.push_back({{"name", value.name}, {"value", value.value}});
     }
   }
@@ -234,9 +238,10 @@ std::string page(const std::vector<Summary>& sides, const std::string& command, 
                        {"command", command},
                        {"version", this_build().version}};
   Document many{{"metrics", metrics_for_page()}, {"sides", std::move(list)}, {"examples", std::move(examples)}};
-  many["notes"] = source.notes;
+  many["notes"] = notes_for_page(sides, source);
   many["passes_with_loss"] = passes_with_loss(sides);
-  many["preferred"] = source.preferred;
+  many["preferred"] = Document::array();
+  for (const measure::Metric* metric : source.requested) many["preferred"].push_back(metric->name);
   if (comparison != nullptr) {
     many["comparison"] = comparison_for_page(sides, *comparison);
     many["means"] = compared_means(sides, *comparison);

@@ -31,13 +31,12 @@ namespace kraftsim::report {
 using RunLookup = std::function<scenario::RunResult(const Summary& side, std::size_t place)>;
 struct PageSource {
   RunLookup run_at;
-  std::vector<std::string> notes;
+  std::vector<std::string> engine_notes;
   std::vector<std::string> code{};  // by side: shows the run of "{seed}"; empty: the page names a shell command
   bool stopped = false;             // by Ctrl-C or an engine failure: no Kafka engine is started for the charts
-  std::vector<std::string> preferred{};  // the metrics that the distribution opens with
-  std::vector<std::vector<PointValue>> points{};  // by side, for sides that do not carry their grid values
+  std::vector<const measure::Metric*> requested{};  // the metrics that the distribution opens with
 };
-/// The same for a caller that has kept only Summary::values of the runs.
+/// The same for a caller that has summaries without Side::runs.
 [[nodiscard]] std::string page(const std::vector<Summary>& sides, const std::string& command,
                                const Comparison* comparison, const PageSource& source);
 

@@ -119,7 +119,8 @@ function tell(next, stay = false) {
   document.getElementById("more")?.toggleAttribute("hidden", !canHaveMore);
   document.getElementById("again")?.toggleAttribute("hidden", !about.command);
   document.documentElement.classList.toggle("report", Boolean(about.details));
-  document.getElementById("overview")?.replaceChildren(...(about.details ?? []).map((details, i) =>
+  const unlike = about.details ? (result.different_roles ?? []).map(({text}) => noteOf("warn", "", text)) : [];
+  document.getElementById("overview")?.replaceChildren(...caveatsOf(unlike), ...(about.details ?? []).map((details, i) =>
       overviewOf(result.runs[i], result.runs[0], details.cluster, result.seed, about.metrics,
           result.scenario?.assumptions)));
   const main = document.getElementById("runs"), wasOpen = main.querySelector(".numbers")?.open ?? false;

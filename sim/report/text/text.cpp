@@ -11,6 +11,7 @@
 #include "sim/measure/impact.hpp"
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/sweep_notes.hpp"
 #include "sim/report/text/elections_text.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
@@ -256,6 +257,7 @@ std::string run_text(const Build& build, const scenario::Scenario& scenario, con
   const Paint paint(options.colour);
   std::string text = fmt::format("seed {}\n{}\n", runs.front().seed, paint.bold(scenario.name));
   text += paragraph(scenario.description);
+  for (const SidesDiffer& difference : different_roles(scenario, runs)) text += '\n' + paragraph(difference.text);
   for (const RunResult& run : runs) text += '\n' + one_run_text(scenario, run, runs.front(), options);
   for (const RunResult& run : runs) {
     if (run.verdict != Verdict::kHeld) text += '\n' + failure_text(build, scenario, run, options);

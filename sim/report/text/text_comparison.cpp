@@ -255,9 +255,7 @@ std::string side_by_side_text(const std::vector<Summary>& sides, const Compariso
   }
   for (std::size_t i = 1; i < names.size(); ++i) text += answer_text(sides, comparison, names, i, paint);
   if (!comparison.limits.empty()) text += '\n' + limits_text(comparison, names, paint);
-  std::vector<std::string> caveats = caveat_sentences(sides);
-  for (std::string& sentence : role_sentences(sides)) caveats.push_back(std::move(sentence));
-  text += list_text("Caveats:", caveats) + list_text("Notes:", comparison_notes(sides, comparison)) +
+  text += list_text("Caveats:", caveat_sentences(sides)) + list_text("Notes:", comparison_notes(sides, comparison)) +
           list_text("Trade-offs:", to_be_weighed(sides, names)) +
           outcomes_text(comparison, names) + also_text(comparison, names);
   if (const std::string assumed = assumptions_sentence(sides); !assumed.empty()) text += '\n' + paragraph(assumed);

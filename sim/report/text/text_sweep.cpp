@@ -375,7 +375,6 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   for (const std::string& sentence : caveat_sentences(sides)) caveats += paragraph(sentence);
   caveats += paragraph(assumptions_sentence(sides));
   if (!caveats.empty()) text += caveats + '\n';
-  for (const std::string& sentence : role_sentences(sides)) text += paragraph(sentence) + '\n';
   const bool grid = !sides.front().side->point.empty();
   if (grid) text += grid_text(facts, sides, paint) + '\n';
   for (const Summary& summary : sides) {

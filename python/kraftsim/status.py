@@ -1,0 +1,32 @@
+"""A line of progress every few seconds, for long work whose caller has given no `progress` function."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Callable
+
+PERIOD_SECONDS = 5.0
+
+
+def _print_error(line: str) -> None:
+    print(line, file=sys.stderr, flush=True)
+
+
+class Status:
+    """Writes nothing during the first period, so that short work is silent."""
+
+    def __init__(self, write: Callable[[str], object] = _print_error) -> None:
+        self._write = write
+        self._began = self._written = time.monotonic()
+
+    def update(self, text: str) -> None:
+        """Writes the text if a period has passed since the last line."""
+        now = time.monotonic()
+        if now - self._written >= PERIOD_SECONDS:
+            self._written = now
+            self._write(f"kraftsim: {text} ({now - self._began:.0f} s)")
+
+    def shrinking(self, smallest: object) -> None:
+        """A `progress` function for `shrink`."""
+        self.update(f"shrinking the scenario, so far to {smallest}")

@@ -1,0 +1,110 @@
+// The first analysis uses 50 seeds and each later one twice as many; sim/stats/looks.hpp adjusts the intervals.
+#include "sim/experiment/comparison_runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+#include <stdexcept>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "sim/experiment/sweep_runner.hpp"
+#include "sim/support/duration_text.hpp"
+
+namespace kraftsim::report {
+namespace {
+
+/// The finite number that `suffix` follows.
+std::optional<double> number_before(const std::string& text, std::string_view suffix) {
+  char* end = nullptr;
+  const double number = std::strtod(text.c_str(), &end);
+  return end != text.c_str() && end == suffix && std::isfinite(number) ? std::optional(number) : std::nullopt;
+}
+
+std::optional<double> amount_in_unit(const std::string& text, measure::Unit unit) {
+  if (unit == measure::Unit::kCount) return number_before(text, "");
+  const auto duration = scenario::parse_duration(text).value;
+  return duration ? std::optional(static_cast<double>(duration->count())) : std::nullopt;
+}
+
+std::string side_label(const Configuration& configuration, cluster::Coordination mode, bool modes_differ) {
+  const bool name_suffices = configuration.is_named && configuration.scenario->coordination.size() == 1;
+  std::string label = modes_differ && !name_suffices ? title(mode) : std::string();
+  if (!configuration.name.empty()) label += (label.empty() ? "" : ", ") + configuration.name;
+  return label.empty() ? "as it is" : label;
+}
+
+}  // namespace
+
+std::vector<Side> sides_of(std::span<const Configuration> configurations,
+                           std::span<const scenario::SweepResult> results) {
+  ENSURE_EQ(configurations.size(), results.size());
+  const std::vector<cluster::Coordination> first_mode{configurations.front().scenario->coordination.front()};
+  const bool modes_differ = std::ranges::any_of(
+      configurations, [&](const Configuration& each) { return each.scenario->coordination != first_mode; });
+  std::vector<Side> sides;
+  for (std::size_t i = 0; i < configurations.size(); ++i) {
+    for (Side& side : sides_of(*configurations[i].scenario, results[i])) {
+      if (configurations.size() > 1) side.label = side_label(configurations[i], side.coordination, modes_differ);
+      sides.push_back(std::move(side));
+    }
+  }
+  return sides;
+}
+
+std::vector<std::vector<std::string>> varied_pointers(std::span<const Configuration> configurations) {
+  std::vector<std::vector<std::string>> by_side;
+  for (const Configuration& each : configurations) {
+    by_side.insert(by_side.end(), each.scenario->coordination.size(), each.pointers);
+  }
+  return by_side;
+}
+
+std::optional<double> parse_percentage(const std::string& text) {
+  const auto percent = number_before(text, "%");
+  return percent ? std::optional(*percent / 100) : std::nullopt;
+}
+
+Limit parse_limit(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  const std::string name = text.substr(0, equals);
+  const measure::Metric* metric = measure::find_metric(name);
+  if (metric == nullptr) {
+    throw std::invalid_argument(fmt::format("unknown metric '{}'; see kraftsim list metrics", name));
+  }
+  const std::string value = equals == std::string::npos ? std::string() : text.substr(equals + 1);
+  if (const auto share = parse_percentage(value)) return {.metric = metric, .share = share, .text = text};
+  if (const auto amount = amount_in_unit(value, metric->unit)) {
+    return {.metric = metric, .share = {}, .amount = *amount, .text = text};
+  }
+  throw std::invalid_argument(
+      fmt::format("expected the largest acceptable regression, such as {0}=10% or {0}={1}, got '{2}'", metric->name,
+                  metric->unit == measure::Unit::kCount ? "3" : "500ms", text));
+}
+
+Comparison run_comparison(const Question& question, std::uint64_t most, bool stops_early, const RunSeeds& run_seeds,
+                          const SampleLookup& samples) {
+  ENSURE_GE(most, 1U);
+  constexpr std::uint64_t kFirstLook = 50;
+  Comparison comparison;
+  for (std::uint64_t seeds = stops_early ? std::min(kFirstLook, most) : most;; seeds = std::min(2 * seeds, most)) {
+    const std::vector<Summary>& sides = run_seeds(seeds);
+    const bool is_last = seeds == most || !sides.front().side->complete;
+    comparison = compare(sides, question, std::move(comparison.looks), is_last, samples);
+    if (is_last || comparison.enough) return comparison;
+  }
+}
+
+scenario::Verdict comparison_verdict(const std::vector<Summary>& sides, const Comparison& comparison) {
+  using enum scenario::Verdict;
+  scenario::Verdict verdict = kHeld;
+  for (const Summary& side : sides) verdict = worse_of(verdict, side.verdict());
+  for (const LimitKept& limit : comparison.limits) {
+    if (limit.held != true) verdict = worse_of(verdict, limit.held ? kViolated : kInconclusive);
+  }
+  return verdict;
+}
+
+}  // namespace kraftsim::report

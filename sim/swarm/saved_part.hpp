@@ -1,0 +1,22 @@
+// A part of a swarm as one line of JSON, for the file of `swarm --save`, an executor's result and a pickle.
+// Members and enumerators are stored by name. What all parts of a swarm have in common is not stored.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/swarm/swarm_parts.hpp"
+
+namespace kraftsim::scenario {
+
+/// One line, without a line break.
+[[nodiscard]] std::string part_text(const SwarmPart& part);
+/// Throws std::exception for any other text.
+[[nodiscard]] SwarmPart parse_part(std::string_view text);
+
+/// The metadata mode with this name. Throws std::invalid_argument.
+[[nodiscard]] Coordination mode_named(std::string_view name);
+/// The engine with this name. Throws std::invalid_argument.
+[[nodiscard]] SwarmEngine swarm_engine_named(std::string_view name);
+
+}  // namespace kraftsim::scenario
