@@ -62,7 +62,6 @@ class Tuner {
     coordination_ = scenario.coordination.front();
     faults_ = scenario.faults.size();
     has_pauses_ = !scenario.spec(coordination_).pauses.empty();
-    if (const auto start = random_start(scenario)) options_.overrides.push_back(*start);
     options_.overrides.push_back({"/expect", "[]"});
     hours_ = static_cast<std::uint64_t>(std::ceil(kMostOfThree / how.wanted_per_hour));
   }
