@@ -101,6 +101,7 @@ void bind_scenario(py::module_& module) {
       .def_property_readonly("hash", [](const Scenario& s) { return kraft::hex(s.hash); })
       .def_property_readonly("duration_ns", [](const Scenario& s) { return s.duration.count(); })
       .def_property_readonly("coordination", [](const Scenario& s) { return py::tuple(py::cast(coordinations(s))); })
+      .def_property_readonly("timer_phase", [](const Scenario& s) { return line(s.timer_phase); })
       .def_property_readonly("replay_seed", [](const Scenario& s) { return s.replay.seed; })
       .def_property_readonly("replay_property", [](const Scenario& s) { return s.replay.property; })
       .def_property_readonly("replay_shuffles_ties", [](const Scenario& s) { return s.replay.shuffle_ties; })

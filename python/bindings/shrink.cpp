@@ -11,6 +11,7 @@
 #include "python/bindings/engine.hpp"
 #include "python/bindings/property.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/swarm/materialise.hpp"
 
 namespace kraftsim::python {
@@ -29,7 +30,7 @@ Document for_one_run(const std::string& text, const std::string& path, Seed seed
     document["coordination"] = line(choose(scenario, coordination));
   }
   write_engine_of_mode(text, path, choose(scenario, coordination), document);
-  if (seed || !document.contains("replay")) document["replay"] = {{"seed", std::to_string(seed.value_or(1))}};
+  if (seed || !document.contains("replay")) scenario::start_replay_section(document, seed.value_or(1));
   return document;
 }
 

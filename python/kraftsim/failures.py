@@ -105,7 +105,8 @@ class PropertyFailed(NotHeld):
         run = self.run
         modes = [run.coordination, *(mode for mode in run.scenario.coordination if mode != run.coordination)]
         saved = {"seed": str(run.seed), "shuffle_ties": run._shuffle_ties, "property": self.checked.name}
-        return run.scenario.with_({"/coordination": modes, "/replay": saved})
+        phase = run.scenario._checked.timer_phase  # a "replay" section changes its default
+        return run.scenario.with_({"/coordination": modes, "/timer_phase": phase, "/replay": saved})
 
 
 def _this_program() -> str:

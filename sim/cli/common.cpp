@@ -126,7 +126,8 @@ void add_result_options(Options& options, std::size_t formats) {
 }
 
 void add_verbose_option(Options& options) {
-  options.add_options()("verbose", po::bool_switch(), "also print coverage markers and event counts");
+  options.add_options()("verbose", po::bool_switch(),
+                        "also print every metric, the phases and method of a comparison, and coverage markers");
 }
 
 void add_html_option(Options& options) {

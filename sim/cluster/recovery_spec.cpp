@@ -43,7 +43,8 @@ std::string describe_sizes(const ClusterSpec& spec) {
   const RecoverySpec& recovery = *spec.recovery;
   const bool creates_topics = !spec.workload.create_topics.empty();
   return fmt::format("{} {}partition{} of {}{}{}, or {} per broker. Their logs grow by {}/s in total{}.{}",
-                     grouped(recovery.partitions), creates_topics ? "initial " : "", recovery.partitions == 1 ? "" : "s",
+                     grouped(recovery.partitions), creates_topics ? "initial " : "",
+                     recovery.partitions == 1 ? "" : "s",
                      least.bytes == most.bytes ? "" : about_bytes(least.bytes) + " to ", about_bytes(most.bytes),
                      origin, about_bytes(average_broker(spec).bytes), about_bytes(recovery.produce_rate),
                      recovery.produce_rate_stated ? "" : " (a default; set workload[].clients.rate)",

@@ -13,6 +13,18 @@
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::report {
+namespace {
+
+/// Several runs have a fault at the same time of timers that count from the start of the cluster.
+bool samples_one_phase(const Summary& summary) {
+  const scenario::Scenario& scenario = *summary.side->scenario;
+  const auto has_one_time = [](const cluster::Fault& fault) { return fault.latest <= fault.at; };
+  return summary.values.size() > 1 && scenario.timer_phase == scenario::TimerPhase::kFixed &&
+         scenario.warm_up.is_constant() && !scenario.spec(summary.side->coordination).raft_paper &&
+         std::ranges::any_of(scenario.faults, has_one_time);
+}
+
+}  // namespace
 
 std::string shown_label(const Side& side) { return side.point.empty() ? shown_title(side) : label_of(side); }
 
@@ -45,6 +57,11 @@ std::vector<std::string> caveat_sentences(const std::vector<Summary>& sides) {
   }
   std::vector<std::string> sentences = caveat_texts(all);
   for (std::string& sentence : role_sentences(sides)) sentences.push_back(std::move(sentence));
+  if (std::ranges::any_of(sides, samples_one_phase)) {
+    sentences.emplace_back(
+        "The scenario fixes the timer phase, so each fault meets the heartbeats and periodic checks at about the same "
+        "point in every run. Real outages vary by up to one period more; use --set /timer_phase=random to cover that.");
+  }
   return sentences;
 }
 

@@ -1,5 +1,5 @@
 // Adding the "replay" section to a scenario. The section changes the default of "timer_phase", so every program that
-// saves a run adds it through this function.
+// saves a run adds it through these functions.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,12 @@ inline void set_replay_seed(Document& document, std::uint64_t seed) {
   const TimerPhase phase = default_timer_phase(states_constant_warm_up, document.contains("replay"));
   if (phase == TimerPhase::kRandom && !document.contains("timer_phase")) document["timer_phase"] = line(phase);
   document["replay"]["seed"] = std::to_string(seed);
+}
+
+/// The same, but the section then has only the seed.
+inline void start_replay_section(Document& document, std::uint64_t seed) {
+  if (document.contains("replay")) document["replay"] = Document::object();
+  set_replay_seed(document, seed);
 }
 
 }  // namespace kraftsim::scenario

@@ -12,6 +12,7 @@
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/scenario/engine_document.hpp"
 #include "sim/scenario/overrides.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/expectation_failure.hpp"
 
@@ -141,7 +142,7 @@ Document FaultSearch::generate(std::uint64_t seed) const {
   document["description"] = fmt::format("{} with the random faults of swarm seed {}.", scenario_.name, seed);
   document["duration"] = duration_value(std::max(scenario_.duration, generated.duration));
   for (Document& fault : generated.faults) document["faults"].push_back(std::move(fault));
-  document["replay"] = {{"seed", std::to_string(seed)}};
+  start_replay_section(document, seed);
   return document;
 }
 

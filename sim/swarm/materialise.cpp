@@ -2,6 +2,7 @@
 #include "sim/swarm/materialise.hpp"
 
 #include "sim/scenario/fault_text.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/expectation_failure.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -16,7 +17,7 @@ Materialised materialise(const Document& document, const std::string& path, cons
   Document faults = Document::array();
   for (const cluster::Fault& fault : result.run.faults) faults.push_back(parse_document(to_json(fault)));
   written["faults"] = std::move(faults);
-  written["replay"]["seed"] = std::to_string(result.run.seed);
+  set_replay_seed(written, result.run.seed);
   written["replay"].erase("invariant");
   if (result.run.invariant) written["replay"]["invariant"] = *result.run.invariant;
   written["replay"].erase("digest");

@@ -16,6 +16,7 @@
 #include "sim/run/warm_up_cache.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/duration_text.hpp"
 #include "sim/swarm/expectation_failure.hpp"
@@ -125,7 +126,7 @@ class Shrinker {
   Shrinker(const Document& document, const std::string& path, const ShrinkOptions& options)
       : path_(path), options_(options), best_(without_foreign_expectations(document)) {
     if (!best_.contains("cluster")) best_["cluster"] = Document::object();
-    if (!best_.contains("replay")) best_["replay"] = {{"seed", "1"}};
+    if (!best_.contains("replay")) set_replay_seed(best_, 1);
     if (!best_.contains("faults")) best_["faults"] = Document::array();
   }
 

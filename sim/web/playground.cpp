@@ -17,6 +17,7 @@
 #include "sim/report/saved_digest.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/built_in.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::web {
@@ -221,7 +222,8 @@ std::string written(const Simulation& simulation, const RunResult& run) {
     document[Document::json_pointer(set.pointer)] = scenario::parse_document(set.value);
   }
   document["coordination"] = Document::array({line(run.coordination)});
-  document["replay"] = {{"seed", std::to_string(run.seed)}, {"digest", kraft::hex(run.digest)}};
+  scenario::start_replay_section(document, run.seed);
+  document["replay"]["digest"] = kraft::hex(run.digest);
   if (run.invariant) document["replay"]["invariant"] = *run.invariant;
   return scenario::text_of(document);
 }

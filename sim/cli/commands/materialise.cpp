@@ -8,6 +8,7 @@
 #include "sim/cli/seed.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/swarm/materialise.hpp"
 
@@ -31,9 +32,9 @@ int materialise_main(const Arguments& arguments) {
   const scenario::Scenario scenario = first_mode_of(load_text(arguments, text, path));
   scenario::Document document = scenario::parse_document(text);
   if (arguments.count("seed") > 0) {
-    document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
+    scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
   } else if (!document.contains("replay")) {
-    document["replay"]["seed"] = "1";
+    scenario::set_replay_seed(document, 1);
   }
   if (flag(arguments, "shuffle-ties")) document["replay"]["shuffle_ties"] = true;
   document["coordination"] = line(scenario.coordination.front());

@@ -14,6 +14,7 @@
 #include "sim/report/swarm.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_document.hpp"
+#include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/swarm/shrink.hpp"
@@ -45,7 +46,7 @@ int shrink_main(const Arguments& arguments) {
   const OutputFile file(out, "--out");
   scenario::Document document = scenario::parse_document(text);
   if (arguments.count("seed") > 0) {
-    document["replay"]["seed"] = std::to_string(arguments["seed"].as<Seed>().value);
+    scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
   }
   if (document.contains("coordination")) document["coordination"] = line(scenario.coordination.front());
   scenario::write_engine(scenario, document);
