@@ -112,7 +112,7 @@ void DriverHost::receive(Time now, NodeId from, const zookeeper::Packet& packet,
 void DriverHost::connection_lost(Time now, const world::ConnectionLost& lost, Output& out, Names& names) {
   if (!driver_) return;
   if (lost.channel == cluster::channel::kSession) {
-    session_.connection_lost(now, lost.peer, out.fx);
+    session_.connection_lost(now, lost, out.fx);
   } else if (auto reason = channels_.connection_lost(now, lost.peer)) {
     out.fx.observe(self_, *std::move(reason));
   }

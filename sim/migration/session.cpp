@@ -45,10 +45,10 @@ void Session::receive(Time now, const zookeeper::Packet& packet, Effects& fx) {
   absorb(now, client, fx);
 }
 
-void Session::connection_lost(Time now, NodeId server, Effects& fx) {
+void Session::connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx) {
   if (!client_) return;
   ClientEffects client;
-  client_->connection_lost(now, server, client);
+  client_->connection_lost(now, lost, client);
   absorb(now, client, fx);
 }
 

@@ -26,7 +26,7 @@ class Session {
   void end();
   void ask(Time now, std::vector<zookeeper::Request> requests, zookeeper::Effects& fx);
   void receive(Time now, const zookeeper::Packet& packet, zookeeper::Effects& fx);
-  void connection_lost(Time now, NodeId server, zookeeper::Effects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, zookeeper::Effects& fx);
   void timer(Time now, zookeeper::Effects& fx);
   [[nodiscard]] Time wake_at() const { return client_ ? client_->wake_at() : kraft::kNever; }
 

@@ -45,7 +45,7 @@ void MigrationCluster::at_shell(const world::Happening& happening) {
               }
             },
             [&](const world::ConnectionLost& h) {
-              if (h.as_client) shell_.connection_lost(now, h.peer, fx);
+              if (h.as_client) shell_.connection_lost(now, h, fx);
             },
             [&](const world::TimerFired&) {
               timers_[kShell] = kNever;

@@ -341,7 +341,7 @@ void Broker::connection_lost(Time now, const world::ConnectionLost& lost, Effect
   const NodeId peer = lost.peer;
   if (lost.channel == channel::kSession && client_) {
     ClientEffects client;
-    client_->connection_lost(now, peer, client);
+    client_->connection_lost(now, lost, client);
     absorb(now, client, fx);
   } else if (lost.channel == channel::kControllerToBroker) {
     if (auto reason = controller_.broker_connection_lost(now, peer)) fx.observe(self_, *std::move(reason));

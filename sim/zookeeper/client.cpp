@@ -16,8 +16,9 @@ using kraft::kNever;
 namespace {
 
 constexpr Duration kMaxSendPingInterval = 10s;
-constexpr Duration kReconnectSleep = 1000ms;  // at most, before every connect but the first
-constexpr Duration kSpinDelay = 1000ms;       // after a full round of the hosts
+constexpr Duration kCleanupSleep = 100ms;     // ClientCnxnSocketNIO.cleanup, after every lost socket
+constexpr Duration kReconnectSleep = 1000ms;  // at most; SendThread.startConnect, once a server has accepted a socket
+constexpr Duration kSpinDelay = 1000ms;       // StaticHostProvider.next, after a full round of the hosts
 
 }  // namespace
 
@@ -37,7 +38,8 @@ void Client::start(Time now, ClientEffects& fx) {
 void Client::sleep_before_connect(Time now) {
   host_ = (host_ + 1) % hosts_.size();
   state_ = State::kSleeping;
-  wake_at_ = now + rng_.between(Duration::zero(), kReconnectSleep);
+  wake_at_ = now + kCleanupSleep;
+  if (!is_first_connect_) wake_at_ += rng_.between(Duration::zero(), kReconnectSleep);
   if (host_ == last_host_) wake_at_ += kSpinDelay;
 }
 
@@ -100,10 +102,11 @@ void Client::receive(Time now, const Packet& packet, ClientEffects& fx) {
   if (server() == NodeId(-1)) return;
   if (const auto* response = get_if<ConnectResponse>(&packet)) {
     if (response->socket != socket_ || state_ != State::kConnecting) return;
+    is_first_connect_ = false;
     last_heard_ = now;
     connected(now, *response, fx);
   } else if (const auto* closed = get_if<SocketClosed>(&packet)) {
-    if (closed->socket == socket_) connection_lost(now, server(), fx);
+    if (closed->socket == socket_) connection_lost(now, {.node = NodeId(-1), .peer = server()}, fx);
   } else if (const auto* pong = get_if<Pong>(&packet)) {
     if (pong->socket != socket_) return;
     last_heard_ = now;
@@ -142,8 +145,10 @@ void Client::replied(Time now, const ClientReply& reply, ClientEffects& fx) {
   }
 }
 
-void Client::connection_lost(Time now, NodeId server, ClientEffects& fx) {
-  if (this->server() == server) lose_socket(now, reasons::server_unreachable(server, std::nullopt), fx);
+void Client::connection_lost(Time now, const world::ConnectionLost& lost, ClientEffects& fx) {
+  if (server() != lost.peer) return;
+  if (lost.was_established) is_first_connect_ = false;
+  lose_socket(now, reasons::server_unreachable(lost.peer, std::nullopt), fx);
 }
 
 void Client::timer(Time now, ClientEffects& fx) {
@@ -182,6 +187,7 @@ void Client::loop(Time now, ClientEffects& fx) {
   const Duration patience = is_connected() ? timeout_ * 2 / 3 : timeout_ / hosts;
   Duration sleep = patience - (now - last_heard_);
   if (sleep <= Duration::zero()) {
+    is_first_connect_ = false;  // exact if the server's kernel accepted the socket, which is not known here
     lose_socket(now, reasons::server_unreachable(server(), patience), fx);
     return;
   }

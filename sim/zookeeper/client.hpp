@@ -17,6 +17,7 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/world/happening.hpp"
 #include "sim/zookeeper/packet.hpp"
 
 namespace kraftsim::zookeeper {
@@ -57,7 +58,7 @@ class Client {
   void start(Time now, ClientEffects& fx);
   /// Packets for other sockets are ignored.
   void receive(Time now, const Packet& packet, ClientEffects& fx);
-  void connection_lost(Time now, NodeId server, ClientEffects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, ClientEffects& fx);
   void timer(Time now, ClientEffects& fx);
   /// While connected, or on the heels of the request to connect. Returns the request's xid.
   std::int64_t submit(Time now, Request request, ClientEffects& fx);
@@ -97,6 +98,7 @@ class Client {
 
   State state_ = State::kIdle;
   bool closing_ = false;
+  bool is_first_connect_ = true;  // every attempt so far was refused
   std::size_t host_ = 0;       // in hosts_
   std::size_t last_host_ = 0;  // that a connection succeeded with; a full round ends there
   std::int64_t socket_ = 0;

@@ -360,7 +360,7 @@ void ZookeeperCluster::connection_lost(const world::ConnectionLost& lost, Effect
   } else if (const auto broker = brokers_.find(lost.node); broker != brokers_.end()) {
     broker->second.connection_lost(now, lost, fx);
   } else if (lost.channel == cluster::channel::kSession) {
-    sessions_.connection_lost(now, lost.peer, fx);
+    sessions_.connection_lost(now, lost, fx);
   } else {
     admin_.connection_lost(now, lost, fx);
   }

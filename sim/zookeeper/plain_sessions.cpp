@@ -106,10 +106,10 @@ void PlainSessions::receive(Time now, const Packet& packet, std::int64_t socket,
   absorb(now, index, client, fx);
 }
 
-void PlainSessions::connection_lost(Time now, NodeId server, Effects& fx) {
+void PlainSessions::connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx) {
   for (std::size_t i = 0; i < clients_.size(); ++i) {
     ClientEffects client;
-    clients_[i].connection_lost(now, server, client);
+    clients_[i].connection_lost(now, lost, client);
     absorb(now, i, client, fx);
   }
 }

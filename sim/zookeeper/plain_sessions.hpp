@@ -20,7 +20,7 @@ class PlainSessions {
 
   void start(Time now, Effects& fx);
   void receive(Time now, const Packet& packet, std::int64_t socket, Effects& fx);
-  void connection_lost(Time now, NodeId server, Effects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx);
   void timer(Time now, Effects& fx);
   [[nodiscard]] Time wake_at() const { return clients_.empty() ? kraft::kNever : deadlines_[1]; }
   [[nodiscard]] std::size_t connected() const { return connected_; }

@@ -30,7 +30,7 @@ def test_deprovisioned_controllers_do_not_return(case):
 
 def test_a_registered_broker_rejects_a_request_for_its_earlier_registration():
     scenario, seed = load(RETRYING)
-    scenario["faults"].append({"at": "41500ms", "pause": {"node": "controller:3", "for": "700ms"}})
+    scenario["faults"].append({"at": "40300ms", "pause": {"node": "controller:3", "for": "700ms"}})
     assert run(scenario, "--seed", seed)["verdict"] == "held"
     assert "STALE_BROKER_EPOCH" in on_scenario("run", scenario, "--seed", seed, "--trace", "-")
 

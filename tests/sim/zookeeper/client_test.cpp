@@ -82,7 +82,7 @@ TEST_CASE("a loop that is woken in the last second before a ping sends it then")
   }
 }
 
-TEST_CASE("silence of two thirds of the timeout ends the socket, and the next host is tried within a second") {
+TEST_CASE("silence of two thirds of the timeout ends the socket, and the next host is tried after 0.1 to 1.1 s") {
   PlayedClient played(6s);
   played.accept(6s);
   const NodeId first = played.client.server();
@@ -94,7 +94,8 @@ TEST_CASE("silence of two thirds of the timeout ends the socket, and the next ho
   CHECK(played.events<ClientDisconnected>() == 1);
   REQUIRE(played.events<ClientLost>() == 1);
   CHECK(get<ClientLost>(played.fx.events.back()).xid == xid);
-  CHECK(played.client.wake_at() <= played.now + 1s);
+  CHECK(played.client.wake_at() >= played.now + 100ms);
+  CHECK(played.client.wake_at() <= played.now + 1100ms);
   played.fire();
   CHECK(played.client.server() != first);
   CHECK(played.sent<ConnectRequest>().back().session == SessionId(77));  // the same session
@@ -111,15 +112,36 @@ TEST_CASE("a connect is given up after the timeout divided by the hosts; a full 
     CHECK(played.now - begun == 2s);
     longest = std::max(longest, played.client.wake_at() - played.now);
     if (i == 2) {
-      CHECK(played.client.wake_at() - played.now >= 1s);
+      CHECK(played.client.wake_at() - played.now >= 1100ms);
     } else {
-      CHECK(played.client.wake_at() - played.now < 1s);
+      CHECK(played.client.wake_at() - played.now < 1100ms);
     }
     played.fire();
   }
   CHECK(std::set<NodeId>(tried.begin(), tried.end()).size() == 3);
   CHECK(tried[3] == tried[0]);
-  CHECK(longest < 2s);
+  CHECK(longest < 2100ms);
+}
+
+TEST_CASE("the random sleep before a reconnect begins once a server has accepted a socket") {
+  Duration slept{};
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    PlayedClient played(6s, seed);
+    const auto sleep_after_loss = [&](bool was_established) {
+      const kraftsim::world::ConnectionLost lost{
+          .node = NodeId(101), .peer = played.client.server(), .was_established = was_established};
+      played.client.connection_lost(played.now, lost, played.fx);
+      const Duration sleep = played.client.wake_at() - played.now;
+      played.fire();
+      return sleep;
+    };
+    CHECK(sleep_after_loss(false) == 100ms);
+    CHECK(sleep_after_loss(false) == 100ms);
+    CHECK(sleep_after_loss(false) == 1100ms);  // it has tried every host
+    CHECK(sleep_after_loss(true) >= 100ms);
+    slept += sleep_after_loss(false);
+  }
+  CHECK(slept / 20 > 400ms);
 }
 
 TEST_CASE("only a server's word ends a session") {
