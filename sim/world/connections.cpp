@@ -91,8 +91,11 @@ ConnectionStatus World::connection_status(NodeId node, NodeId peer, Channel chan
   const auto index = network_.find_connection(node, peer, channel);
   if (!index || is_idle(network_[*index])) return {};
   const Connection& connection = network_[*index];
-  return {.is_ready = connection.state == Connection::Client::kEstablished,
+  const bool is_ready = connection.state == Connection::Client::kEstablished;
+  const auto is_stalled = [](const Flow& flow) { return !flow.stalled.empty(); };
+  return {.is_ready = is_ready,
           .is_connecting = connection.state == Connection::Client::kConnecting,
+          .is_stalled = is_ready && std::ranges::any_of(connection.flows, is_stalled),
           .retry_at = connection.retry_at};
 }
 

@@ -56,6 +56,7 @@ struct WorldOptions {
 struct ConnectionStatus {
   bool is_ready = false;
   bool is_connecting = false;
+  bool is_stalled = false;  // it is established, and data wait for a retransmission
   Time retry_at{};  // the end of the reconnect backoff after the latest failure
 };
 

@@ -45,11 +45,20 @@ void Client::sleep_before_connect(Time now) {
 
 void Client::connect(Time now, ClientEffects& fx) {
   state_ = State::kConnecting;
-  socket_ = (std::int64_t{slot_} << 32U) | ((socket_ + 1) & 0xffffffff);
   last_heard_ = now;
-  send(now, kraft::share<Message>(ConnectRequest{socket_, session_, timeout_, last_zxid_}), fx);
+  open_socket(now, fx);
   if (closing_) submit(now, CloseSession{}, fx);
   loop(now, fx);
+}
+
+void Client::repeat_attempt(Time now, ClientEffects& fx) {
+  ENSURE(state_ == State::kConnecting && pending_.empty());
+  open_socket(now, fx);
+}
+
+void Client::open_socket(Time now, ClientEffects& fx) {
+  socket_ = (std::int64_t{slot_} << 32U) | ((socket_ + 1) & 0xffffffff);
+  send(now, kraft::share<Message>(ConnectRequest{socket_, session_, timeout_, last_zxid_}), fx);
 }
 
 void Client::connected(Time now, const ConnectResponse& response, ClientEffects& fx) {

@@ -60,6 +60,8 @@ class Client {
   void receive(Time now, const Packet& packet, ClientEffects& fx);
   void connection_lost(Time now, const world::ConnectionLost& lost, ClientEffects& fx);
   void timer(Time now, ClientEffects& fx);
+  /// Repeats the connection attempt on a new socket, without restarting its timeout. No request may be pending.
+  void repeat_attempt(Time now, ClientEffects& fx);
   /// While connected, or on the heels of the request to connect. Returns the request's xid.
   std::int64_t submit(Time now, Request request, ClientEffects& fx);
   /// ClientCnxn.close: sends CloseSession on the current connection or connection attempt, and makes no further
@@ -84,6 +86,7 @@ class Client {
 
   void sleep_before_connect(Time now);
   void connect(Time now, ClientEffects& fx);
+  void open_socket(Time now, ClientEffects& fx);
   void connected(Time now, const ConnectResponse& response, ClientEffects& fx);
   void replied(Time now, const ClientReply& reply, ClientEffects& fx);
   void lose_socket(Time now, cluster::Reason reason, ClientEffects& fx);

@@ -374,7 +374,7 @@ void ZookeeperCluster::timer_fired(NodeId node, Effects& fx) {
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.timer(now, fx);
   } else {
-    sessions_.timer(now, fx);
+    sessions_.timer(*world_, fx);
     admin_.timer(*world_, fx);
   }
 }

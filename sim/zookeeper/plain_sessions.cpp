@@ -114,7 +114,26 @@ void PlainSessions::connection_lost(Time now, const world::ConnectionLost& lost,
   }
 }
 
-void PlainSessions::timer(Time now, Effects& fx) {
+/// A real client's next attempt has its own DNS lookup and handshake. The shared connection would keep an old address
+/// or a long retransmission backoff for as long as attempts overlap, so it is replaced once per connect timeout.
+void PlainSessions::replace_if_obstructed(const world::World& world, NodeId server, Effects& fx) {
+  const Time now = world.local_now(node_);
+  const world::ConnectionStatus status = world.connection_status(node_, server, cluster::channel::kSession);
+  if ((!status.is_connecting && !status.is_stalled) || now < replace_after_[server]) return;
+  const auto has_session_there = [&](const Client& each) { return each.server() == server && each.is_connected(); };
+  if (std::ranges::any_of(clients_, has_session_there)) return;
+  replace_after_[server] = now + session_timeout_ / std::ssize(servers_);
+  fx.disconnect(server, cluster::channel::kSession);
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    if (clients_[i].server() != server) continue;
+    ClientEffects client;
+    clients_[i].repeat_attempt(now, client);
+    absorb(now, i, client, fx);
+  }
+}
+
+void PlainSessions::timer(const world::World& world, Effects& fx) {
+  const Time now = world.local_now(node_);
   const std::size_t clients = clients_.size();
   for (std::size_t i = 0; i < clients && wake_at() <= now; ++i) {
     if (deadlines_[clients + i] > now) continue;
@@ -123,6 +142,7 @@ void PlainSessions::timer(Time now, Effects& fx) {
     ClientEffects client;
     clients_[i].timer(now, client);
     absorb(now, i, client, fx);
+    for (const auto& [server, socket] : client.closed) replace_if_obstructed(world, server, fx);
   }
 }
 

@@ -5,9 +5,11 @@
 // old consumers do with their offsets.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
+#include "sim/world/world.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/effects.hpp"
 
@@ -21,7 +23,7 @@ class PlainSessions {
   void start(Time now, Effects& fx);
   void receive(Time now, const Packet& packet, std::int64_t socket, Effects& fx);
   void connection_lost(Time now, const world::ConnectionLost& lost, Effects& fx);
-  void timer(Time now, Effects& fx);
+  void timer(const world::World& world, Effects& fx);
   [[nodiscard]] Time wake_at() const { return clients_.empty() ? kraft::kNever : deadlines_[1]; }
   [[nodiscard]] std::size_t connected() const { return connected_; }
   /// How often a session has expired so far.
@@ -38,6 +40,7 @@ class PlainSessions {
   void open(Time now, std::size_t index, Effects& fx);
   void write(Time now, std::size_t index, Effects& fx);
   void absorb(Time now, std::size_t index, ClientEffects& client, Effects& fx);
+  void replace_if_obstructed(const world::World& world, NodeId server, Effects& fx);
   void update_summary(std::size_t index);
 
   NodeId node_;
@@ -48,6 +51,7 @@ class PlainSessions {
   std::vector<std::int32_t> opened_;  // sessions so far, by client
   std::vector<Writer> writers_;       // by client
   std::int64_t expired_ = 0;
+  std::map<NodeId, Time> replace_after_;  // by server: when its connection may be replaced again
 
   // Derived from `clients_` and `writers_`. Every step of a client ends in `absorb`, which updates these.
   /// A tournament tree: element `clients + i` is the next deadline of client i, and element n is the minimum of the
