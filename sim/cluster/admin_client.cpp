@@ -11,9 +11,8 @@
 namespace kraftsim::cluster {
 namespace {
 
-constexpr Duration kAdminRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
-constexpr Duration kAdminApiTimeout = std::chrono::seconds(60);      // default.api.timeout.ms
-constexpr Duration kAdminMetadataMaxAge = std::chrono::minutes(5);   // metadata.max.age.ms
+constexpr Duration kAdminApiTimeout = std::chrono::seconds(60);     // default.api.timeout.ms
+constexpr Duration kAdminMetadataMaxAge = std::chrono::minutes(5);  // metadata.max.age.ms
 
 }  // namespace
 
@@ -73,7 +72,7 @@ AdminClient::Due AdminClient::poll(world::World& world) {
       state.deadline = kraft::kNever;  // its state stays until `end`
     } else if (state.assigned) {
       due.reasons.emplace_back(
-          call, Reason{.key = keys::kRequestTimeout.name, .timeout = kAdminRequestTimeout, .peer = state.assigned});
+          call, Reason{.key = keys::kRequestTimeout.name, .timeout = kRequestTimeout, .peer = state.assigned});
       close(world, *state.assigned);
     } else {
       dispatch(world, call, state, due);
@@ -92,7 +91,7 @@ void AdminClient::dispatch(world::World& world, Call call, State& state, Due& du
   const Time now = world.now();
   if (state.route == Route::kQuorumLeader) {
     due.send.emplace_back(call, NodeId(-1));
-    return schedule(call, state, now + kAdminRequestTimeout);
+    return schedule(call, state, now + kRequestTimeout);
   }
   const std::optional<NodeId> broker = state.route == Route::kController ? controller_for(state) : least_loaded(world);
   if (!broker && state.route == Route::kController) {
@@ -104,7 +103,7 @@ void AdminClient::dispatch(world::World& world, Call call, State& state, Due& du
   if (connects_at > now) return schedule(call, state, connects_at);
   assign(state, *broker);
   due.send.emplace_back(call, *broker);
-  schedule(call, state, now + kAdminRequestTimeout);
+  schedule(call, state, now + kRequestTimeout);
 }
 
 // ---- the choice of a node ----
@@ -206,7 +205,7 @@ void AdminClient::refresh_metadata(world::World& world) {
   brokers_.before_request(now);
   const std::optional<NodeId> broker = least_loaded(world);
   if (!broker) return;
-  refresh_ = Refresh{.broker = *broker, .deadline = now + kAdminRequestTimeout};
+  refresh_ = Refresh{.broker = *broker, .deadline = now + kRequestTimeout};
   world.request(kClientNode, *broker, kraft::share<MetadataMessage>(std::nullopt), channel_);
 }
 

@@ -25,6 +25,8 @@ namespace kraftsim::cluster {
 
 class AdminClient {
  public:
+  static constexpr Duration kRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
+
   using Call = std::uint64_t;
   enum class Route : std::uint8_t {
     kController,    // ControllerNodeProvider

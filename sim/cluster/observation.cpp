@@ -99,6 +99,9 @@ std::string line(const Fact& fact) {
           [](const ZookeeperBehind& f) { return fmt::format("ZooKeeper behind by {}", f.records); },
           [](const OperatorActed& f) { return f.what; },
           [](const TopicVanished& f) { return fmt::format("a topic vanished partitions={}", f.partitions); },
+          [&](const DeletionAwaits& f) {
+            return fmt::format("deletion of topic {} awaits{}", f.topic, list(f.brokers));
+          },
           [](const RoundStarted& f) { return fmt::format("round {} e{}", line(f.type), f.epoch); },
           [](const VoteDecided& f) { return fmt::format("vote for n{} {}", f.candidate.value(), line(f.result)); },
           [](const Reason& f) { return line(f); },

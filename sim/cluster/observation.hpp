@@ -132,6 +132,11 @@ struct LeadersElected {
   std::int64_t partitions = 0;
   std::vector<NodeId> leaders{};  // the brokers that became leaders
 };
+/// In ZooKeeper mode, the topic stays marked for deletion until these brokers have deleted their replicas.
+struct DeletionAwaits {
+  std::int32_t topic = 0;
+  std::vector<NodeId> brokers{};  // ascending; empty: the wait is over
+};
 /// The observed coordinator became the leader without metadata that had been committed.
 struct MetadataLost {
   std::int64_t records = 0;  // metadata records, or ZooKeeper transactions
@@ -290,7 +295,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             PartitionsChanged, LeadershipsChanged,
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
-                            UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied>;
+                            UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -55,6 +55,7 @@ void Broker::start(Time now, Effects& fx) {
 
 void Broker::crash() {
   forget_session();
+  admin_.clear();
   client_.reset();
   life_ = Life::kDown;
   shutting_down_ = false;
@@ -85,7 +86,6 @@ void Broker::forget_session() {
   requests_.clear();
   purposes_.clear();
   controller_.session_expired();
-  admin_.clear();
   finds_controller_ = false;
 }
 
@@ -130,7 +130,7 @@ void Broker::handle(Time now, const ClientEvent& event, Effects& fx) {
                  },
                  [](const ClientDisconnected&) {},
                  [&](const ClientExpired&) {
-                   abandon_admin(/*session_expired=*/true, fx);
+                   abandon_admin(fx);
                    const bool shutdown_waited = finds_controller_;
                    // /controller can outlast the resignation, if a new ensemble leader has renewed the session.
                    if (controller_.is_active()) fx.observe(self_, cluster::ActiveControllerChanged{});
@@ -253,7 +253,6 @@ void Broker::absorb(Time now, Controller::Output& out, Effects& fx) {
   for (auto& [node, fact] : out.facts) fx.observe(node, std::move(fact));
   controller_.flush(now, fx);
   for (auto& [to, message] : out.replies) fx.respond(to, std::move(message));
-  if (!controller_.is_active()) abandon_admin(/*session_expired=*/false, fx);
   if (!out.group.empty()) ask(now, std::move(out.group), ForController{}, fx);
   if (out.compute) fx.compute_beside(kControllerThread, *out.compute);
 }
@@ -281,7 +280,7 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
           [&](const WatchEvent& p) { to_client(p); },
           [&](const ControllerRequest&) { take_request(now, from, MessageRef(&message), fx); },
           [&](const ControllerReply& p) {
-            with_controller([&](auto& out) { controller_.broker_replied(now, from, p.number, out); });
+            with_controller([&](auto& out) { controller_.broker_replied(now, from, p, out); });
           },
           [&](const AlterPartition& p) {
             with_controller([&](auto& out) { controller_.alter_partition(now, from, p, out); });

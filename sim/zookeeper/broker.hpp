@@ -130,9 +130,12 @@ class Broker {
   struct AdminOperation {
     NodeId client;
     AdminRequest request;
-    DataRef entity;  // the configuration or the ACLs
+    DataRef entity;        // the configuration or the ACLs
+    Time deadline{};       // by then the client has timed out and closed its connection
+    DataRef assignment{};  // of a topic to be created
     std::size_t step = 0;
     bool started = false;
+    bool has_metadata = false;  // the broker's metadata cache shows the result
   };
 
   // ---- broker.cpp ----
@@ -169,10 +172,12 @@ class Broker {
   void start_admin(Time now, Effects& fx);
   void continue_admin(Time now, std::int64_t id, Effects& fx);
   void administration_answered(Time now, std::int64_t id, const Result& result, Effects& fx);
-  void finish_admin(AdminRequest::Kind kind, TopicNumber topic, Effects& fx);
+  /// False if the operation has failed.
+  [[nodiscard]] bool accept_admin(std::int64_t id, Effects& fx);
+  void finish_admin(Time now, const UpdateMetadata& update, Effects& fx);
   void answer_admin(std::int64_t id, kraft::Error error, Effects& fx);
-  /// The broker is no longer the controller.
-  void abandon_admin(bool session_expired, Effects& fx);
+  /// The ZooKeeper session has expired.
+  void abandon_admin(Effects& fx);
 
   NodeId self_;
   BrokerConfig config_;

@@ -1,9 +1,11 @@
 // What a ZooKeeper-mode broker does with administrative requests (ZkAdminManager, AdminZkClient and AclAuthorizer of
 // Kafka 3.9): one synchronous ZooKeeper request after the other, in the order of data/kafka_admin_steps.json.
+#include <algorithm>
 #include <span>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/admin_client.hpp"
 #include "sim/zookeeper/broker.hpp"
 
 namespace kraftsim::zookeeper {
@@ -34,6 +36,10 @@ std::span<const Step> steps_of(const AdminRequest& request) {
   return {};
 }
 
+bool awaits_metadata(const AdminRequest& request, std::size_t step) {
+  return steps_of(request)[step] == Step::kAwaitMetadata;
+}
+
 /// The znode that holds the configuration or the ACLs.
 Path entity_of(const AdminRequest& request) {
   if (request.kind == AdminRequest::Kind::kAcl) return path(Path::Kind::kAcl);
@@ -44,6 +50,10 @@ Path entity_of(const AdminRequest& request) {
 /// The error with which this result ends the operation; kNone: it goes on.
 kraft::Error failure_of(const AdminRequest& request, Step step, const Result& result) {
   const bool succeeded = result.error == Error::kNone;
+  // KafkaZkClient.setOrCreateEntityConfigs throws ControllerMovedException if a KRaft controller has taken over.
+  if (step == Step::kReadController && succeeded && as<ControllerData>(result.data).kraft_epoch > 0) {
+    return kraft::Error::kStaleControllerEpoch;
+  }
   if (request.kind != AdminRequest::Kind::kCreateTopic) {
     return step == Step::kCheckTopic && !succeeded ? kraft::Error::kUnknownTopicOrPartition : kraft::Error::kNone;
   }
@@ -58,9 +68,7 @@ Request create_empty(const Path& where) { return Write{{Create{where, kraft::sha
 }  // namespace
 
 void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effects& fx) {
-  // A new controller knows the live brokers once it has told itself of them.
-  const bool is_controller = controller_.is_active() && known_epoch_ == controller_.epoch();
-  if (!has_started() || is_closing() || (request.needs_controller() && !is_controller)) {
+  if (!has_started() || is_closing()) {
     fx.respond(from, AdminReply{request.operation, kraft::Error::kNotController});
     return;
   }
@@ -68,7 +76,10 @@ void Broker::administer(Time now, NodeId from, const AdminRequest& request, Effe
     fx.observe(self_, cluster::UnmodelledRelease{cluster::ReleaseGap::kAlterConfigs});
   }
   const std::int64_t id = ++last_admin_id_;
-  admin_[id] = {.client = from, .request = request, .entity = kraft::share<Data>(NoData{})};
+  admin_[id] = {.client = from,
+                .request = request,
+                .entity = kraft::share<Data>(NoData{}),
+                .deadline = now + cluster::AdminClient::kRequestTimeout};
   start_admin(now, fx);
 }
 
@@ -77,18 +88,35 @@ void Broker::start_admin(Time now, Effects& fx) {
   int busy = 0;
   for (auto it = admin_.begin(); it != admin_.end() && busy < kHandlerThreads;) {
     auto& [id, op] = *it++;
-    const AdminRequest& request = op.request;
     if (!std::exchange(op.started, true)) {
-      fx.compute(costs_.take(Service::kBrokerAdminRequest));
-      if (request.kind == AdminRequest::Kind::kCreateTopic &&
-          controller_.assign(request.topic, request.partitions, request.replication).empty()) {
-        answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
-        continue;
-      }
+      if (!accept_admin(id, fx)) continue;
       continue_admin(now, id, fx);
     }
-    if (steps_of(request)[op.step] != Step::kAwaitMetadata) ++busy;
+    if (!awaits_metadata(op.request, op.step)) ++busy;
   }
+}
+
+/// KafkaApis checks for the controller only here, so an accepted operation continues if the controller resigns.
+bool Broker::accept_admin(std::int64_t id, Effects& fx) {
+  AdminOperation& op = admin_.at(id);
+  const AdminRequest& request = op.request;
+  // A new controller knows the live brokers once it has told itself of them.
+  const bool is_controller = controller_.is_active() && known_epoch_ == controller_.epoch();
+  if (request.needs_controller() && !is_controller) {
+    answer_admin(id, kraft::Error::kNotController, fx);
+    return false;
+  }
+  fx.compute(costs_.take(Service::kBrokerAdminRequest));
+  if (request.kind != AdminRequest::Kind::kCreateTopic) return true;
+  std::vector<Replicas> assignment = controller_.assign(request.topic, request.partitions, request.replication);
+  if (assignment.empty()) {
+    // ZkAdminManager.createTopics looks for the topic in its metadata before it assigns replicas.
+    const bool is_new = controller_.lacks_topic(request.topic);
+    answer_admin(id, is_new ? kraft::Error::kInvalidReplicationFactor : kraft::Error::kTopicAlreadyExists, fx);
+    return false;
+  }
+  op.assignment = kraft::share<Data>(AssignmentData{std::move(assignment)});
+  return true;
 }
 
 void Broker::continue_admin(Time now, std::int64_t id, Effects& fx) {
@@ -107,13 +135,10 @@ void Broker::continue_admin(Time now, std::int64_t id, Effects& fx) {
     case Step::kNotify:
       return send_step(create_empty({Path::Kind::kChange, static_cast<std::int32_t>(request.operation)}));
     case Step::kMarkTopic: return send_step(create_empty(topic_path(Path::Kind::kDeleteTopic, request.topic)));
-    case Step::kWriteAssignment: {
-      auto assignment = controller_.assign(request.topic, request.partitions, request.replication);
-      if (assignment.empty()) return answer_admin(id, kraft::Error::kInvalidReplicationFactor, fx);
-      return send_step(
-          Write{{Create{topic_path(request.topic), kraft::share<Data>(AssignmentData{std::move(assignment)})}}});
-    }
-    case Step::kAwaitMetadata: return;
+    case Step::kWriteAssignment: return send_step(Write{{Create{topic_path(request.topic), op.assignment}}});
+    case Step::kAwaitMetadata:
+      if (op.has_metadata) answer_admin(id, kraft::Error::kNone, fx);
+      return;
   }
 }
 
@@ -128,17 +153,26 @@ void Broker::administration_answered(Time now, std::int64_t id, const Result& re
   // The values that a change sets have no effect on the simulation, so the znode is written back as it was read.
   if (step == Step::kReadEntity && result.data) op.entity = result.data;
   op.step += step == Step::kSetEntity && result.error == Error::kNone ? 2 : 1;  // no need to create it
-  if (step == Step::kMarkTopic && result.error == Error::kNodeExists && !controller_.has_topic(op.request.topic)) {
+  if (step == Step::kMarkTopic && result.error == Error::kNodeExists && controller_.lacks_topic(op.request.topic)) {
     return answer_admin(id, kraft::Error::kNone, fx);  // an earlier attempt has removed it from the metadata
   }
   continue_admin(now, id, fx);
 }
 
-/// DelayedCreatePartitions and DelayedDeleteTopics, which look at the broker's metadata cache.
-void Broker::finish_admin(AdminRequest::Kind kind, TopicNumber topic, Effects& fx) {
+/// DelayedCreatePartitions and DelayedDeleteTopics, which look at the broker's metadata cache, whichever controller has
+/// updated it. They expire with the client's request timeout, so their response then reaches no client.
+void Broker::finish_admin(Time now, const UpdateMetadata& update, Effects& fx) {
   for (auto it = admin_.begin(); it != admin_.end();) {
-    const auto& [id, op] = *it++;
-    if (op.request.kind == kind && op.request.topic == topic) answer_admin(id, kraft::Error::kNone, fx);
+    auto& [id, op] = *it++;
+    if (!op.request.needs_controller()) continue;
+    const auto& topics = op.request.kind == AdminRequest::Kind::kCreateTopic ? update.created : update.deleted;
+    op.has_metadata = op.has_metadata || std::ranges::count(topics, op.request.topic) > 0;
+    if (!awaits_metadata(op.request, op.step)) continue;
+    if (op.deadline <= now) {
+      admin_.erase(std::int64_t{id});
+    } else if (op.has_metadata) {
+      answer_admin(id, kraft::Error::kNone, fx);
+    }
   }
 }
 
@@ -148,12 +182,13 @@ void Broker::answer_admin(std::int64_t id, kraft::Error error, Effects& fx) {
   fx.respond(op.mapped().client, AdminReply{op.mapped().request.operation, error});
 }
 
-void Broker::abandon_admin(bool session_expired, Effects& fx) {
+/// An operation that only waits for the metadata needs no session.
+void Broker::abandon_admin(Effects& fx) {
   for (auto it = admin_.begin(); it != admin_.end();) {
     const auto& [id, op] = *it++;
-    if (op.request.needs_controller()) {
+    if (!op.started && op.request.needs_controller()) {
       answer_admin(id, kraft::Error::kNotController, fx);
-    } else if (session_expired) {
+    } else if (!awaits_metadata(op.request, op.step)) {
       answer_admin(id, kraft::Error::kUnknownServerError, fx);  // ZooKeeperClientExpiredException
     }
   }

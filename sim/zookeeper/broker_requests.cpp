@@ -42,7 +42,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
   }
   if (error != kraft::Error::kNone) {
     fx.observe(from, reasons::rejected(reasons::api_name(request), error, self_));
-    fx.respond(from, ControllerReply{request.number});
+    fx.respond(from, ControllerReply{.number = request.number, .accepted = false});
     return;
   }
   if (from_kraft && kraft_epoch_ < 0 && !unverified_epoch_) unverified_epoch_ = request.controller_epoch;
@@ -111,10 +111,7 @@ void Broker::finish_request(Time now, Effects& fx) {
                    if (!body.live_brokers.empty()) live_brokers_ = body.live_brokers;
                    fx.applied = body.covers;
                    if (body.is_complete) fx.observe(self_, cluster::MetadataApplied{});
-                   for (const TopicNumber topic : body.created)
-                     finish_admin(AdminRequest::Kind::kCreateTopic, topic, fx);
-                   for (const TopicNumber topic : body.deleted)
-                     finish_admin(AdminRequest::Kind::kDeleteTopic, topic, fx);
+                   finish_admin(now, body, fx);
                  },
                  [&](const StopReplica& body) {
                    // Of some it may not have heard since it started.

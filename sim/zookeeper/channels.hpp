@@ -40,10 +40,10 @@ class Channels {
   /// The number of the last request queued for the broker, and whether everything up to a number is answered.
   [[nodiscard]] std::int64_t last_number() const { return last_number_; }
   [[nodiscard]] bool has_answered(NodeId broker, std::int64_t up_to) const;
-
- private:
+  /// The first request that the broker has not answered; nullptr if there is none.
   [[nodiscard]] const ControllerRequest* in_flight(NodeId broker) const;
 
+ private:
   RequestQueues queues_;
   DenseMap<NodeId, Zxid> broker_epochs_;  // of the open channels
   Duration request_timeout_{};

@@ -575,6 +575,8 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&fact)) {
     propagation_.set_fenced(node, fence->fenced, world_->now());
   }
+  const auto* const deletion = get_if<cluster::DeletionAwaits>(&fact);
+  if (deletion != nullptr && cluster::is_broker(node) && truth_.controller() != node) return;  // it has been replaced
   const auto* const unmodelled = get_if<cluster::UnmodelledRelease>(&fact);
   if (unmodelled != nullptr && !cluster::has_gap(spec_of(node).release, unmodelled->gap)) return;
   const auto* const reason = get_if<cluster::Reason>(&fact);

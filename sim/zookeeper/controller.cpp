@@ -76,9 +76,14 @@ void Controller::computed(Time now, Output& out) {
   run(now, decoded.empty() ? nullptr : &decoded, out);
 }
 
-void Controller::broker_replied(Time, NodeId broker, std::int64_t number, Output& out) {
-  channels_.answered(broker, number);
+void Controller::broker_replied(Time now, NodeId broker, const ControllerReply& reply, Output& out) {
+  const ControllerRequest* const request = channels_.in_flight(broker);
+  const bool succeeded = request != nullptr && request->number == reply.number && reply.accepted;
+  const StopReplica* const stop = succeeded ? get_if<StopReplica>(&request->body) : nullptr;
+  const TopicNumber deleted = stop == nullptr ? TopicNumber{} : stop->topic;
+  channels_.answered(broker, reply.number);
   check_told(broker, out);
+  if (deleted != TopicNumber{}) post(now, ReplicasDeleted{broker, deleted}, out);
 }
 
 // ---- events and plans ----
@@ -123,6 +128,7 @@ void Controller::plan_for(const Event& event, Output& out) {
                  [&](const ImbalanceCheckDue&) { plan_.push_back(CheckImbalance{}); },
                  [&](const ShutdownRequested& e) { plan_shutdown(e, out); },
                  [&](const IsrsChange& e) { plan_.push_back(ChangeIsrs{.leader = e.leader, .request = e.request}); },
+                 [&](const ReplicasDeleted& e) { replicas_deleted(e, out); },
              },
              event);
 }
@@ -136,8 +142,8 @@ void Controller::plan_shutdown(const ShutdownRequested& request, Output& out) {
     return;
   }
   shutting_down_.insert(broker);
-  const Partitions led = partitions_where([&](const Partition& p) { return p.state.leader == broker; });
-  const Partitions followed = partitions_where([&](const Partition& p) {
+  const Partitions led = unmarked_partitions_where([&](const Partition& p) { return p.state.leader == broker; });
+  const Partitions followed = unmarked_partitions_where([&](const Partition& p) {
     return p.state.leader != broker && std::ranges::find(p.replicas, broker) != p.replicas.end();
   });
   if (config_.sequential) {
@@ -284,6 +290,7 @@ Controller::Wait Controller::work(FinishFailover&, Step& step) {
   step.out.facts.emplace_back(self_, cluster::ActiveControllerChanged{self_});
   for (const NodeId broker : live_brokers()) untold_[broker] = channels_.last_number();
   for (const NodeId broker : live_brokers()) check_told(broker, step.out);
+  for (const TopicNumber topic : marked_topics()) begin_deletion(topic, step.out);
   return Wait::kNothing;
 }
 
@@ -309,6 +316,7 @@ void Controller::tell(const Partitions& partitions, const std::vector<NodeId>& b
                       const LeaderNews& news) {
   tell_leaders(partitions, brokers, news);
   extra.partitions = std::ssize(partitions);
+  extra.created = led_topics(partitions);
   extra.in_use = in_use(partitions);
   for (const NodeId broker : brokers) send(broker, extra);
 }

@@ -80,7 +80,7 @@ class Controller {
   void flush(Time now, Effects& fx) { channels_.flush(now, self_, fx); }
 
   // ---- from brokers ----
-  void broker_replied(Time now, NodeId broker, std::int64_t number, Output& out);
+  void broker_replied(Time now, NodeId broker, const ControllerReply& reply, Output& out);
   std::optional<cluster::Reason> broker_connection_lost(Time now, NodeId broker) {
     return channels_.connection_lost(now, broker);
   }
@@ -91,9 +91,9 @@ class Controller {
   /// Everything is loaded and told: events are dealt with as they come.
   [[nodiscard]] bool is_ready() const { return ready_; }
   [[nodiscard]] std::int64_t epoch() const { return epoch_; }
-  /// The topic exists and is not marked for deletion.
-  [[nodiscard]] bool has_topic(TopicNumber topic) const {
-    return topics_.contains(topic) && !to_delete_.contains(topic);
+  /// It is active, and knows that the topic does not exist or is marked for deletion.
+  [[nodiscard]] bool lacks_topic(TopicNumber topic) const {
+    return active_ && (!topics_.contains(topic) || to_delete_.contains(topic));
   }
   /// The assignment of a topic to be created; empty if there are too few live brokers.
   [[nodiscard]] std::vector<Replicas> assign(TopicNumber topic, std::int32_t partitions,
@@ -125,8 +125,12 @@ class Controller {
     NodeId leader;
     AlterPartition request;
   };
+  struct ReplicasDeleted {
+    NodeId broker;
+    TopicNumber topic;
+  };
   using Event = kraft::Variant<Elect, BrokersChanged, TopicsChanged, DeletionsChanged, ImbalanceCheckDue,
-                               ShutdownRequested, IsrsChange>;
+                               ShutdownRequested, IsrsChange, ReplicasDeleted>;
 
   // ---- jobs: data of their own, and how far they have come ----
   enum class Stage : std::uint8_t { kBegin, kListed, kRead, kWritten, kComputed };
@@ -215,6 +219,7 @@ class Controller {
     Partitions partitions{};
     Stage stage = Stage::kBegin;
   };
+  /// Removes the znodes of a topic whose replicas have all been deleted.
   struct DeleteTopic {
     TopicNumber topic;
     Stage stage = Stage::kBegin;
@@ -294,7 +299,12 @@ class Controller {
   // ---- controller_topics.cpp ----
   Wait work(CreatePartitions& job, Step& step);
   Wait work(DeleteTopic& job, Step& step);
-  [[nodiscard]] bool is_deletable(TopicNumber topic) const;
+  /// The topics of these partitions in which every partition has a leader.
+  [[nodiscard]] std::vector<TopicNumber> led_topics(const Partitions& partitions) const;
+  void begin_deletion(TopicNumber topic, Output& out);
+  void delete_replicas(TopicNumber topic, NodeId broker);
+  void replicas_deleted(const ReplicasDeleted& deleted, Output& out);
+  [[nodiscard]] std::vector<TopicNumber> marked_topics() const;
   [[nodiscard]] Partitions partitions_of(TopicNumber topic) const;
 
   // ---- controller_rebalance.cpp ----
@@ -314,6 +324,9 @@ class Controller {
   [[nodiscard]] std::vector<NodeId> live_brokers() const;
   template <class Predicate>
   [[nodiscard]] Partitions partitions_where(Predicate predicate) const;
+  /// Without the topics that are marked for deletion, whose leaders and ISRs no longer change.
+  template <class Predicate>
+  [[nodiscard]] Partitions unmarked_partitions_where(Predicate predicate) const;
 
   NodeId self_;
   Racks racks_;
@@ -330,7 +343,8 @@ class Controller {
   std::set<NodeId> know_live_;  // the brokers that have been sent the present `live_`
   Zxid last_write_{};
   DenseMap<TopicNumber, std::vector<Partition>> topics_;
-  std::set<TopicNumber> to_delete_;  // waiting until all their replicas live
+  /// The topics that are marked for deletion, each with the brokers that have yet to delete their replicas.
+  std::map<TopicNumber, std::set<NodeId>> to_delete_;
 
   SessionId session_;
   std::map<PartitionKey, PartitionState> wanted_;  // states that the present job writes
@@ -352,6 +366,13 @@ Controller::Partitions Controller::partitions_where(Predicate predicate) const {
       if (predicate(partitions[p])) found.push_back({topic, static_cast<std::int32_t>(p)});
     }
   }
+  return found;
+}
+
+template <class Predicate>
+Controller::Partitions Controller::unmarked_partitions_where(Predicate predicate) const {
+  Partitions found = partitions_where(predicate);
+  std::erase_if(found, [&](const PartitionKey& key) { return to_delete_.contains(key.topic); });
   return found;
 }
 

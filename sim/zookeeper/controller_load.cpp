@@ -133,13 +133,13 @@ Controller::Wait Controller::work(ReadDeletions& job, Step& step) {
   }
   for (const std::int32_t number : step.results->front().children) {
     const TopicNumber topic(number);
-    const bool fresh = topics_.contains(topic) && to_delete_.insert(topic).second;
+    const bool fresh = topics_.contains(topic) && to_delete_.try_emplace(topic).second;
     // At a failover they have their turn once everything is told.
     if (!fresh || !ready_) continue;
     // Brokers drop the topic from their metadata first, which completes DeleteTopics even if a replica is offline
     // (TopicDeletionManager.onTopicDeletion).
     tell({}, live_brokers(), {.deleted = {topic}});
-    plan_.push_back(DeleteTopic{.topic = topic});
+    begin_deletion(topic, step.out);
   }
   return Wait::kNothing;
 }

@@ -73,8 +73,7 @@ Controller::Wait Controller::work(TellAll& job, Step& step) {
     for (const NodeId broker : live_brokers()) send(broker, UpdateMetadata{});
     return compute(step, all);
   }
-  tell(all, live_brokers(), {.deleted = {to_delete_.begin(), to_delete_.end()}},
-       {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
+  tell(all, live_brokers(), {.deleted = marked_topics()}, {.scope = LeaderAndIsr::Scope::kAll, .epochs = false});
   std::set<NodeId> dead;
   for (const PartitionKey& key : all) {
     for (const NodeId replica : at(key).replicas) {
@@ -85,7 +84,6 @@ Controller::Wait Controller::work(TellAll& job, Step& step) {
   for (const NodeId broker : dead) plan_.push_back(TakeOffline{.broker = broker});
   for (Job& next : online_jobs()) plan_.push_back(std::move(next));
   plan_.push_back(FinishFailover{});
-  for (const TopicNumber topic : to_delete_) plan_.push_back(DeleteTopic{.topic = topic});
   plan_.push_back(ScheduleImbalanceCheck{kFirstImbalanceCheck});
   return Wait::kNothing;
 }
@@ -122,7 +120,7 @@ Controller::Wait Controller::work(TakeOffline& job, Step& step) {
   switch (job.stage) {
     case Stage::kBegin:
       if (job.partitions.empty()) {
-        job.partitions = partitions_where([&](const Partition& p) {
+        job.partitions = unmarked_partitions_where([&](const Partition& p) {
           return contains(p.replicas, broker) && !(is_live(broker) && p.state.leader == broker);
         });
       }
@@ -201,7 +199,7 @@ Controller::Wait Controller::work(ElectLeaders& job, Step& step) {
   switch (job.stage) {
     case Stage::kBegin:
       if (job.partitions.empty()) {
-        job.partitions = partitions_where(
+        job.partitions = unmarked_partitions_where(
             [&](const Partition& p) { return p.version >= 0 && !may_lead(p.state.leader); });
       }
       if (job.partitions.empty()) return Wait::kNothing;
@@ -268,11 +266,15 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
   for (const auto& [broker, zxid] : job.brokers) brokers.push_back(broker);
   tell_leaders(partitions_where(held), brokers, {.scope = LeaderAndIsr::Scope::kAll});
   const Partitions all = partitions_where([](const Partition&) { return true; });
+  const UpdateMetadata update{
+      .partitions = std::ssize(all), .created = led_topics(all), .deleted = marked_topics(), .in_use = in_use(all)};
   for (const NodeId broker : brokers) {
-    send(broker, UpdateMetadata{.partitions = std::ssize(all), .in_use = in_use(all)});
+    send(broker, update);
+    for (const auto& [topic, awaited] : to_delete_) {
+      if (awaited.contains(broker)) delete_replicas(topic, broker);
+    }
   }
   plan_next(online_jobs());
-  for (const TopicNumber topic : to_delete_) plan_.push_back(DeleteTopic{.topic = topic});
   return Wait::kNothing;
 }
 
@@ -319,14 +321,14 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
 // ---- controlled shutdown ----
 
 Controller::Wait Controller::work(StopFollowers& job, Step&) {
-  const Partitions followed = partitions_where(
+  const Partitions followed = unmarked_partitions_where(
       [&](const Partition& p) { return contains(p.replicas, job.broker) && p.state.leader != job.broker; });
   send(job.broker, StopReplica{.partitions = std::ssize(followed)});
   return Wait::kNothing;
 }
 
 Controller::Wait Controller::work(AnswerShutdown& job, Step& step) {
-  const Partitions led = partitions_where(
+  const Partitions led = unmarked_partitions_where(
       [&](const Partition& p) { return p.state.leader == job.broker && p.replicas.size() > 1; });
   step.out.reply(job.broker, ControlledShutdownReply{.done = led.empty()});
   return Wait::kNothing;

@@ -50,40 +50,68 @@ Controller::Wait Controller::work(CreatePartitions& job, Step& step) {
       job.stage = Stage::kWritten;
       return ask(step, std::move(writes));
     case Stage::kWritten: job.stage = Stage::kComputed; return compute(step, job.partitions);
-    case Stage::kComputed: {
-      UpdateMetadata update;
-      // CreateTopics completes when every partition has a leader (DelayedCreatePartitions).
-      if (std::ranges::all_of(topics_.at(job.topic), [](const Partition& p) { return p.version >= 0; })) {
-        update.created = {job.topic};
-      }
-      tell(job.partitions, live_brokers(), std::move(update), {.scope = LeaderAndIsr::Scope::kNew});
+    case Stage::kComputed:
+      tell(job.partitions, live_brokers(), {}, {.scope = LeaderAndIsr::Scope::kNew});
       return Wait::kNothing;
-    }
   }
   return Wait::kNothing;
 }
 
-bool Controller::is_deletable(TopicNumber topic) const {
-  return std::ranges::all_of(topics_.at(topic), [&](const Partition& partition) {
-    return std::ranges::all_of(partition.replicas, [&](NodeId replica) { return is_live(replica); });
-  });
+std::vector<TopicNumber> Controller::led_topics(const Partitions& partitions) const {
+  const auto has_leader = [](const Partition& partition) { return partition.state.leader != kNoLeader; };
+  std::vector<TopicNumber> led;
+  for (TopicNumber previous{}; const PartitionKey& key : partitions) {
+    if (std::exchange(previous, key.topic) == key.topic || to_delete_.contains(key.topic)) continue;
+    if (std::ranges::all_of(topics_.at(key.topic), has_leader)) led.push_back(key.topic);
+  }
+  return led;
 }
 
-/// TopicDeletionManager: waits until all replicas live, stops them, then removes the znodes from the leaves up.
+// ---- TopicDeletionManager ----
+
+std::vector<TopicNumber> Controller::marked_topics() const {
+  std::vector<TopicNumber> topics;
+  for (const auto& [topic, awaited] : to_delete_) topics.push_back(topic);
+  return topics;
+}
+
+/// The deletion waits for the response of every broker with a replica. One that is offline is asked when it registers.
+/// Only the controller's memory records the responses, so its successor needs all of them again.
+void Controller::begin_deletion(TopicNumber topic, Output& out) {
+  std::set<NodeId>& awaited = to_delete_.at(topic);
+  for (const Partition& partition : topics_.at(topic)) {
+    awaited.insert(partition.replicas.begin(), partition.replicas.end());
+  }
+  ENSURE(!awaited.empty());
+  for (const NodeId broker : awaited) {
+    if (is_live(broker)) delete_replicas(topic, broker);
+  }
+  out.facts.emplace_back(self_, cluster::DeletionAwaits{topic.value(), {awaited.begin(), awaited.end()}});
+}
+
+void Controller::delete_replicas(TopicNumber topic, NodeId broker) {
+  const auto held = std::ranges::count_if(topics_.at(topic), [&](const Partition& p) {
+    return p.version >= 0 && std::ranges::find(p.replicas, broker) != p.replicas.end();
+  });
+  send(broker, StopReplica{.partitions = held, .remove = true, .topic = topic});
+}
+
+void Controller::replicas_deleted(const ReplicasDeleted& deleted, Output& out) {
+  const auto deletion = to_delete_.find(deleted.topic);
+  if (deletion == to_delete_.end() || deletion->second.erase(deleted.broker) == 0) return;
+  const std::set<NodeId>& awaited = deletion->second;
+  out.facts.emplace_back(self_, cluster::DeletionAwaits{deleted.topic.value(), {awaited.begin(), awaited.end()}});
+  if (awaited.empty()) plan_.push_back(DeleteTopic{.topic = deleted.topic});
+}
+
+/// From the leaves up, and the marker last.
 Controller::Wait Controller::work(DeleteTopic& job, Step& step) {
   if (resign_if_moved(step)) return Wait::kNothing;
-  if (job.stage == Stage::kBegin && (!topics_.contains(job.topic) || !is_deletable(job.topic))) return Wait::kNothing;
   const Partitions keys = partitions_of(job.topic);
   std::vector<Request> writes;
   writes.reserve(keys.size());
   switch (job.stage) {
     case Stage::kBegin:
-      for (const NodeId broker : live_brokers()) {
-        const auto held = std::ranges::count_if(topics_.at(job.topic), [&](const Partition& p) {
-          return p.version >= 0 && std::ranges::find(p.replicas, broker) != p.replicas.end();
-        });
-        if (held > 0) send(broker, StopReplica{.partitions = held, .remove = true});
-      }
       job.stage = Stage::kListed;
       for (const PartitionKey& key : keys) writes.push_back(checked(Delete{state_path(key)}));
       return ask(step, std::move(writes));

@@ -172,7 +172,7 @@ struct LeaderAndIsr {
 };
 struct UpdateMetadata {
   std::int64_t partitions = 0;
-  std::vector<TopicNumber> created{};
+  std::vector<TopicNumber> created{};  // the topics in this request whose partitions all have a leader
   std::vector<TopicNumber> deleted{};
   std::vector<PartitionInUse> in_use{};
   std::vector<NodeId> live_brokers{};  // empty: the same as in the previous request
@@ -182,6 +182,7 @@ struct UpdateMetadata {
 struct StopReplica {
   std::int64_t partitions = 0;
   bool remove = false;  // from its disk: the topic is being deleted, or others have the replicas now
+  TopicNumber topic{};  // whose deletion waits for the response; 0: none
 };
 struct ControllerRequest {
   NodeId controller{};
@@ -192,6 +193,7 @@ struct ControllerRequest {
 };
 struct ControllerReply {
   std::int64_t number = 0;
+  bool accepted = true;  // else: the controller's or the broker's epoch was stale
 };
 /// A follower has caught up with the receiver, which leads these partitions.
 struct CaughtUp {

@@ -13,10 +13,15 @@ std::int32_t min_isr_of(const PartitionStatusReader& reader, NodeId leader, cons
   return config.effective_min_isr(of_topic, replicas.size());
 }
 
+/// nullptr if there is none, or if the topic is marked for deletion: clients then no longer see its partitions.
+const Znode* find_state(const ZnodeTree& tree, PartitionKey key) {
+  return tree.find(topic_path(Path::Kind::kDeleteTopic, key.topic)) == nullptr ? tree.find(state_path(key)) : nullptr;
+}
+
 cluster::PartitionStatus read_status(const PartitionStatusReader& reader, TopicNumber topic, std::int32_t index) {
   cluster::PartitionStatus status{.topic = reader.topic_name(topic), .index = index};
   const Znode* const assignment = reader.tree.find(topic_path(topic));
-  const Znode* const znode = reader.tree.find(state_path({topic, index}));
+  const Znode* const znode = find_state(reader.tree, {topic, index});
   if (assignment == nullptr || znode == nullptr) return status;
   const std::vector<Replicas>& partitions = as<AssignmentData>(assignment->data).partitions;
   if (index >= std::ssize(partitions)) return status;
@@ -39,7 +44,7 @@ void add_topic(const PartitionStatusReader& reader, TopicNumber topic, std::opti
   const std::int32_t min_insync = own_min_insync(reader.tree, topic);
   changed.topics.push_back({.name = reader.topic_name(topic)});
   for (std::int32_t index = only.value_or(0); index < (only ? *only + 1 : std::ssize(assignment)); ++index) {
-    const Znode* const written = reader.tree.find(state_path({topic, index}));
+    const Znode* const written = find_state(reader.tree, {topic, index});
     if (written == nullptr || index >= std::ssize(assignment)) {
       changed.add_deleted(index);
       continue;
@@ -66,7 +71,9 @@ cluster::LeadershipsChanged PartitionStatusReader::leaderships() const {
 
 void PartitionStatusReader::add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const {
   if (path.kind == Path::Kind::kPartitionState) add_topic(*this, TopicNumber(path.first), path.second, changed);
-  if (path.kind == Path::Kind::kTopicConfig) add_topic(*this, TopicNumber(path.first), std::nullopt, changed);
+  if (path.kind == Path::Kind::kTopicConfig || path.kind == Path::Kind::kDeleteTopic) {
+    add_topic(*this, TopicNumber(path.first), std::nullopt, changed);
+  }
 }
 
 std::vector<cluster::PartitionStatus> PartitionStatusReader::all() const {

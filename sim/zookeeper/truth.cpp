@@ -67,12 +67,35 @@ void Truth::commit(Time now, NodeId leader, const Committed& committed, TouchedP
                                                        .leader_durable = durable,
                                                        .committed = now});
   }
-  for (const Path& path : touched) observe(path, controller_before, facts);
+  for (const Path& path : touched) {
+    track_marked_partitions(path);
+    observe(path, controller_before, facts);
+  }
+}
+
+void Truth::track_marked_partitions(const Path& touched) {
+  const TopicNumber topic(touched.first);
+  if (touched.kind == Path::Kind::kPartitionState) return track_if_marked({topic, touched.second});
+  const Znode* const assignment = touched.kind == Path::Kind::kDeleteTopic ? tree_.find(topic_path(topic)) : nullptr;
+  if (assignment == nullptr) return;
+  const auto partitions = std::ssize(as<AssignmentData>(assignment->data).partitions);
+  for (std::int32_t index = 0; index < partitions; ++index) track_if_marked({topic, index});
+}
+
+void Truth::track_if_marked(PartitionKey key) {
+  if (const auto known = marked_.extract(key); !known.empty()) --marked_led_[known.mapped()];
+  if (tree_.find(topic_path(Path::Kind::kDeleteTopic, key.topic)) == nullptr) return;
+  const Znode* const state = tree_.find(state_path(key));
+  if (state == nullptr) return;
+  const NodeId leader = as<PartitionState>(state->data).leader;
+  marked_.emplace(key, leader);
+  ++marked_led_[leader];
 }
 
 void Truth::report_partitions(NodeId leader, Facts& facts) {
   events_.report(controller().value_or(leader), facts);
-  for (const auto& [broker, partitions] : tree_.led()) {
+  for (const auto& [broker, led] : tree_.led()) {
+    const std::int64_t partitions = led - marked_led_[broker];
     std::int64_t& reported = reported_[broker];
     if (reported == partitions) continue;
     reported = partitions;
@@ -92,6 +115,11 @@ void Truth::observe(const Path& touched, std::optional<NodeId> controller_before
   } else if (exists) {
     // The same transaction has counted the epoch up.
     facts.emplace_back(*controller(), PhaseReached{.phase = Phase::kElected, .epoch = controller_epoch(), .cause = {}});
+    if (cluster::is_broker(*controller())) return;
+    // A KRaft controller that takes over completes the deletions without waiting for any broker.
+    for (const std::int32_t topic : tree_.children(path(Path::Kind::kDeleteTopics))) {
+      facts.emplace_back(NodeId(-1), cluster::DeletionAwaits{.topic = topic});
+    }
   } else {
     const NodeId gone = controller_before.value_or(NodeId(-1));
     facts.emplace_back(

@@ -3,6 +3,7 @@
 // Several servers report a commit, and a new leader reports again what it inherits; here each transaction counts once.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -37,10 +38,15 @@ class Truth {
 
  private:
   void observe(const Path& touched, std::optional<NodeId> controller_before, Facts& facts) const;
+  void track_marked_partitions(const Path& touched);
+  void track_if_marked(PartitionKey key);
 
   ZnodeTree tree_;
   PartitionEvents events_;
   Leaderships reported_;
+  // The partitions of topics that are marked for deletion. They serve no client, so they are not reported.
+  std::map<PartitionKey, NodeId> marked_;  // with their leaders
+  Leaderships marked_led_;                 // the sums of `marked_`
 };
 
 }  // namespace kraftsim::zookeeper

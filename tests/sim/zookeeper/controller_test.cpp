@@ -85,7 +85,7 @@ struct PlayedController {
           continue;
         }
         told.emplace_back(to, *request);
-        controller.broker_replied(now, to, request->number, out);
+        controller.broker_replied(now, to, {.number = request->number}, out);
       }
       if (!group.empty()) {
         std::vector<Result> results;
