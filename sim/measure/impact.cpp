@@ -116,6 +116,11 @@ Clauses operation_effects(const Measures& measures) {
   if (clauses.empty() && slowdowns.empty()) clauses = slowest_operation(measures);
   append_clauses(clauses, failed_operation_effects(measures.operations));
   append_clauses(clauses, slowdowns);
+  if (const Tally waits = tally(measures.story, Kind::kDeletionWaiting)) {
+    const std::string duration =
+        waits.longest->open ? until_the_end(measures.cut_short, waits.length()) : "for up to " + about(waits.length());
+    clauses.push_back("topic deletions waited for " + cluster::names(waits.nodes, measures.naming()) + " " + duration);
+  }
   return clauses;
 }
 

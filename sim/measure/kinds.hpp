@@ -80,7 +80,8 @@ struct KindDescriptor {
   ROW(kLogLoading, "log_loading", "log loading or recovery", 2, kPartitions, kLaterStarts)                      \
   ROW(kCatchUp, "catch_up", "replica catch-up", 2, kPartitions, kRepeats)                                       \
   ROW(kLeftDuringRecovery, "left_during_recovery", "in-sync replica lost during a recovery", 4, kPartitions)    \
-  ROW(kProcessStarted, "process_started", "process start", 0, kNothing)
+  ROW(kProcessStarted, "process_started", "process start", 0, kNothing)                                         \
+  ROW(kDeletionWaiting, "deletion_waiting", "topic deletion waiting for a broker", 2, kNothing)
 
 #define KRAFTSIM_KIND_ENUMERATOR(kind, ...) kind,
 enum class Kind : std::uint8_t {

@@ -216,6 +216,10 @@ template <> void Recorder::on(const Observation&, const cluster::UnmodelledRelea
   inputs_.release_gaps.insert(fact.gap);
 }
 
+template <> void Recorder::on(const Observation& observation, const cluster::DeletionAwaits& awaits) {
+  inputs_.deletions.update(awaits.topic, awaits.brokers, observation.at);
+}
+
 template <> void Recorder::on(const Observation& observation, const cluster::AppendsBlocked&) {
   look_at_broker(observation.node, observation.at);
 }

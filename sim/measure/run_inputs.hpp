@@ -7,6 +7,7 @@
 
 #include "sim/cluster/release_gap.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/measure/deletion_waits.hpp"
 #include "sim/measure/fault_seen.hpp"
 
 namespace kraftsim::measure {
@@ -34,6 +35,7 @@ struct RunInputs {
   bool is_supervised = false;     // any node is
   kraft::Duration start_delay{};  // of a JVM, as far as a start has shown it
   std::set<cluster::ReleaseGap> release_gaps{};
+  DeletionWaits deletions{};
   FaultsSeen faults{};
   std::vector<FaultWaiting> waiting{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // the end of fault injection, and the healed nodes

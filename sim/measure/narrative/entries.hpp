@@ -7,6 +7,9 @@
 
 namespace kraftsim::measure {
 
+// ---- deletion_entries.cpp ----
+void add_deletion_waits(Narrative& narrative);
+
 // ---- dns_entries.cpp ----
 void add_name_failures(Narrative& narrative);
 /// The first DNS failure among these causes that concerned the name of a broker, or else of a voter.

@@ -53,6 +53,7 @@ std::vector<Entry> NarrativeBuilder::story() {
   add_client_outages(*this);
   tell_lost_records();
   tell_standstills();
+  add_deletion_waits(*this);
   tell_voters();
   tell_drivers();
   tell_early_end();
