@@ -84,6 +84,8 @@ class ControlPlane {
   [[nodiscard]] virtual bool keeps_disk_contents() const { return false; }
   /// Says what the crash that the world is about to be told of does to the node's disk.
   virtual void before_crash(NodeId, const CrashFault&) {}
+  /// The world has just been told that the node's disk returns errors.
+  virtual void disk_failed(NodeId) {}
   /// From now on the node's disk reports as synced what a power failure would take, or does so no longer.
   virtual void lie_about_fsync(NodeId, bool) {}
   /// Damages what the node's disk holds, and writes into the fault what it left open; false: there was nothing.

@@ -254,6 +254,7 @@ void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool re
 }
 
 void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effects&& fx) {
+  if (fx.writes_records && world.refuses_write(node)) return world.die_of_disk(node);
   const ReplicaManager& replicas = brokers_.at(node).replicas;
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];

@@ -202,6 +202,7 @@ void ReplicaManager::produce(Time now, const Caller& from, const Message& messag
     } else {
       part.from = partition.log.end();
       append(now, partition, part.epoch, records);
+      fx.writes_records = true;
       part.required = partition.log.end();
       if (request.acks != Acks::kAll) part.result = Error::kNone;
       if (request.acks == Acks::kNone) fx.appended.push_back(index);
@@ -489,6 +490,7 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
       for (auto& [at, end] : partition.written) end = std::min(end, partition.log.end());
     } else {
       for (const Run& run : result.records) append(now, partition, run.epoch, run.records);
+      if (!result.records.empty()) fx.writes_records = true;
       partition.log.commit(result.high_watermark);
       partition.was_replicated = true;
     }

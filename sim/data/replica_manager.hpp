@@ -52,6 +52,7 @@ class ReplicaManager {
     std::vector<PartitionIndex> begun{};  // it begins to lead these in a new epoch
     std::vector<PartitionIndex> appended{};  // by the acks=0 request that was received
     std::vector<cluster::Reason> reasons{};
+    bool writes_records = false;  // as a leader or as a follower
   };
 
   ReplicaManager(NodeId self, const ReplicaConfig& config, std::size_t partitions)

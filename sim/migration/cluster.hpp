@@ -86,6 +86,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override;
+  void disk_failed(NodeId node) override { zookeeper_.disk_failed(node); }
   void measure_disk_growth() override { kraft_.measure_disk_growth(); }
   [[nodiscard]] std::vector<cluster::DiskUsage> disk_usage() const override { return kraft_.disk_usage(); }
   [[nodiscard]] std::vector<Time> unpropagated() const override {

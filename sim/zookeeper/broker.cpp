@@ -19,6 +19,15 @@ using kraft::overloaded;
 
 namespace {
 
+constexpr Duration kHighWatermarkCheckpointInterval = std::chrono::seconds(5);  // ReplicaManager, by default
+constexpr Duration kRecoveryPointCheckpointInterval = std::chrono::minutes(1);  // LogManager, by default
+constexpr Duration kLogManagerTaskDelay = std::chrono::seconds(30);
+
+/// When a periodic task runs next.
+Time next_run(Time first, Duration interval, Time now) {
+  return now < first ? first : first + ((now - first) / interval + 1) * interval;
+}
+
 ServiceCosts costs(const cluster::ServiceTimes& times, std::uint64_t seed, NodeId self, std::string_view purpose) {
   return {times, kraft::Rng::stream(seed, self.value(), purpose)};
 }
@@ -48,12 +57,16 @@ void Broker::configure(const BrokerConfig& config) {
 
 void Broker::start(Time now, Effects& fx) {
   ENSURE(life_ == Life::kDown);
+  started_at_ = now;
   // In a new cluster the ensemble starts at the same instant, which no real installation does.
   if (!election_held_) connect_deadline_ = now + config_.connection_timeout;
   open_session(now, fx);
 }
 
 void Broker::crash() {
+  if (has_started()) must_recover_logs_ = has_logs_ && life_ != Life::kClosing;
+  first_checkpoint_.reset();
+  write_at_ = kNever;
   forget_session();
   admin_.clear();
   client_.reset();
@@ -358,7 +371,18 @@ void Broker::connection_lost(Time now, const world::ConnectionLost& lost, Effect
 
 // ---- timers ----
 
+void Broker::schedule_next_write(Time now, bool is_appending) {
+  write_at_ = next_run(started_at_ + kLogManagerTaskDelay, kRecoveryPointCheckpointInterval, now);
+  if (!first_checkpoint_) return;
+  const Time checkpoint = next_run(*first_checkpoint_, kHighWatermarkCheckpointInterval, now);
+  write_at_ = is_appending ? now : std::min(write_at_, checkpoint);
+}
+
 void Broker::timer(Time now, Effects& fx) {
+  if (write_at_ <= now) {
+    write_at_ = kNever;
+    fx.syncs_log_dir = !is_closing();
+  }
   if (connect_deadline_ <= now) {
     fx.observe(self_, reasons::exit_without_connection(config_.connection_timeout));
     fx.stop = true;
@@ -414,7 +438,7 @@ void Broker::computed(Time now, world::ThreadNumber thread, Effects& fx) {
 Time Broker::wake_at() const {
   return std::min({connect_deadline_, client_ ? client_->wake_at() : kNever, controller_.wake_at(),
                    catch_ups_.wake_at(), ask_again_at_, isr_deadline_, isr_overdue_at_, shutdown_retry_at_,
-                   shutdown_deadline_, exit_at_});
+                   shutdown_deadline_, exit_at_, write_at_});
 }
 
 // ---- the end ----

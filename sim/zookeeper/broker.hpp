@@ -5,7 +5,8 @@
 // not in catches up at once, where there are no data, and the leader has the controller add it (AlterPartition). Where
 // there are, the data plane says who has caught up and who has not.
 //
-// A process that cannot start (ZooKeeper not reached in time, its id still registered) exits.
+// A process that cannot start (ZooKeeper not reached in time, its id still registered) exits. Its host ends it if a
+// write to its log directory fails.
 #pragma once
 
 #include <deque>
@@ -73,6 +74,12 @@ class Broker {
 
   /// Where processes start instantly, a failed start lasts this much longer, so that a crash loop has a real period.
   void set_unmodelled_start_time(Duration length) { unmodelled_start_time_ = length; }
+
+  /// Periodic checkpoints matter only if they fail, so the next one is simulated only on request.
+  /// `is_appending`: records arrive continuously for all replicas, so a broker with a replica writes at once.
+  void schedule_next_write(Time now, bool is_appending);
+  /// It has logs, and its last process did not close them.
+  [[nodiscard]] bool must_recover_logs() const { return must_recover_logs_; }
 
   /// At the first start of a cluster nobody runs for controller until all brokers have registered.
   void hold_election() { election_held_ = true; }
@@ -186,6 +193,13 @@ class Broker {
   std::uint64_t seed_;
   bool election_held_ = false;
   std::int32_t topics_with_data_ = 0;
+
+  // ---- the log directory ----
+  bool has_logs_ = false;
+  bool must_recover_logs_ = false;
+  Time started_at_{};                     // of this process
+  std::optional<Time> first_checkpoint_;  // of the high watermarks, by this process
+  Time write_at_ = kraft::kNever;
 
   // ---- the process ----
   Life life_ = Life::kDown;

@@ -92,6 +92,13 @@ void Broker::finish_request(Time now, Effects& fx) {
   if (!handling_.empty()) begin_request(fx);
   visit(overloaded{
                  [&](const LeaderAndIsr& body) {
+                   // The first request starts the high watermark checkpoints. A new log, and the leader epoch
+                   // checkpoint of a new leader, are written at once too.
+                   if (!first_checkpoint_ || body.led > 0 || body.scope == LeaderAndIsr::Scope::kNew) {
+                     fx.syncs_log_dir = true;
+                   }
+                   first_checkpoint_ = first_checkpoint_.value_or(now);
+                   has_logs_ = true;
                    if (body.scope == LeaderAndIsr::Scope::kAll) fx.observe(self_, cluster::MetadataApplied{});
                    knows_all_ = knows_all_ || body.scope == LeaderAndIsr::Scope::kAll;
                    if (body.scope == LeaderAndIsr::Scope::kAll) replicas_ = body.partitions;

@@ -262,11 +262,11 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     }
     replica_configs_[node] = data::replica_config(config);
     data_->configure(node, config);
+    if (fails_log_recovery(node)) return world_->die_of_disk(node);
     if (data_->must_load_logs(*world_, node, config)) {
       return data_->load_logs(*world_, node, /*fetches_unregistered=*/false);
     }
-    brokers_.at(node).start(now, fx);
-    data_->started(*world_, node);
+    start_broker(node, fx);
   }
 }
 
@@ -430,6 +430,7 @@ void ZookeeperCluster::act(NodeId node, std::vector<Act>& acts) {
 }
 
 void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
+  if (fx.syncs_log_dir && world_->disk(node).fails_write(/*sync=*/true)) return world_->die_of_disk(node);
   if (!fx.acts.empty()) act(node, fx.acts);
   if (fx.write_bytes > 0) {
     if (world_->take_over({node, on(kSyncThread)}, on(kMainThread))) {

@@ -53,6 +53,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
+  void disk_failed(NodeId node) override;
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] bool could_commit() const override;
   [[nodiscard]] std::vector<Time> unpropagated() const override { return propagation_.pending(); }
@@ -125,6 +126,10 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   [[nodiscard]] cluster::NodeSpec& reconfigured(NodeId id);
   [[nodiscard]] const cluster::NodeSpec& spec_of(NodeId broker) const;
   void started(NodeId node, Effects& fx);
+  /// The broker's logs are loaded.
+  void start_broker(NodeId broker, Effects& fx);
+  [[nodiscard]] bool fails_log_recovery(NodeId broker) const;
+  void expect_disk_error(NodeId broker);
   void bind_election_port(NodeId server, Effects& fx);
   void segment_arrived(const world::Arrived& segment, Effects& fx);
   void note_server_address(NodeId broker, NodeId server);

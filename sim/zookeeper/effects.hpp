@@ -64,6 +64,7 @@ struct Committed {
 struct Effects {
   std::vector<Act> acts;
   std::int64_t write_bytes = 0;  // more than zero: write and sync so much
+  bool syncs_log_dir = false;    // a broker writes and syncs a file, which takes no time but can fail
   bool stop = false;             // the process has ended
   std::vector<Committed> committed;
   std::vector<SessionId> expired;
@@ -75,6 +76,7 @@ struct Effects {
   void clear() {
     acts.clear();
     write_bytes = 0;
+    syncs_log_dir = false;
     stop = false;
     committed.clear();
     expired.clear();

@@ -106,6 +106,7 @@ struct FailDiskFault {
   [[nodiscard]] std::string over(const Telling& of) const { return disks_work_again(of); }
   static void set(ControlPlane& plane, NodeId node, const FailDiskFault* to) {
     plane.world().fail_disk(node, to == nullptr ? world::DiskError::kNone : to->error);
+    if (to != nullptr) plane.disk_failed(node);
     if (to == nullptr && plane.world().lacks_disk(node) && !plane.world().is_supervised(node)) {
       plane.world().start(node);
     }

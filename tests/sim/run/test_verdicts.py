@@ -187,7 +187,7 @@ def test_losing_the_only_copy_of_a_partition_leads_the_summary(fault):
 
 
 def test_disk_errors_that_a_broker_does_not_notice_are_not_modelled():
-    scenario = small_cluster([{"at": "10s", "fail_disk": {"node": "brokers", "error": "eio_write"}}])
+    scenario = small_cluster([{"at": "10s", "fail_disk": {"node": "brokers", "error": "eio_read"}}])
     result = run(scenario | {"coordination": "zookeeper", "expect": below("unavailable_writing_longest", "1s")})
     assert (result["verdict"], result["not_modelled"][0]["mechanism"]) == ("inconclusive", "data_disk_errors")
 
