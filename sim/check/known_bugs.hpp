@@ -36,6 +36,7 @@ enum class KnownBugId : std::uint8_t {
   kAutoJoinStalls,
   kUncleanCancellation,
   kFailedDirectoryLeads,
+  kMigrationZnodeOverwritten,
   kSecondFetchInFlight,
   kVoterIgnoresBootstrapServers,
   kDeadBrokerNotFenced,
@@ -67,6 +68,8 @@ struct KnownBug {
   bool affects_safety = false;
   BugEvidence evidence = BugEvidence::kSimulationOnly;
   std::string_view scenario{};  // the built-in scenario that reproduces it
+  /// It is in code that the Kafka engine does not run, and that the native engine models with the bug.
+  bool is_native = false;
 };
 
 /// In the order of `KnownBugId`.

@@ -46,7 +46,14 @@ void Judge::after_event(const cluster::ControlPlane& plane, const world::Happeni
     if (std::exchange(promises_->quorum, cluster.quorums()) != cluster.quorums()) promises_->restart_kraft();
     if (holds(promises_->kraft.after_event(cluster.kraft_part(), happening)) &&
         holds(promises_->ensemble.after_event(cluster.zookeeper_part(), happening))) {
-      holds(promises_->migration.after_event(cluster));
+      std::optional<check::Violation> violation = promises_->migration.after_event(cluster);
+      const auto bug = violation ? promises_->migration.signature(*violation, cluster) : std::nullopt;
+      // A known bug ends the run, and is never the second violation, so that it cannot hide an unexplained one.
+      if (bug && verdict_ != Verdict::kViolated) {
+        known_bugs().attribute(*bug, *violation, plane.world().now());
+        end();
+      }
+      holds(violation);
     }
   } else {
     holds(promises_->ensemble.after_event(static_cast<const zookeeper::ZookeeperCluster&>(plane), happening));

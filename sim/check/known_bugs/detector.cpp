@@ -57,7 +57,8 @@ bool KnownBugDetector::tolerates(Violation& violation, const Step& step, const C
 }
 
 bool KnownBugDetector::applies(KnownBugId bug) const {
-  return affects(known_bug(bug), release_) && !changes_.fixed_bugs.contains(known_bug(bug).name);
+  const KnownBug& entry = known_bug(bug);
+  return entry.is_native || (affects(entry, release_) && !changes_.fixed_bugs.contains(entry.name));
 }
 
 void KnownBugDetector::attribute(KnownBugId bug, Violation& violation, Time now) {

@@ -1,7 +1,8 @@
 // Matches violations against the signatures of the known Kafka bugs, and records the hits of a run.
 //
 // A signature describes the cause of a bug, and applies only to an affected release. Any other violation is left as it
-// is. Only the deadlock of two voters also applies to native nodes, because it is a property of the protocol.
+// is. Native nodes have only the deadlock of two voters, which is a property of the protocol, and the bugs that are
+// marked KnownBug::is_native.
 #pragma once
 
 #include <cstddef>

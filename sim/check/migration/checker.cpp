@@ -86,6 +86,21 @@ std::optional<zookeeper::TopicNumber> topic_set_by_sync(const MigrationCluster& 
   return zookeeper::TopicNumber(set->path.first);
 }
 
+/// The owner of /controller, if the transaction is the write to /migration with which a controller of an earlier epoch
+/// completes its claim. That write checks neither /controller_epoch nor its own version
+/// (KRaftMigrationDriver.BecomeZkControllerEvent).
+std::optional<kraft::NodeId> victim_of_late_claim(const zookeeper::ZnodeTree& tree, const zookeeper::Txn& txn) {
+  const auto* changes = get_if<zookeeper::Changes>(&txn.body);
+  if (changes == nullptr || changes->size() != 1) return std::nullopt;
+  const auto* set = get_if<zookeeper::SetData>(&changes->front());
+  const zookeeper::Znode* const znode = tree.find(zookeeper::path(PathKind::kController));
+  if (set == nullptr || set->version != zookeeper::kAnyVersion || znode == nullptr) return std::nullopt;
+  const auto& written = zookeeper::as<zookeeper::MigrationData>(set->data);
+  const auto& owner = zookeeper::as<zookeeper::ControllerData>(znode->data);
+  const bool is_late = written.controller_epoch >= 0 && written.controller_epoch < owner.kraft_epoch;
+  return is_late ? std::optional(owner.broker) : std::nullopt;
+}
+
 const metadata::Image* image_of(const MigrationCluster& cluster, kraft::NodeId controller) {
   const auto& hosts = cluster.kraft_part().hosts();
   const auto host = std::ranges::find(hosts, controller, &kraft_host::Host::id);
@@ -298,6 +313,7 @@ Broken MigrationChecker::zookeeper_equals_image(const MigrationCluster& cluster)
     for (const zookeeper::Path& path : committed.touched) compared_.changed.insert(path.first);
     const auto touched = std::ranges::find(committed.touched, zookeeper::path(PathKind::kMigration));
     if (touched == committed.touched.end()) continue;
+    overwritten_ = victim_of_late_claim(cluster.zookeeper_part().truth().tree(), *committed.txn);
     const zookeeper::Znode* znode = cluster.zookeeper_part().truth().tree().find(zookeeper::path(PathKind::kMigration));
     if (znode == nullptr) {  // on the way back: another move begins anew
       written_ = -1;
@@ -412,6 +428,16 @@ Broken MigrationChecker::catches_up(const MigrationCluster& cluster) {
   stall_reported_ = true;
   return fmt::format("/migration has stayed at offset {} for {} while the KRaft metadata log has advanced", written_,
                      kraft::line(now - progress_));
+}
+
+/// The overwritten controller's next write fails its version check, which it never recovers from.
+std::optional<KnownBugId> MigrationChecker::signature(const Violation& violation,
+                                                      const MigrationCluster& cluster) const {
+  if (violation.invariant != kCatchesUp.name || !overwritten_) return std::nullopt;
+  if (cluster.kraft_part().active_controller() != overwritten_) return std::nullopt;
+  const auto& stuck = cluster.migration_drivers().at(*overwritten_).driver()->stuck();
+  if (!stuck || stuck->why != kraft::node::MigrationStuck::Why::kWritten) return std::nullopt;
+  return KnownBugId::kMigrationZnodeOverwritten;
 }
 
 Broken MigrationChecker::epochs_rise(const MigrationCluster& cluster) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/check/card.hpp"
+#include "sim/check/known_bugs.hpp"
 #include "sim/migration/cluster.hpp"
 
 namespace kraftsim::check {
@@ -20,6 +21,9 @@ class MigrationChecker {
   [[nodiscard]] std::optional<Violation> after_event(const migration::MigrationCluster& cluster);
   /// What was to be told a moment later.
   [[nodiscard]] std::optional<Violation> at_the_end() const;
+  /// The known bug whose cause explains the violation that `after_event` has just returned.
+  [[nodiscard]] std::optional<KnownBugId> signature(const Violation& violation,
+                                                    const migration::MigrationCluster& cluster) const;
 
  private:
   using NodeId = kraft::NodeId;
@@ -57,6 +61,8 @@ class MigrationChecker {
   std::map<NodeId, std::set<std::string>> excused_;
   std::set<std::int32_t> begun_topics_;        // by number: a broker has created no more than their configuration
   std::set<std::int32_t> interrupted_topics_;  // whoever was to choose their leaders is no longer the controller
+  /// The owner of /controller, if the last write to /migration was a predecessor's unconditional one.
+  std::optional<NodeId> overwritten_;
   bool arrived_ = false;
   bool stall_reported_ = false;
   std::vector<std::string> gone_;  // topics, from ZooKeeper

@@ -176,4 +176,4 @@ def test_the_known_bugs_name_scenarios_that_the_engine_accepts():
     assert {"stale_voter_set": "yes", "KAFKA-19605": "no"}.items() <= {
         bug["name"]: bug["affects_safety"] for bug in bugs
     }.items()
-    assert errors(*(bug["scenario"] for bug in bugs if bug["scenario"]), "--engine", "kafka") == []
+    assert errors(*(bug["scenario"] for bug in bugs if bug["scenario"].startswith("kafka_")), "--engine", "kafka") == []

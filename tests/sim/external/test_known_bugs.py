@@ -73,6 +73,8 @@ CASES = {
     "KAFKA-18106": Case(("3.9.0",), (), unaffected=("4.0.0",), ends_run=True),
     "deleted_topic_keeps_config": Case(("4.4.0",), (), ends_run=True),
 }
+# The Kafka engine does not run the code of these bugs. tests/sim/migration has their cases.
+NATIVE_SCENARIOS = {"migration_znode_overwritten": "migration_znode_overwritten"}
 
 
 def scenario_of(bug: str) -> str:
@@ -104,9 +106,10 @@ def hits(result: Json) -> dict[str, Json]:
 
 def test_every_known_bug_has_a_case_and_documentation() -> None:
     table = json.loads(kraftsim("list", "kafka-bugs", "--format", "json").stdout)
-    assert {row["name"]: row["scenario"] for row in table} == {bug: scenario_of(bug) for bug in CASES}
+    scenarios = {bug: scenario_of(bug) for bug in CASES} | NATIVE_SCENARIOS
+    assert {row["name"]: row["scenario"] for row in table} == scenarios
     page = (ROOT / "docs/kafka_bugs.md").read_text()
-    assert [bug for bug in CASES if f"kraftsim run {scenario_of(bug)} " not in page] == []
+    assert [bug for bug, scenario in scenarios.items() if f"kraftsim run {scenario} " not in page] == []
 
 
 @pytest.mark.parametrize("bug", CASES)

@@ -9,6 +9,7 @@ from scenario_cli import ROOT, on_scenario, run, table
 
 DEPROVISIONED_NS = 21e9
 RETRYING = Path(__file__).with_name("former_controller_reaches_restarted_broker.json")
+OVERWRITTEN = ROOT / "scenarios/migration_znode_overwritten.json"
 
 
 def load(path):
@@ -42,10 +43,11 @@ def test_appends_in_an_outdated_leader_epoch_are_not_modelled():
     assert result["detail"].startswith("not modelled: broker 1 restarted")
 
 
-def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause():
-    scenario, seed = load(Path(__file__).with_name("former_controller_overwrites_migration.json"))
-    result = run(scenario, "--seed", seed)
+@pytest.mark.parametrize("seed", range(1, 5))
+def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause(seed):
+    result = run(json.loads(OVERWRITTEN.read_text()), "--seed", str(seed))
     assert (result["verdict"], result["invariant"]) == ("violated", "ZookeeperCatchesUp")
+    assert result["detail"].endswith("(known Kafka bug migration_znode_overwritten)")
     (stall,) = [entry["text"] for entry in result["story"] if entry["kind"] == "move_stuck"]
     assert "a former controller overwrote /migration" in stall
     assert "kraft_metadata_offset in /migration is positive" in stall
