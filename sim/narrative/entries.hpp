@@ -16,6 +16,9 @@ void add_controller_outages(Narrative& narrative);
 void add_controllers(Narrative& narrative);
 void add_admin_changes(Narrative& narrative);
 
+// ---- deletion_entries.cpp ----
+void add_deletion_waits(Narrative& narrative);
+
 // ---- dns_entries.cpp ----
 void add_name_failures(Narrative& narrative);
 /// The first DNS failure among these causes that concerned the name of a broker, or else of a voter.

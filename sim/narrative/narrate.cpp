@@ -37,6 +37,7 @@ constexpr std::array kEventBuilders{
     &add_client_outages,
     &add_lost_records,
     &add_metadata_stalls,
+    &add_deletion_waits,
     &add_admin_changes,
     &add_driver_states,
     &add_early_finalisations,

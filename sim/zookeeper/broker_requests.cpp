@@ -42,7 +42,7 @@ void Broker::take_request(Time now, NodeId from, MessageRef message, Effects& fx
   }
   if (error != kraft::Error::kNone) {
     fx.observe(from, reasons::rejected(reasons::api_name(request), error, self_));
-    fx.respond(from, ControllerReply{request.number});
+    fx.respond(from, ControllerReply{.number = request.number, .accepted = false});
     return;
   }
   if (from_kraft && kraft_epoch_ < 0 && !unverified_epoch_) unverified_epoch_ = request.controller_epoch;
@@ -92,6 +92,13 @@ void Broker::finish_request(Time now, Effects& fx) {
   if (!handling_.empty()) begin_request(fx);
   visit(overloaded{
                  [&](const LeaderAndIsr& body) {
+                   // The first request starts the high watermark checkpoints. A new log, and the leader epoch
+                   // checkpoint of a new leader, are written at once too.
+                   if (!first_checkpoint_ || body.led > 0 || body.scope == LeaderAndIsr::Scope::kNew) {
+                     fx.syncs_log_dir = true;
+                   }
+                   first_checkpoint_ = first_checkpoint_.value_or(now);
+                   has_logs_ = true;
                    if (body.scope == LeaderAndIsr::Scope::kAll) fx.observe(self_, cluster::MetadataApplied{});
                    knows_all_ = knows_all_ || body.scope == LeaderAndIsr::Scope::kAll;
                    if (body.scope == LeaderAndIsr::Scope::kAll) replicas_ = body.partitions;
@@ -111,10 +118,7 @@ void Broker::finish_request(Time now, Effects& fx) {
                    if (!body.live_brokers.empty()) live_brokers_ = body.live_brokers;
                    fx.applied = body.covers;
                    if (body.is_complete) fx.observe(self_, cluster::MetadataApplied{});
-                   for (const TopicNumber topic : body.created)
-                     finish_admin(AdminRequest::Kind::kCreateTopic, topic, fx);
-                   for (const TopicNumber topic : body.deleted)
-                     finish_admin(AdminRequest::Kind::kDeleteTopic, topic, fx);
+                   finish_admin(now, body, fx);
                  },
                  [&](const StopReplica& body) {
                    // Of some it may not have heard since it started.

@@ -17,6 +17,7 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/world/happening.hpp"
 #include "sim/zookeeper/packet.hpp"
 
 namespace kraftsim::zookeeper {
@@ -57,8 +58,10 @@ class Client {
   void start(Time now, ClientEffects& fx);
   /// Packets for other sockets are ignored.
   void receive(Time now, const Packet& packet, ClientEffects& fx);
-  void connection_lost(Time now, NodeId server, ClientEffects& fx);
+  void connection_lost(Time now, const world::ConnectionLost& lost, ClientEffects& fx);
   void timer(Time now, ClientEffects& fx);
+  /// Repeats the connection attempt on a new socket, without restarting its timeout. No request may be pending.
+  void repeat_attempt(Time now, ClientEffects& fx);
   /// While connected, or on the heels of the request to connect. Returns the request's xid.
   std::int64_t submit(Time now, Request request, ClientEffects& fx);
   /// ClientCnxn.close: sends CloseSession on the current connection or connection attempt, and makes no further
@@ -90,6 +93,7 @@ class Client {
 
   void sleep_before_connect(Time now);
   void connect(Time now, ClientEffects& fx);
+  void open_socket(Time now, ClientEffects& fx);
   void connected(Time now, const ConnectResponse& response, ClientEffects& fx);
   void replied(Time now, const ClientReply& reply, ClientEffects& fx);
   void lose_socket(Time now, cluster::Reason reason, ClientEffects& fx);
@@ -104,6 +108,7 @@ class Client {
 
   State state_ = State::kIdle;
   bool closing_ = false;
+  bool is_first_connect_ = true;  // every attempt so far was refused
   std::size_t host_ = 0;       // in hosts_
   std::size_t last_host_ = 0;  // that a connection succeeded with; a full round ends there
   std::int64_t socket_ = 0;

@@ -262,11 +262,11 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     }
     replica_configs_[node] = data::replica_config(config);
     data_->configure(node, config);
+    if (fails_log_recovery(node)) return world_->die_of_disk(node);
     if (data_->must_load_logs(*world_, node, config)) {
       return data_->load_logs(*world_, node, /*fetches_unregistered=*/false);
     }
-    brokers_.at(node).start(now, fx);
-    data_->started(*world_, node);
+    start_broker(node, fx);
   }
 }
 
@@ -360,7 +360,7 @@ void ZookeeperCluster::connection_lost(const world::ConnectionLost& lost, Effect
   } else if (const auto broker = brokers_.find(lost.node); broker != brokers_.end()) {
     broker->second.connection_lost(now, lost, fx);
   } else if (lost.channel == cluster::channel::kSession) {
-    sessions_.connection_lost(now, lost.peer, fx);
+    sessions_.connection_lost(now, lost, fx);
   } else {
     admin_.connection_lost(now, lost, fx);
   }
@@ -374,7 +374,7 @@ void ZookeeperCluster::timer_fired(NodeId node, Effects& fx) {
   } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.timer(now, fx);
   } else {
-    sessions_.timer(now, fx);
+    sessions_.timer(*world_, fx);
     admin_.timer(*world_, fx);
   }
 }
@@ -437,6 +437,7 @@ void ZookeeperCluster::set_timer(NodeId node, Time wake) {
 }
 
 void ZookeeperCluster::carry_out(NodeId node, Effects& fx) {
+  if (fx.syncs_log_dir && world_->disk(node).fails_write(/*sync=*/true)) return world_->die_of_disk(node);
   if (!fx.acts.empty()) act(node, fx.acts);
   if (fx.write_bytes > 0) {
     if (world_->take_over({node, on(kSyncThread)}, on(kMainThread))) {
@@ -579,6 +580,8 @@ void ZookeeperCluster::observe(NodeId node, cluster::Fact&& fact) {
   if (const auto* fence = get_if<cluster::BrokerFenceChanged>(&fact)) {
     propagation_.set_fenced(node, fence->fenced, world_->now());
   }
+  const auto* const deletion = get_if<cluster::DeletionAwaits>(&fact);
+  if (deletion != nullptr && cluster::is_broker(node) && truth_.controller() != node) return;  // it has been replaced
   const auto* const unmodelled = get_if<cluster::UnmodelledRelease>(&fact);
   if (unmodelled != nullptr && !cluster::has_gap(spec_of(node).release, unmodelled->gap)) return;
   const auto* const reason = get_if<cluster::Reason>(&fact);
