@@ -308,12 +308,21 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
                  fmt::format("{} {}{}", count_text(samples.observed.count()), metric.per,
                              metric.per == "batch" ? "es" : "s"));
   }
-  const char* const nothing = summary.side->runs.empty() ? "No run completed.\n" : "No run had an outage.\n";
+  const char* const nothing = summary.side->runs.empty() ? "No run completed.\n" : "No run had an outage of the controller, or of a topic or client that the scenario has.\n";
   return heading(shown_title(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
 }
 
-bool has_lower_bounds(const Summary& summary) {
-  return std::ranges::any_of(summary.metrics, [](const Samples& samples) { return samples.observed.open() > 0; });
+/// Whether the report of `summary` has a ">" to explain.
+bool shows_lower_bounds(const SweepFacts& facts, const Summary& summary, const std::vector<const Metric*>& main,
+                        const TextOptions& options) {
+  const auto is_shown_and_open = [&](const Samples& samples) {
+    const Metric& metric = *samples.metric;
+    const bool is_selected = facts.metrics.empty() ? options.verbose || std::ranges::count(main, &metric) > 0
+                                                   : facts.shows(metric);
+    return (is_selected || metric.per == "failover") && samples.observed.open() > 0;
+  };
+  return std::ranges::any_of(summary.metrics, is_shown_and_open) ||
+         std::ranges::any_of(summary.happened, [](const Happened& what) { return what.open > 0; });
 }
 
 // ---- the chart ----
@@ -385,15 +394,17 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   if (!caveats.empty()) text += caveats + '\n';
   const bool grid = !sides.front().side->point.empty();
   if (grid) text += grid_text(facts, sides, paint) + '\n';
+  const std::vector<const Metric*> main = default_metrics(sides);
   for (const Summary& summary : sides) {
     if (grid) break;
-    text += metrics_text(facts, summary, default_metrics(sides), options) + '\n';
+    text += metrics_text(facts, summary, main, options) + '\n';
     if (const std::string happened = happened_text(summary, paint); !happened.empty()) text += happened + '\n';
     text += phases_text(summary, paint) + '\n';
   }
   std::string missing;
   for (const std::string& sentence : missing_metric_sentences(sides, facts.metrics)) missing += paragraph(sentence);
   if (!missing.empty()) text += missing + '\n';
+  const auto has_lower_bounds = [&](const Summary& summary) { return shows_lower_bounds(facts, summary, main, options); };
   if (std::ranges::any_of(sides, has_lower_bounds)) text += paragraph(kLowerBoundNote) + '\n';
   text += met_text(sides, options) + digest_text(sides);
   return text + failures_text(build, sides, options);

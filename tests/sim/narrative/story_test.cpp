@@ -4,6 +4,7 @@
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/remedy.hpp"
 #include "sim/measure/recorder.hpp"
+#include "sim/narrative/fault_words.hpp"
 #include "sim/narrative/narrate.hpp"
 #include "tests/sim/measure/spec.hpp"
 
