@@ -35,16 +35,18 @@ std::vector<Backlog> backlogs_of(const std::vector<DeletionWaits::Wait>& waits) 
 }  // namespace
 
 void add_deletion_waits(Narrative& narrative) {
-  for (const auto& [span, longest, topics] : backlogs_of(narrative.seen().deletions.until(narrative.facts().end))) {
+  for (const auto& [span, longest_wait, topics] : backlogs_of(narrative.seen().deletions.until(narrative.facts().end))) {
     const Causes causes = narrative.causes().behind_nodes({span.broker}, span.from, span.to);
     // If only the controller failed, the broker was not the reason for the wait.
     if (!causes.empty() && causes == narrative.causes().behind_nodes({}, span.from, span.to)) continue;
+    const Time at = narrative.not_before(causes, span.from);
+    const Duration longest = std::min(longest_wait, span.to - at);
     const bool is_exact = topics == 1 || span.open;
     const std::string text = fmt::format(
         "{} marked for deletion {}: the controller waits for {} to delete its replicas (StopReplica)",
         plural(topics, "topic stays", "topics stay"),
         is_exact ? narrative.lasting(longest, span.open) : "for up to " + about(longest), narrative.name(span.broker));
-    narrative.add({.at = narrative.not_before(causes, span.from),
+    narrative.add({.at = at,
                    .kind = Kind::kDeletionWaiting,
                    .nodes = {span.broker},
                    .text = text,

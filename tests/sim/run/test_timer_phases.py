@@ -5,6 +5,7 @@ import io
 import json
 import os
 import random
+import re
 import subprocess
 
 import pytest
@@ -139,8 +140,8 @@ def test_clients_refresh_their_metadata_at_a_random_phase():
     }
     first_refreshes = []
     for seed in range(1, 31):
-        trace = csv.DictReader(io.StringIO(on_scenario("run", scenario, "--seed", str(seed), "--table", "trace")))
-        times = [int(row["at_ns"]) / 1e9 for row in trace if "Metadata" in row["text"] and int(row["at_ns"]) > 0]
+        trace = on_scenario("run", scenario, "--seed", str(seed), "--trace", "-")
+        times = [float(at) for at in re.findall(r"^([\d.]+)s .* Metadata #", trace, re.MULTILINE)]
         first_refreshes.append(min(times))
     assert is_uniform(first_refreshes, 29)
 
