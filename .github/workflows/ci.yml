@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v7.0.1
       - run: git config --global --add safe.directory "$PWD"
       - if: matrix.conda
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: make demo
       - run: env -u CI make test  # tests that need Linux or Debian's packages may be skipped
 

@@ -43,6 +43,6 @@ jobs:
       CXX: ${{ matrix.compiler }}
     steps:
       - uses: actions/checkout@v7.0.1
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: micromamba create --yes --prefix "$PWD/build/conda" --channel conda-forge gxx clangxx
       - run: make test
