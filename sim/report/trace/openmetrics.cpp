@@ -11,7 +11,15 @@
 namespace kraftsim::report {
 namespace {
 
-constexpr std::int64_t kNanosInMilli = 1'000'000;
+/// Seconds with three decimals, or with nine if that would round: the timestamps of a series must increase.
+std::string timestamp(kraft::Time at) {
+  constexpr std::int64_t kNanosInSecond = 1'000'000'000;
+  constexpr std::int64_t kNanosInMilli = 1'000'000;
+  const std::int64_t seconds = kraft::nanos(at) / kNanosInSecond;
+  const std::int64_t nanos = kraft::nanos(at) % kNanosInSecond;
+  return nanos % kNanosInMilli == 0 ? fmt::format("{}.{:03}", seconds, nanos / kNanosInMilli)
+                                    : fmt::format("{}.{:09}", seconds, nanos);
+}
 
 void add_series(std::string& text, const std::string& name, std::size_t metric, const scenario::RunResult& run) {
   std::vector<const measure::JmxSample*> samples;
@@ -20,11 +28,9 @@ void add_series(std::string& text, const std::string& name, std::size_t metric, 
   }
   std::ranges::stable_sort(samples, {}, &measure::JmxSample::node);
   for (const measure::JmxSample* sample : samples) {
-    const std::int64_t ms = kraft::nanos(sample->at) / kNanosInMilli;
-    text += fmt::format("{}{{instance=\"{}\",coordination=\"{}\",seed=\"{}\"}} {} {}.{:03}\n", name,
+    text += fmt::format("{}{{instance=\"{}\",coordination=\"{}\",seed=\"{}\"}} {} {}\n", name,
                         cluster::name(sample->node, run.measures.naming()), line(run.coordination), run.seed,
-                        sample->value,
-                        ms / 1000, ms % 1000);
+                        sample->value, timestamp(sample->at));
   }
 }
 

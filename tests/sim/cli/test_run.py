@@ -23,6 +23,14 @@ def test_kafkas_metrics_show_the_outage_and_change_nothing():
     assert digests[0] == digests[1]
 
 
+def test_the_timestamps_of_a_series_increase_at_any_sampling_interval():
+    for interval in ("300us", "999999ns", "1500us", "7ms"):
+        options = ("--set", f"/jmx={interval}", "--set", "/duration=50ms", "--set", "/faults=[]", "--set", "/expect=[]")
+        text = kraftsim("run", "demo", "--coordination", "kraft", "--format", "openmetrics", "--quiet", *options).stdout
+        times = [float(at) for at in re.findall(r'^\w+_current_epoch{instance="controller 1".*} \d+ (\S+)$', text, re.M)]
+        assert len(times) > 5 and times == sorted(set(times))
+
+
 def test_a_trace_for_perfetto_names_every_node_and_nests_what_they_were():
     trace = json.loads(kraftsim("run", "demo", "--format", "perfetto", "--quiet").stdout)["traceEvents"]
     groups = {event["args"]["name"]: event["pid"] for event in trace if event["name"] == "process_name"}
