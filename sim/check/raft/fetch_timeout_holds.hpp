@@ -59,10 +59,8 @@ class FetchTimeoutHolds {
     if (node.role != Role::kFollower) return {};
     timer.clock = std::max(timer.clock, step.local);
     const auto* fetched = from_leader ? get_if<kraft::raft::FetchResponse>(&step.received->body) : nullptr;
-    // Retention can change the log in the same step as an error response.
-    if (fetched != nullptr && fetched->error == kraft::Error::kNone && step.is_about(about::kLog)) {
-      timer.last_records = step.local;
-    }
+    // Retention can move the log's start in the same step as a response that is stale or has an error.
+    if (fetched != nullptr && node.log_mark.end != step.before->log_mark.end) timer.last_records = step.local;
     if (from_leader || !node.voter_set->contains(kraft::raft::ReplicaKey{node.id, node.directory})) {
       timer.last_message = timer.clock;
       timer.overdue.reset();

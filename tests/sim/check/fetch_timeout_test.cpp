@@ -35,6 +35,20 @@ TEST_CASE("FetchTimeoutHolds reports an election before the fetch timeout") {
   }
 }
 
+TEST_CASE("FetchTimeoutHolds does not take retention for the effect of an ignored Fetch response") {
+  for (const kraft::Error error : {kraft::Error::kNone, kraft::Error::kFencedLeaderEpoch}) {
+    Follower history;
+    history.pass(1s);
+    history[1].log.trim_to(history[1].log.end());
+    kraft::raft::FetchResponse response;
+    response.error = error;
+    CHECK_FALSE(history.broken(1, {.received = Message{NodeId(2), NodeId(1), {}, response}}));
+    history.pass(1s);
+    history.be(1, Role::kProspective, 1);
+    CHECK_FALSE(history.broken(1, {.timer = true}));
+  }
+}
+
 TEST_CASE("FetchTimeoutHolds reports a voter that keeps following a silent leader") {
   Follower history;
   for (int tenths = 1; tenths <= 23; ++tenths) {
