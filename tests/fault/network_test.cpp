@@ -248,3 +248,71 @@ TEST_CASE("half-working link: an ensemble of ZooKeeper comes back from it") {
     CHECK(result.expect.at(0).held == true);
   }
 }
+
+// ---- combined nodes ----
+
+namespace {
+
+/// Whether the network affects exactly the links between the processes of these numbers, in all their roles.
+void check_processes(const Story& story, const auto& is_affected) {
+  for (int from = 1; from <= 3; ++from) {
+    for (int to = 1; to <= 3; ++to) {
+      for (const NodeId sender : {coordinator_id(from), broker_id(from)}) {
+        for (const NodeId receiver : {coordinator_id(to), broker_id(to)}) {
+          CAPTURE(sender.value());
+          CAPTURE(receiver.value());
+          CHECK(story.world().is_whole(sender, receiver) == (from == to || !is_affected(from, to)));
+        }
+      }
+    }
+  }
+}
+
+}  // namespace
+
+TEST_CASE("a network fault on one role of a combined node affects both") {
+  for (const std::string role : {"controller", "broker"}) {
+    const auto with = [&](const char* fault) {
+      return R"({"at": "2s", )" + fmt::format(fmt::runtime(fault), role) + "}";
+    };
+    const auto isolated = [](int from, int to) { return from == 1 || to == 1; };
+    const auto outbound = [](int from, int) { return from == 1; };
+    const auto pair = [](int from, int to) { return from + to == 3; };
+    const auto check = [&](const char* fault, const auto& is_affected) {
+      CAPTURE(with(fault));
+      Story story(with(fault), kCombined);
+      check_processes(story.until(3s), is_affected);
+    };
+    check(R"("partition": {{"isolate": "{0}:1"}})", isolated);
+    check(R"("partition": {{"groups": [["{0}:1"], ["{0}:2", "controller:3"]]}})", isolated);
+    check(R"("partition": {{"links": [["{0}:1", "broker:2"]]}})", pair);
+    check(R"("partition": {{"links": [["{0}:1", "*"]]}})", isolated);
+    check(R"("partition": {{"bridge": "{0}:3"}})", pair);
+    check(R"("cut": {{"from": "{0}:1", "to": "*"}})", outbound);
+    check(R"("cut": {{"from": "{0}:1", "to": "controller:2", "both": true}})", pair);
+    check(R"("flaky": {{"from": "{0}:1", "to": "*", "both": true, "down": "2s", "up": "2s"}})", isolated);
+    check(R"("bad_link": {{"from": "{0}:1", "to": "*", "latency": "5ms"}})", outbound);
+    check(R"("bad_link": {{"from": "*", "to": "*", "latency": "5ms"}})", [](int, int) { return true; });
+  }
+}
+
+TEST_CASE("a random partition keeps the roles of a combined node together") {
+  for (int second = 1; second <= 3; ++second) {
+    Story story(fmt::format(R"({{"at": "{}s", "partition": {{"random": "*"}}}})", second), kCombined);
+    story.until(4s);
+    check_processes(story, [&](int from, int to) { return !story.reaches(from, to); });
+    CHECK_FALSE((story.reaches(1, 2) && story.reaches(1, 3)));
+  }
+}
+
+TEST_CASE("a network fault that names the roles of a combined node on different sides separates them") {
+  for (const char* fault : {R"({"at": "2s", "partition": {"groups": [["coordinators"], ["brokers"]]}})",
+                            R"({"at": "2s", "cut": {"from": "brokers", "to": "coordinators"}})"}) {
+    Story story(fault, kCombined);
+    story.until(3s);
+    CHECK(story.world().is_cut(broker_id(1), coordinator_id(1)));
+    CHECK(story.world().is_cut(broker_id(1), coordinator_id(2)));
+    CHECK(story.reaches(1, 2));
+    CHECK_FALSE(story.world().is_cut(broker_id(1), broker_id(2)));
+  }
+}

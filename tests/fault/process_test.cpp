@@ -68,8 +68,6 @@ TEST_CASE("rack power") {
   CHECK(story.until(7s).process(broker_id(2)) == ProcessState::kUp);
 }
 
-constexpr Setting kCombined{.more = R"("combined": true,)"};
-
 TEST_CASE("of a controller and a broker in one process neither runs without the other, whichever is named") {
   for (const std::string_view half : {"controller:3", "broker:3"}) {
     CAPTURE(half);

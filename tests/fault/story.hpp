@@ -38,6 +38,7 @@ struct Setting {
   std::string_view more{};  // members of "cluster", with a comma behind each
   int log_dirs = 1;         // of each broker
 };
+inline constexpr Setting kCombined{.more = R"("combined": true,)"};
 
 inline Scenario scene(std::string_view faults, const Setting& setting) {
   return read_text(fmt::format(R"({{"version": 1, "description": "d", "duration": "20s", "warm_up": "1s",

@@ -1,9 +1,11 @@
 // From targets to links. A node belongs to the first group that names it; Everything is who is named nowhere else.
+// The two roles of a combined node share their network, so a fault that names one applies to both; see Scope.
 #include "sim/cluster/faults/fault_network.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <set>
 
@@ -42,19 +44,62 @@ Nodes named(Hand& hand, const std::vector<Target>& targets) {
   return nodes;
 }
 
+// ---- combined nodes ----
+
+enum class Scope : std::uint8_t {
+  kProcesses,  // a node stands for its whole process, within which no traffic is affected
+  kRoles,      // the fault names the roles of one process on different sides, as a firewall on one listener would
+};
+
+Nodes whole_processes(const world::World& world, const Nodes& nodes) {
+  std::set<NodeId> all;
+  for (const NodeId node : nodes) all.insert(world.sharing(node).begin(), world.sharing(node).end());
+  return {all.begin(), all.end()};
+}
+
+/// Adds to each side the other roles of its processes, unless the scope that it returns is kRoles.
+Scope extend_to_processes(const world::World& world, std::vector<Nodes>& sides) {
+  Nodes named_anywhere;
+  for (const Nodes& side : sides) named_anywhere = join(named_anywhere, side);
+  std::vector<Nodes> extended;
+  for (const Nodes& side : sides) {
+    extended.push_back(whole_processes(world, side));
+    const Nodes added = minus(extended.back(), side);
+    if (minus(added, named_anywhere) != added) return Scope::kRoles;
+  }
+  sides = std::move(extended);
+  return Scope::kProcesses;
+}
+
+/// The nodes meant, in the order in which they are named, without a second role of the same process.
+std::vector<NodeId> one_per_process(Hand& hand, const std::vector<Target>& targets) {
+  std::vector<NodeId> nodes;
+  std::set<NodeId> processes;
+  for (const NodeId node : hand.nodes(targets)) {
+    if (processes.insert(hand.world().sharing(node).front()).second) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+// ---- links ----
+
 /// Collects each directed link once, in the order of the first mention.
 class LinkSet {
  public:
-  void add(const Nodes& from, const Nodes& to) {
+  explicit LinkSet(const world::World& world) : world_(world) {}
+
+  void add(const Nodes& from, const Nodes& to, Scope scope) {
     for (const NodeId a : from) {
       for (const NodeId b : to) {
-        if (a != b && known_.insert({a, b}).second) links_.emplace_back(a, b);
+        const bool is_local = scope == Scope::kRoles ? a == b : world_.sharing(a) == world_.sharing(b);
+        if (!is_local && known_.insert({a, b}).second) links_.emplace_back(a, b);
       }
     }
   }
   std::vector<DirectedLink> take() { return std::move(links_); }
 
  private:
+  const world::World& world_;
   std::vector<DirectedLink> links_;
   std::set<DirectedLink> known_;
 };
@@ -67,6 +112,7 @@ void cut(Hand& hand, std::vector<DirectedLink> links) {
 
 // ---- partitions ----
 
+/// Each process is in one group, unless the fault names its roles in different ones.
 std::vector<Nodes> members(Hand& hand, const Groups& stated) {
   std::vector<Nodes> groups;
   Nodes taken;
@@ -74,6 +120,7 @@ std::vector<Nodes> members(Hand& hand, const Groups& stated) {
     groups.push_back(minus(named(hand, targets), taken));
     taken = join(taken, groups.back());
   }
+  if (extend_to_processes(hand.world(), groups) == Scope::kProcesses) taken = whole_processes(hand.world(), taken);
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (!holds_everything(stated[i])) continue;
     groups[i] = join(groups[i], minus(everything(hand), taken));
@@ -218,12 +265,12 @@ void PartitionFault::settle(Hand& hand) {
   if (!isolate.empty()) become({isolate, {Target{Target::Kind::kEverything}}}, &PartitionFault::groups);
   if (!bridge.empty()) {
     std::vector<NodeId> rest = hand.nodes({Target{Target::Kind::kAllCoordinators}});
-    for (const NodeId between : hand.nodes(bridge)) std::erase(rest, between);
+    for (const NodeId between : whole_processes(hand.world(), hand.nodes(bridge))) std::erase(rest, between);
     shuffle(rest, hand.rng());
     become(halves(hand, rest, rest.size() / 2), &PartitionFault::groups);
   }
-  if (!majorities_ring.empty()) become(ring(hand, hand.nodes(majorities_ring)), &PartitionFault::links);
-  if (std::vector<NodeId> all = hand.nodes(random); all.size() >= 2) {
+  if (!majorities_ring.empty()) become(ring(hand, one_per_process(hand, majorities_ring)), &PartitionFault::links);
+  if (std::vector<NodeId> all = one_per_process(hand, random); all.size() >= 2) {
     shuffle(all, hand.rng());
     const auto first = 1 + static_cast<std::size_t>(hand.rng().below(all.size() - 1));
     become(halves(hand, all, first), &PartitionFault::groups);
@@ -231,19 +278,22 @@ void PartitionFault::settle(Hand& hand) {
 }
 
 void PartitionFault::strike(Hand& hand) const {
-  LinkSet set;
-  for (const auto& ends : links) {
-    const Nodes first = hand.plane().resolve(ends.front(), hand.rng());
-    const Nodes second = hand.plane().resolve(ends.back(), hand.rng());
-    if (first.empty() || second.empty() || join(first, second).size() < 2) continue;
-    set.add(std::min(first, second), std::max(first, second));
-    set.add(std::max(first, second), std::min(first, second));
+  LinkSet set(hand.world());
+  for (const auto& link : links) {
+    std::vector<Nodes> ends{named(hand, {link.front()}), named(hand, {link.back()})};
+    const Scope scope = extend_to_processes(hand.world(), ends);
+    const Nodes first = holds_everything({link.front()}) ? everything(hand) : ends.front();
+    const Nodes second = holds_everything({link.back()}) ? everything(hand) : ends.back();
+    if (first.empty() || second.empty()) continue;
+    if (first == second && first == hand.world().sharing(first.front())) continue;  // both ends are one process
+    set.add(std::min(first, second), std::max(first, second), scope);
+    set.add(std::max(first, second), std::min(first, second), scope);
     hand.stroke().nodes = join(hand.stroke().nodes, join(first, second));
   }
   const std::vector<Nodes> sides = members(hand, groups);
   for (const Nodes& from : sides) {
     for (const Nodes& to : sides) {
-      if (&from != &to) set.add(from, to);
+      if (&from != &to) set.add(from, to, Scope::kRoles);
     }
   }
   hand.stroke().nodes = join(hand.stroke().nodes, cut_off(sides));
@@ -254,15 +304,17 @@ void PartitionFault::strike(Hand& hand) const {
 
 std::vector<DirectedLink> links_between(Hand& hand, const std::vector<Target>& from_targets,
                                         const std::vector<Target>& to_targets, bool both) {
-  Nodes from = named(hand, from_targets);
-  Nodes to = named(hand, to_targets);
+  std::vector<Nodes> ends{named(hand, from_targets), named(hand, to_targets)};
+  const Scope scope = extend_to_processes(hand.world(), ends);
+  Nodes& from = ends.front();
+  Nodes& to = ends.back();
   const Nodes all = everything(hand);
   // Everything is everybody else; with itself on both sides, everybody.
   if (holds_everything(from_targets)) from = join(from, minus(all, to));
   if (holds_everything(to_targets)) to = join(to, holds_everything(from_targets) ? all : minus(all, from));
-  LinkSet set;
-  set.add(from, to);
-  if (both) set.add(to, from);
+  LinkSet set(hand.world());
+  set.add(from, to, scope);
+  if (both) set.add(to, from, scope);
   hand.stroke().nodes = from.size() <= to.size() ? from : to;
   return set.take();
 }
