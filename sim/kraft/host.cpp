@@ -20,6 +20,13 @@ std::vector<kraft::DirectoryId> Host::log_dirs() const {
   return working;
 }
 
+void Host::replace_disk() {
+  disk.wipe();
+  space_is_replaced = true;
+  failed_log_dirs.clear();
+  clean_shutdown.reset();
+}
+
 const HostedReplica* leader_of(const std::vector<Host>& hosts) {
   const HostedReplica* best = nullptr;
   for (const Host& host : hosts) {

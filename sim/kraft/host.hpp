@@ -68,7 +68,7 @@ struct Host {
   StoredReplica disk;
   kraft::Boxed<MetadataDisk> space;  // empty without `disk.size`, and before the first start
   bool space_is_replaced = false;    // the disk was emptied since the last start
-  cluster::CrashFault next_crash;  // what the crash under way does to the disk
+  cluster::CrashFault next_crash;  // what the next end of a process does to the disk
   ServiceTimer service;
   kraft::Rng start_rng{0};         // seeds of what starts here
   std::uint64_t incarnation = 0;   // processes started here so far
@@ -107,6 +107,8 @@ struct Host {
   };
   Process process;
 
+  /// Leaves nothing of what earlier processes have stored.
+  void replace_disk();
   /// The one that carried the replica's last request to `peer`: a bootstrap server has a connection of its own, though
   /// it may be a voter as well.
   [[nodiscard]] world::Channel raft_channel(NodeId peer) const {

@@ -243,12 +243,6 @@ void KraftCluster::on_crashed(Host& host, Time at) {
   if (world_->lacks_disk(host.id)) report(host.id, exit_with(kraft::Error::kKafkaStorageError));
   host.disk.crash(at, host.next_crash,
                   host.process.writing ? host.process.writing->writes : std::vector<raft::Write>{});
-  if (host.next_crash.wipe) {
-    host.disk.wipe();
-    host.space_is_replaced = true;
-    host.failed_log_dirs.clear();
-  }
-  host.next_crash = {};
   end_process(host);
 }
 
@@ -267,6 +261,7 @@ void KraftCluster::on_due(const world::Due& due) {
 }
 
 void KraftCluster::start_process(Host& host) {
+  if (host.next_crash.wipe) end_process(host);  // the wipe was ordered while no process ran
   if (upgrades_.active && !install(host)) return;
   if (host.spec->voters && host.spec->voters->empty()) {
     world_->note(host.id, "its settings name no controller");
@@ -362,6 +357,7 @@ void KraftCluster::start_process(Host& host) {
 /// The process is gone, one way or another.
 void KraftCluster::end_process(Host& host) {
   const bool last_word = host.process.partner_follows;
+  if (std::exchange(host.next_crash, {}).wipe) host.replace_disk();
   if (!host.beside_zookeeper) data_->ended(*world_, host.id);
   host.process = {};
   if (active_ == host.id) set_active(std::nullopt);
@@ -570,8 +566,12 @@ void KraftCluster::stop_cleanly(NodeId id) {
 }
 
 void KraftCluster::before_crash(NodeId id, const cluster::CrashFault& how) {
-  if (Host* host = find(id)) host->next_crash = how;
-  data_->before_crash(id, how);
+  cluster::CrashFault next = how;
+  if (Host* host = find(id)) {
+    next.wipe = how.wipe || host->next_crash.wipe;  // a crash does not cancel the wipe of a rolling restart
+    host->next_crash = next;
+  }
+  data_->before_crash(id, next);
 }
 
 void KraftCluster::lie_about_fsync(NodeId id, bool lying) {

@@ -123,7 +123,7 @@ void Roll::begin_restart(ControlPlane& plane) {
   restart_.emplace(current_.front(), NodeRestart::Options{.grace = grace});
   for (const NodeId node : current_) {
     plan_.change.apply(plane, node);
-    if (wipes_current() && plane.world().exists(node)) plane.before_crash(node, {.wipe = true});
+    if (wipes_current()) plane.before_crash(node, {.wipe = true});
   }
   steps_.push_back({.node = current_.back(), .stopped = now});
   enter(Phase::kRestart, now);
