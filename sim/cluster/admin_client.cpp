@@ -11,27 +11,21 @@
 namespace kraftsim::cluster {
 namespace {
 
-constexpr Duration kAdminRequestTimeout = std::chrono::seconds(30);  // request.timeout.ms
-constexpr Duration kAdminApiTimeout = std::chrono::seconds(60);      // default.api.timeout.ms
-constexpr Duration kAdminMetadataMaxAge = std::chrono::minutes(5);   // metadata.max.age.ms
+constexpr Duration kAdminMetadataMaxAge = std::chrono::minutes(5);  // metadata.max.age.ms
 
 }  // namespace
 
 AdminClient::AdminClient(const ClusterSpec& spec, world::Channel channel, const Settings& settings, std::uint64_t seed)
     : channel_(channel),
-      retry_backoff_(settings.retry_backoff),
+      settings_(settings),
       rng_(kraft::Rng::stream(seed, channel, "admin.client")),
       brokers_(ids_of(spec.brokers), settings.rebootstraps) {}
 
 // ---- calls ----
 
-void AdminClient::submit(Time now, Call call, Route route) {
-  const auto [added, is_new] = calls_.try_emplace(call, State{.submitted = now, .route = route});
+void AdminClient::submit(Time now, Call call, Route route, std::uint32_t client) {
+  const auto [added, is_new] = calls_.try_emplace(call, State{.submitted = now, .route = route, .client = client});
   ENSURE(is_new, "a call is submitted once");
-  if (route == Route::kController && !idle_forwarders_.empty()) {
-    added->second.forwarder = idle_forwarders_.back();
-    idle_forwarders_.pop_back();
-  }
   if (metadata_expires_ == kraft::kNever) metadata_expires_ = now + kAdminMetadataMaxAge;
   schedule(call, added->second, now);
 }
@@ -44,7 +38,7 @@ void AdminClient::retry(Time now, Call call) {
     wants_refresh_ = true;
     if (controller_ == state.assigned) controller_.reset();
   }
-  back_off(now, call, state);
+  back_off(now, call, state, kraft::Error::kNotController);
   drop_stale_deadlines();
 }
 
@@ -53,7 +47,6 @@ std::optional<Time> AdminClient::end(Call call) {
   if (found == calls_.end()) return std::nullopt;
   State& state = found->second;
   const Time submitted = state.submitted;
-  if (state.forwarder) idle_forwarders_.push_back(*state.forwarder);
   unassign(state);
   calls_.erase(found);
   drop_stale_deadlines();
@@ -67,13 +60,12 @@ AdminClient::Due AdminClient::poll(world::World& world) {
   for (; !deadlines_.empty() && deadlines_.top().first <= now; drop_stale_deadlines()) {
     const Call call = deadlines_.top().second;
     State& state = calls_.at(call);
-    if (state.submitted + kAdminApiTimeout <= now) {
-      due.failed.push_back(call);
-      due.reasons.emplace_back(call, Reason{.key = "default.api.timeout.ms", .timeout = kAdminApiTimeout});
-      state.deadline = kraft::kNever;  // its state stays until `end`
+    if (state.failure || state.submitted + call_timeout() <= now) {
+      expire(world, call, state, due);
     } else if (state.assigned) {
       due.reasons.emplace_back(
-          call, Reason{.key = keys::kRequestTimeout.name, .timeout = kAdminRequestTimeout, .peer = state.assigned});
+          call,
+          Reason{.key = keys::kRequestTimeout.name, .timeout = settings_.request_timeout, .peer = state.assigned});
       close(world, *state.assigned);
     } else {
       dispatch(world, call, state, due);
@@ -88,33 +80,45 @@ Time AdminClient::wake_at() const {
                   refresh_ ? refresh_->deadline : next_refresh());
 }
 
+/// The call has no time or no retries left. Its state stays until `end`.
+void AdminClient::expire(world::World& world, Call call, State& state, Due& due) {
+  state.deadline = kraft::kNever;
+  due.failed.emplace_back(call, state.failure.value_or(kraft::Error::kRequestTimedOut));
+  if (state.failure) return;
+  const char* const key = settings_.api_timeout ? "default.api.timeout.ms" : keys::kRequestTimeout.name;
+  due.reasons.emplace_back(call, Reason{.key = key, .timeout = call_timeout()});
+  // Without a longer limit for the call, no request ever reaches its own timeout, which would close the connection.
+  if (!settings_.api_timeout && state.assigned) close(world, *state.assigned);
+}
+
 void AdminClient::dispatch(world::World& world, Call call, State& state, Due& due) {
   const Time now = world.now();
   if (state.route == Route::kQuorumLeader) {
     due.send.emplace_back(call, NodeId(-1));
-    return schedule(call, state, now + kAdminRequestTimeout);
+    return schedule(call, state, now + settings_.request_timeout);
   }
   const std::optional<NodeId> broker = state.route == Route::kController ? controller_for(state) : least_loaded(world);
   if (!broker && state.route == Route::kController) {
     wants_refresh_ = true;
     return schedule(call, state, kraft::kNever);
   }
-  if (!broker) return schedule(call, state, now + retry_backoff_.initial);
+  if (!broker) return schedule(call, state, now + settings_.retry_backoff.initial);
   const Time connects_at = world.connection_status(kClientNode, *broker, channel_).retry_at;
   if (connects_at > now) return schedule(call, state, connects_at);
   assign(state, *broker);
   due.send.emplace_back(call, *broker);
-  schedule(call, state, now + kAdminRequestTimeout);
+  schedule(call, state, now + settings_.request_timeout);
 }
 
 // ---- the choice of a node ----
 
-std::optional<NodeId> AdminClient::controller_for(State& state) {
+std::optional<NodeId> AdminClient::controller_for(const State& state) {
   if (!channel::is_kraft(channel_)) return controller_;
   const std::vector<NodeId>& live = brokers_.all();
   if (live.empty()) return std::nullopt;
-  if (!state.forwarder || !brokers_.contains(*state.forwarder)) state.forwarder = live[rng_.below(live.size())];
-  return state.forwarder;
+  if (!controller_ || !brokers_.contains(*controller_)) controller_ = live[rng_.below(live.size())];
+  const auto named = static_cast<std::size_t>(std::ranges::lower_bound(live, *controller_) - live.begin());
+  return live[(named + state.client) % live.size()];
 }
 
 /// NetworkClient.leastLoadedNode. None if every broker is in its reconnect backoff.
@@ -153,9 +157,10 @@ void AdminClient::unassign(State& state) {
 
 // ---- failures ----
 
-void AdminClient::back_off(Time now, Call call, State& state) {
+void AdminClient::back_off(Time now, Call call, State& state, kraft::Error error) {
   unassign(state);
-  state.not_before = now + retry_backoff_.draw(state.tries++, rng_);
+  if (state.tries >= settings_.retries) state.failure = error;
+  state.not_before = state.failure ? now : now + settings_.retry_backoff.draw(state.tries++, rng_);
   schedule(call, state, state.not_before);
 }
 
@@ -178,13 +183,12 @@ void AdminClient::close(world::World& world, NodeId node) {
 std::vector<AdminClient::Call> AdminClient::fail_calls(Time now, NodeId node, bool were_sent) {
   wants_refresh_ = wants_refresh_ || is_broker(node);
   if (refresh_ && refresh_->broker == node) refresh_.reset();
-  std::erase(idle_forwarders_, node);
   std::vector<Call> failed;
   for (auto& [call, state] : calls_) {
     if (state.assigned != node || state.deadline == kraft::kNever) continue;
     failed.push_back(call);
     if (were_sent) {
-      back_off(now, call, state);
+      back_off(now, call, state, kraft::Error::kNetworkException);
     } else {
       unassign(state);
       schedule(call, state, now);
@@ -202,11 +206,11 @@ Time AdminClient::next_refresh() const {
 
 void AdminClient::refresh_metadata(world::World& world) {
   const Time now = world.now();
-  refresh_not_before_ = now + retry_backoff_.initial;
+  refresh_not_before_ = now + settings_.retry_backoff.initial;
   brokers_.before_request(now);
   const std::optional<NodeId> broker = least_loaded(world);
   if (!broker) return;
-  refresh_ = Refresh{.broker = *broker, .deadline = now + kAdminRequestTimeout};
+  refresh_ = Refresh{.broker = *broker, .deadline = now + settings_.request_timeout};
   world.request(kClientNode, *broker, kraft::share<MetadataMessage>(std::nullopt), channel_);
 }
 
@@ -231,7 +235,6 @@ void AdminClient::receive(world::World& world, NodeId broker, const ClusterMetad
       world.withdraw_unsent(kClientNode, *state.assigned, channel_);
       unassign(state);
     }
-    state.forwarder.reset();
     schedule(call, state, std::max(now, state.not_before));
   }
   drop_stale_deadlines();
@@ -240,7 +243,7 @@ void AdminClient::receive(world::World& world, NodeId broker, const ClusterMetad
 // ---- deadlines ----
 
 void AdminClient::schedule(Call call, State& state, Time next) {
-  const Time deadline = std::min(next, state.submitted + kAdminApiTimeout);
+  const Time deadline = std::min(next, state.submitted + call_timeout());
   if (std::exchange(state.deadline, deadline) != deadline) deadlines_.emplace(deadline, call);
 }
 

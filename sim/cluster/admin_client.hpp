@@ -1,9 +1,9 @@
 // AdminClient: which broker receives each administrative call, and when a call is retried (KafkaAdminClient and
 // AdminMetadataManager). It does not know what a call contains; its owner sends the requests and reads the responses.
 //
-// A Kafka admin client has one call in flight per broker, so concurrent calls stand for separate clients. These share
-// their connections and their list of brokers here. In KRaft mode each keeps the random broker that was named to it as
-// the controller, and a new call reuses the client that finished last.
+// In KRaft mode, a Metadata response names a random broker as the controller, and a client sends its calls there until
+// its next response, however long they wait. Several clients share their connections and their metadata here: client N
+// takes the N-th broker after the named one. Calls wait at the broker, and not, as in Kafka, in the client.
 #pragma once
 
 #include <chrono>
@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/error.hpp"
 #include "core/base/rng.hpp"
 #include "sim/cluster/known_brokers.hpp"
 #include "sim/cluster/metadata_message.hpp"
@@ -34,18 +35,21 @@ class AdminClient {
   struct Settings {
     world::Backoff retry_backoff{};
     bool rebootstraps = false;
+    Duration request_timeout = std::chrono::seconds(30);             // request.timeout.ms
+    std::optional<Duration> api_timeout = std::chrono::seconds(60);  // default.api.timeout.ms; none: request_timeout
+    std::uint32_t retries = UINT32_MAX;
   };
   struct Due {
-    std::vector<std::pair<Call, NodeId>> send;     // to this broker, now
-    std::vector<Call> failed;                      // `end` them
-    std::vector<std::pair<Call, Reason>> reasons;  // of timeouts; the owner adds the API
+    std::vector<std::pair<Call, NodeId>> send;          // to this broker, now
+    std::vector<std::pair<Call, kraft::Error>> failed;  // `end` them
+    std::vector<std::pair<Call, Reason>> reasons;       // of timeouts; the owner adds the API
   };
 
   /// `channel` also selects the metadata mode.
   AdminClient(const ClusterSpec& spec, world::Channel channel, const Settings& settings, std::uint64_t seed);
 
-  /// The call is due at once.
-  void submit(Time now, Call call, Route route);
+  /// The call is due at once. `client` is Operation::client.
+  void submit(Time now, Call call, Route route, std::uint32_t client = 0);
   /// The response was NOT_CONTROLLER, or the owner found no quorum leader.
   void retry(Time now, Call call);
   void sent_to(Call call, NodeId leader) { assign(calls_.at(call), leader); }
@@ -63,11 +67,12 @@ class AdminClient {
   struct State {
     Time submitted{};
     Route route{};
-    std::optional<NodeId> forwarder{};  // KRaft: the broker that its client takes for the controller
-    std::optional<NodeId> assigned{};   // its request is in flight there, or waits for the connection
-    Time not_before{};                  // the end of the retry backoff
-    Time deadline = kraft::kNever;      // of the attempt or the wait, at the latest that of the call
+    std::uint32_t client = 0;
+    std::optional<NodeId> assigned{};  // its request is in flight there, or waits for the connection
+    Time not_before{};                 // the end of the retry backoff
+    Time deadline = kraft::kNever;     // of the attempt or the wait, at the latest that of the call
     std::uint32_t tries = 0;
+    std::optional<kraft::Error> failure{};  // it has used up its retries, and fails with this at its deadline
   };
   struct Refresh {
     NodeId broker;
@@ -75,11 +80,13 @@ class AdminClient {
   };
 
   void dispatch(world::World& world, Call call, State& state, Due& due);
-  [[nodiscard]] std::optional<NodeId> controller_for(State& state);
+  void expire(world::World& world, Call call, State& state, Due& due);
+  [[nodiscard]] Duration call_timeout() const { return settings_.api_timeout.value_or(settings_.request_timeout); }
+  [[nodiscard]] std::optional<NodeId> controller_for(const State& state);
   [[nodiscard]] std::optional<NodeId> least_loaded(const world::World& world);
   void assign(State& state, NodeId node);
   void unassign(State& state);
-  void back_off(Time now, Call call, State& state);
+  void back_off(Time now, Call call, State& state, kraft::Error error);
   void schedule(Call call, State& state, Time next);
   void drop_stale_deadlines();
   void close(world::World& world, NodeId node);
@@ -88,13 +95,12 @@ class AdminClient {
   [[nodiscard]] Time next_refresh() const;
 
   world::Channel channel_;
-  world::Backoff retry_backoff_;
+  Settings settings_;
   kraft::Rng rng_;
 
   KnownBrokers brokers_;
-  std::optional<NodeId> controller_;     // ZooKeeper mode
-  std::vector<NodeId> idle_forwarders_;  // KRaft: of the clients without a call, the latest last
-  std::optional<Refresh> refresh_;       // the Metadata request in flight
+  std::optional<NodeId> controller_;  // of the last Metadata response; KRaft: drawn at its first use
+  std::optional<Refresh> refresh_;    // the Metadata request in flight
   bool wants_refresh_ = false;
   Time refresh_not_before_{};
   Time metadata_expires_ = kraft::kNever;  // from the first call on

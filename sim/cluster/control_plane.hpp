@@ -36,6 +36,7 @@ struct Operation {
   QuorumChange change{};   // of kChangeQuorum, which goes to the quorum's leader
   std::uint64_t draw = 0;  // of kAdminister: a random number that says what is asked for
   AdministrationLoad load{};  // of kAdminister
+  std::uint32_t client = 0;   // the admin client that makes the call
 };
 
 /// Of a disk; `path` is relative to what the node calls its log directory.
@@ -82,7 +83,8 @@ class ControlPlane {
   [[nodiscard]] virtual bool reads_wall_clock() const { return false; }
   /// Whether disks have contents here. If not, faults can at most wipe them.
   [[nodiscard]] virtual bool keeps_disk_contents() const { return false; }
-  /// Says what the crash that the world is about to be told of does to the node's disk.
+  /// Says what the crash that the world is about to be told of does to the node's disk. A wipe also takes effect at a
+  /// clean exit, or at the next start if no process runs.
   virtual void before_crash(NodeId, const CrashFault&) {}
   /// From now on the node's disk reports as synced what a power failure would take, or does so no longer.
   virtual void lie_about_fsync(NodeId, bool) {}

@@ -27,6 +27,8 @@ namespace kraftsim::cluster {
 [[nodiscard]] std::string_view first_release_of_key(std::string_view key);
 /// The first series that can upgrade a static quorum to kraft.version 1.
 inline constexpr std::string_view kFirstReleaseToUpgradeQuorum = "4.1";
+/// The first series whose admin client retries until default.api.timeout.ms (KIP-533).
+inline constexpr std::string_view kFirstReleaseWithAdminApiTimeout = "2.5";
 
 /// The last series in which a node compares controller.quorum.voters with its quorum-state file (removed by
 /// KAFKA-16526), and in which only voters can exchange election requests (INCONSISTENT_VOTER_SET).

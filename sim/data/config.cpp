@@ -37,7 +37,14 @@ ClientConfig client_config(const cluster::ConfigValues& values) {
 cluster::AdminClient::Settings admin_settings(const cluster::ClusterSpec& spec) {
   const ClientConfig config =
       client_config(cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kClient));
-  return {.retry_backoff = config.retry_backoff, .rebootstraps = config.rebootstraps};
+  cluster::AdminClient::Settings settings{.retry_backoff = config.retry_backoff, .rebootstraps = config.rebootstraps};
+  if (!spec.release.empty() &&
+      cluster::version_number(spec.release) < cluster::version_number(cluster::kFirstReleaseWithAdminApiTimeout)) {
+    settings.request_timeout = std::chrono::seconds(120);
+    settings.api_timeout.reset();
+    settings.retries = 5;
+  }
+  return settings;
 }
 
 }  // namespace kraftsim::data

@@ -129,14 +129,14 @@ void Clients::submit(world::World& world, const Operation& operation, const std:
     open.request = request_for(operation, hosts);
     route = route_of(*open.request);
   }
-  admin_.submit(world.now(), operation.id, route);
+  admin_.submit(world.now(), operation.id, route, operation.client);
   timer(world, hosts, effects);
 }
 
 void Clients::timer(world::World& world, const std::vector<Host>& hosts, Effects& effects) {
   const cluster::AdminClient::Due due = admin_.poll(world);
   for (const auto& [id, reason] : due.reasons) effects.reasons.emplace_back(reason).request = open_.at(id).api();
-  for (const std::uint64_t id : due.failed) finish(id, line(Error::kRequestTimedOut), effects);
+  for (const auto& [id, error] : due.failed) finish(id, line(error), effects);
   for (const auto& [id, broker] : due.send) ask(world.now(), id, broker, hosts, effects);
   if (!due.failed.empty()) create_initial_topics(world, hosts, effects);
 }

@@ -219,7 +219,7 @@ struct NotModelled {
   bool hides_client_outages = false;  // real producers and consumers would stall where the simulated ones do not
   std::string general_text{};         // if `text` names nodes: the same without them, for reports of many runs
 };
-/// The mechanism without which a run's mean operation latency is only a lower bound.
+/// In results that release 0.4.0 has saved, it makes a run's mean operation latency a lower bound.
 inline constexpr std::string_view kAdminCallQueue = "admin_call_queue";
 
 /// Waits that had not ended when the run did, with their length so far.

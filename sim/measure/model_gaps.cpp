@@ -108,26 +108,6 @@ std::vector<NodeId> restarted_brokers(const Episodes& episodes, bool unclean_onl
   return brokers;
 }
 
-/// The fault can delay a response without closing the connection.
-bool silences(const FaultSeen& fault) {
-  const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
-  return (crash != nullptr && crash->machine) ||
-         is_one_of<cluster::PauseFault, cluster::PartitionFault, cluster::CutFault, cluster::FlakyFault,
-                   cluster::BadLinkFault>(fault);
-}
-
-/// Whether a call kept waiting after a later one had succeeded.
-bool has_overtaken_call(std::vector<Asked> calls) {
-  std::ranges::stable_sort(calls, std::greater{}, &Asked::at);
-  Time later_success = kraft::kNever;
-  for (const Asked& call : calls) {
-    const Time ended = call.at + call.took;
-    if (ended - kNoticed >= later_success) return true;
-    if (call.error.empty()) later_success = std::min(later_success, ended);
-  }
-  return false;
-}
-
 }  // namespace
 
 EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episodes) {
@@ -146,8 +126,7 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
   return changes;
 }
 
-std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, const Operations& operations,
-                                    Time end) {
+std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, Time end) {
   std::vector<NotModelled> gaps;
   const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   if (pending != seen.waiting.end()) {
@@ -180,12 +159,6 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
   for (const cluster::ReleaseGap gap : seen.release_gaps) {
     const cluster::ReleaseGapDescription description = describe(gap);
     gaps.push_back({.mechanism = std::string(description.mechanism), .text = std::string(description.text)});
-  }
-  if (seen.coordination == cluster::Coordination::kKraft && !brokers_hit(seen, silences).empty() &&
-      has_overtaken_call(operations.asked)) {
-    gaps.push_back({.mechanism = std::string(kAdminCallQueue),
-                    .text = "admin calls that queue behind a stalled call of the same client. Here they go to other "
-                            "brokers, so a single real client would have more slow operations."});
   }
   if (!seen.has_topics) return gaps;
   const auto note = [&](const char* mechanism, std::vector<NodeId> brokers, const std::string& what,

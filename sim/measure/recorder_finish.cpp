@@ -169,7 +169,7 @@ Measures Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short, 
   measures.voters_behind = std::ssize(behind);
   measures.unfinished = unfinished(measures, end);
   measure_episodes(episodes(), inputs_.is_supervised, end, measures);
-  measures.not_modelled = model_gaps(inputs_, episodes(), measures.operations, end);
+  measures.not_modelled = model_gaps(inputs_, episodes(), end);
   add_to_measures(watched, began_, measures);
 
   tell(inputs_,

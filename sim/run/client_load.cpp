@@ -1,8 +1,6 @@
 // Operations are numbered in the order in which they are asked for; the topics of a load are named after theirs.
 #include "sim/run/client_load.hpp"
 
-#include <algorithm>
-
 #include "sim/run/due.hpp"
 
 namespace kraftsim::scenario {
@@ -12,7 +10,10 @@ using cluster::Operation;
 ClientLoad::ClientLoad(const cluster::ClusterSpec& spec, std::uint64_t seed)
     : spec_(&spec),
       rng_(kraft::Rng::stream(seed, 0, "workload")),
-      topics_(spec.workload.create_topics.size()) {}
+      topics_(spec.workload.create_topics.size()) {
+  for (const cluster::CreateTopicsLoad& load : spec.workload.create_topics) callers_.emplace_back(load.clients);
+  callers_.insert(callers_.end(), spec.workload.administration.size(), cluster::AdminCallers(0));
+}
 
 void ClientLoad::begin(world::World& world, Time start) {
   start_ = start;
@@ -34,39 +35,45 @@ std::vector<Operation> ClientLoad::create_topic(std::size_t load, cluster::Contr
   const auto is_over = [&](Time at) { return what.until && at - start_ > *what.until; };
   if (is_over(world.now())) return {};
   schedule(world, world.now() + what.every, Due::kCreateTopic, load);
-  if (what.clients > 0) {
-    const auto busy = std::ranges::count(open_, load, [](const auto& open) { return open.second; });
-    if (busy >= what.clients) return {};
-  }
-  if (spec_->brokers.empty()) return {};
+  if (callers_[load].is_full() || spec_->brokers.empty()) return {};
   std::deque<std::string>& topics = topics_[load];
   const bool enough = topics.size() >= static_cast<std::size_t>(what.keep);
   // Of clients that wait for their answers, one call is one client's turn.
-  if (enough && what.clients > 0) return delete_topic(load);
+  if (enough && what.clients > 0) return delete_topic(load, world.now());
   // A deletion at the same instant would queue behind the creation in some runs, and double its latency there.
   const Time deletion = world.now() + what.every / 2;
   if (enough && !is_over(deletion)) schedule(world, deletion, Due::kDeleteTopic, load);
   topics.push_back("w" + std::to_string(load) + "-" + std::to_string(operations_ + 1));
-  return calls(load, Operation::Kind::kCreateTopic, topics.back());
+  return calls(load, Operation::Kind::kCreateTopic, topics.back(), world.now());
 }
 
-std::vector<Operation> ClientLoad::delete_topic(std::size_t load) {
+std::vector<Operation> ClientLoad::delete_topic(std::size_t load, Time now) {
   const std::string oldest = std::move(topics_[load].front());
   topics_[load].pop_front();
-  return calls(load, Operation::Kind::kDeleteTopic, oldest);
+  return calls(load, Operation::Kind::kDeleteTopic, oldest, now);
 }
 
-std::vector<Operation> ClientLoad::calls(std::size_t load, Operation::Kind kind, const std::string& topic) {
+/// Different entries have different clients.
+std::uint32_t ClientLoad::next_client(std::size_t entry, Time now) {
+  return static_cast<std::uint32_t>(entry) + callers_[entry].begin(operations_ + 1, now);
+}
+
+void ClientLoad::answered(std::uint64_t operation, Time now) {
+  for (cluster::AdminCallers& callers : callers_) callers.end(operation, now);
+}
+
+std::vector<Operation> ClientLoad::calls(std::size_t load, Operation::Kind kind, const std::string& topic, Time now) {
   const cluster::CreateTopicsLoad& what = spec_->workload.create_topics[load];
   std::vector<Operation> operations;
-  for (std::int32_t client = 0; client <= what.rivals; ++client) {
+  std::uint32_t client = next_client(load, now);
+  for (std::int32_t rival = 0; rival <= what.rivals; ++rival) {
     operations.push_back({.id = ++operations_,
                           .kind = kind,
                           .topic = topic,
                           .partitions = what.partitions,
-                          .replication = what.replication});
+                          .replication = what.replication,
+                          .client = client++});
   }
-  if (what.clients > 0) open_[operations.front().id] = load;
   return operations;
 }
 
@@ -83,8 +90,13 @@ std::optional<Operation> ClientLoad::administer(std::size_t load, cluster::Contr
   const cluster::AdministrationLoad& what = spec_->workload.administration[load];
   schedule(world, world.now() + what.every, Due::kAdminister, load);
   if (spec_->brokers.empty()) return std::nullopt;
-  return Operation{
-      .id = ++operations_, .kind = Operation::Kind::kAdminister, .topic = {}, .draw = rng_.next(), .load = what};
+  const std::uint32_t client = next_client(topics_.size() + load, world.now());
+  return Operation{.id = ++operations_,
+                   .kind = Operation::Kind::kAdminister,
+                   .topic = {},
+                   .draw = rng_.next(),
+                   .load = what,
+                   .client = client};
 }
 
 }  // namespace kraftsim::scenario

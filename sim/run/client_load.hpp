@@ -4,12 +4,12 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/base/rng.hpp"
+#include "sim/cluster/admin_callers.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -25,24 +25,27 @@ class ClientLoad {
   /// The operations that are due. They are the caller's to submit.
   [[nodiscard]] std::vector<cluster::Operation> create_topic(std::size_t load, cluster::ControlPlane& plane);
   /// Deletes the load's oldest topic.
-  [[nodiscard]] std::vector<cluster::Operation> delete_topic(std::size_t load);
+  [[nodiscard]] std::vector<cluster::Operation> delete_topic(std::size_t load, Time now);
   [[nodiscard]] cluster::Operation change_quorum(std::size_t change);
   [[nodiscard]] cluster::Operation change_quorum(const cluster::QuorumChange& change);
   /// None if there is nobody to ask.
   [[nodiscard]] std::optional<cluster::Operation> administer(std::size_t load, cluster::ControlPlane& plane);
   /// Its client may ask for something else now.
-  void answered(std::uint64_t operation) { open_.erase(operation); }
+  void answered(std::uint64_t operation, Time now);
 
  private:
   /// The call of one client, and those of its rivals.
-  std::vector<cluster::Operation> calls(std::size_t load, cluster::Operation::Kind kind, const std::string& topic);
+  std::vector<cluster::Operation> calls(std::size_t load, cluster::Operation::Kind kind, const std::string& topic,
+                                        Time now);
+  /// Operation::client for the next operation of that entry of `callers_`.
+  std::uint32_t next_client(std::size_t entry, Time now);
 
   const cluster::ClusterSpec* spec_;
   kraft::Rng rng_;
   Time start_{};
   std::uint64_t operations_ = 0;
   std::vector<std::deque<std::string>> topics_;      // per create_topics load, the oldest first
-  std::map<std::uint64_t, std::size_t> open_;        // operations that a client of that load waits for
+  std::vector<cluster::AdminCallers> callers_;       // per create_topics load, then per administration load
 };
 
 }  // namespace kraftsim::scenario

@@ -275,13 +275,16 @@ void Run::due(Due what, std::size_t value) {
     return;
   }
   if (what == Due::kDeleteTopic) {
-    for (const cluster::Operation& operation : load_.delete_topic(value)) submit(operation);
+    for (const cluster::Operation& operation : load_.delete_topic(value, plane_->world().now())) submit(operation);
     return;
   }
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
     case Due::kFault:
-      if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) note_links(injected->cuts);
+      if (const cluster::Injected* injected = strokes_.strike(value, *plane_, recorder_)) {
+        note_links(injected->cuts);
+        supervisor_.fault_injected(*injected, plane_->world());
+      }
       break;
     case Due::kWatch: watch(); break;
     case Due::kFaultEnd: note_links(strokes_.end(value, *plane_, recorder_).cuts); break;
@@ -362,7 +365,7 @@ void Run::observe() {
       strokes_.reached(plane_->world(), entered->state);
     }
     if (const auto* done = get_if<cluster::OperationDone>(&observation.fact)) {
-      load_.answered(done->operation);
+      load_.answered(done->operation, observation.at);
       judge_.answered(*done, observation.at, *plane_);
     }
     if (holds_alternative<cluster::CommitAdvanced>(observation.fact)) {

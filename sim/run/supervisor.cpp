@@ -177,9 +177,23 @@ void Supervisor::timer_fired(std::size_t index, cluster::ControlPlane& plane, me
   }
 }
 
-void Supervisor::terminate(Unit& unit, cluster::ControlPlane& plane, Duration grace) {
+void Supervisor::fault_injected(const cluster::Injected& fault, world::World& world) {
+  if (!cluster::effects(fault.action).asks_first) return;
+  // A rolling restart has no absences: it applies the grace period itself.
+  for (const auto& [node, boot] : fault.absences) {
+    if (!world.is_supervised(node) || !world.exists(node)) continue;
+    Unit& unit = *std::ranges::find(units_, world.sharing(node), &Unit::nodes);
+    if (!unit.terminating) begin_grace_period(unit, world, unit.spec->grace);
+  }
+}
+
+void Supervisor::begin_grace_period(Unit& unit, world::World& world, Duration grace) {
   unit.terminating = true;
-  plan(unit, plane.world(), Task::kKill, plane.world().now() + grace);
+  plan(unit, world, Task::kKill, world.now() + grace);
+}
+
+void Supervisor::terminate(Unit& unit, cluster::ControlPlane& plane, Duration grace) {
+  begin_grace_period(unit, plane.world(), grace);
   cluster::send_sigterm(plane, unit.nodes.front());
 }
 

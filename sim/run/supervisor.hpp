@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/faults/fault_plan.hpp"
 #include "sim/cluster/supervision_spec.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/measure/supervisor_event.hpp"
@@ -26,6 +27,8 @@ class Supervisor {
   void detach(world::World& world);
 
   void process_changed(const world::ProcessChange& change, world::World& world, measure::Recorder& recorder);
+  /// If the fault has sent SIGTERM, kills the processes that outlast their grace period.
+  void fault_injected(const cluster::Injected& fault, world::World& world);
   /// Handles Due::kSupervisor.
   void timer_fired(std::size_t index, cluster::ControlPlane& plane, measure::Recorder& recorder);
 
@@ -62,6 +65,7 @@ class Supervisor {
   static void restart(Unit& unit, world::World& world, measure::Recorder& recorder);
   static void probe(Unit& unit, cluster::ControlPlane& plane, measure::Recorder& recorder);
   static void probe_passed(Unit& unit, world::World& world);
+  static void begin_grace_period(Unit& unit, world::World& world, kraft::Duration grace);
   static void terminate(Unit& unit, cluster::ControlPlane& plane, kraft::Duration grace);
 
   std::vector<Unit> units_;

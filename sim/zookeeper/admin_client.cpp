@@ -43,7 +43,7 @@ void AdminClient::timer(world::World& world, Effects& fx) {
     reason.request = api_name(requests_.at(operation));
     fx.observe(kClientNode, std::move(reason));
   }
-  for (const std::uint64_t operation : due.failed) finish(operation, line(kraft::Error::kRequestTimedOut), fx);
+  for (const auto& [operation, error] : due.failed) finish(operation, line(error), fx);
   for (const auto& [operation, broker] : due.send) fx.request(broker, requests_.at(operation));
 }
 

@@ -26,6 +26,12 @@ ClusterSpec three_brokers() {
   return spec;
 }
 
+AdminClient::Settings settings_in(const char* release) {
+  ClusterSpec spec;
+  spec.release = release;
+  return data::admin_settings(spec);
+}
+
 struct Rig {
   struct Sent {
     Time at;
@@ -37,11 +43,12 @@ struct Rig {
   ClusterMetadata metadata{.brokers = {a, b, c}, .controller = b};
   std::vector<Sent> sent;
   std::vector<Time> failed;
+  std::vector<kraft::Error> errors;
 
-  explicit Rig(world::Channel on, std::uint64_t seed = 1, world::Backoff retry_backoff = {100ms, 1s})
+  explicit Rig(world::Channel on, std::uint64_t seed = 1, const AdminClient::Settings& settings = {{100ms, 1s}})
       : channel(on),
         world(with_network({.seed = seed}, three_brokers())),
-        client(three_brokers(), on, {.retry_backoff = retry_backoff}, seed) {
+        client(three_brokers(), on, settings, seed) {
     for (const NodeId node : {kClientNode, a, b, c}) {
       world.add_node(node, {});
       world.start(node);
@@ -81,7 +88,8 @@ struct Rig {
       sent.push_back({world.now(), broker});
       world.request(kClientNode, broker, world::text("call"), channel);
     }
-    for (const AdminClient::Call call : due.failed) {
+    for (const auto& [call, error] : due.failed) {
+      errors.push_back(error);
       failed.push_back(world.now());
       client.end(call);
     }
@@ -125,6 +133,44 @@ TEST_CASE("in KRaft mode, a client keeps the random broker that was named to it 
   CHECK(chosen == std::set{a, b, c});
 }
 
+TEST_CASE("in KRaft mode, later calls of a client follow a stalled one, and other clients use other brokers") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Rig rig(channel::kKraftAdmin, seed);
+    for (std::uint32_t call = 0; call < 12; ++call) {
+      rig.client.submit(rig.world.now(), call, Route::kController, call % 3);
+      rig.run(rig.world.now() - Time{} + 1s);
+    }
+    REQUIRE(rig.sent.size() == 12);
+    CHECK(std::set{rig.sent[0].broker, rig.sent[1].broker, rig.sent[2].broker} == std::set{a, b, c});
+    for (std::size_t i = 3; i < rig.sent.size(); ++i) CHECK(rig.sent[i].broker == rig.sent[i - 3].broker);
+  }
+}
+
+TEST_CASE("before Kafka 2.5, a call fails at its sixth NOT_CONTROLLER") {
+  for (const char* release : {"1.1", "2.4.1", "2.5"}) {
+    Rig rig(channel::kZookeeperAdmin, 1, settings_in(release));
+    rig.client.submit(at(0s), 1, Route::kController);
+    for (Duration now = 1s; now <= 10s; now += 1s) {
+      rig.run(now);
+      rig.client.retry(at(now), 1);
+    }
+    const bool is_limited = std::string_view(release) != "2.5";
+    CHECK(rig.sent.size() == (is_limited ? 6 : 10));
+    CHECK(rig.errors == std::vector<kraft::Error>(is_limited ? 1 : 0, kraft::Error::kNotController));
+  }
+}
+
+TEST_CASE("before Kafka 2.5, a request without a response fails after 120 s, and the next call finds the controller") {
+  Rig rig(channel::kZookeeperAdmin, 1, settings_in("2.4"));
+  rig.client.submit(at(0s), 1, Route::kController);
+  rig.run(1s);
+  rig.metadata.controller = c;
+  rig.run(130s);
+  CHECK(rig.sent.size() == 1);
+  CHECK(rig.failed == std::vector{at(120s)});
+  CHECK(rig.call(Route::kController).broker == c);
+}
+
 TEST_CASE("the least loaded broker is one with an idle connection, and never one that refuses connections") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Rig rig(channel::kKraftAdmin, seed);
@@ -137,9 +183,7 @@ TEST_CASE("the least loaded broker is one with an idle connection, and never one
 
 TEST_CASE("the retry backoff doubles up to its maximum; before KIP-580 it is constant") {
   const auto pauses = [](const char* release) {
-    ClusterSpec spec;
-    spec.release = release;
-    Rig rig(channel::kZookeeperAdmin, 1, data::admin_settings(spec).retry_backoff);
+    Rig rig(channel::kZookeeperAdmin, 1, settings_in(release));
     rig.client.submit(at(0s), 1, Route::kController);
     std::vector<Duration> found;
     for (Duration now = 2s; now <= 12s; now += 2s) {

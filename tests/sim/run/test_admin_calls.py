@@ -32,6 +32,30 @@ def test_calls_avoid_an_isolated_broker_after_their_first_timeout(mode, seed):
     assert max(int(row["took_ns"]) for row in late) < SECOND
 
 
+@both_modes
+@pytest.mark.parametrize("seed", range(4))
+def test_calls_follow_a_stalled_one_to_its_broker(mode, seed):
+    draw = random.Random(seed)
+    brokers, length = draw.randint(2, 5), draw.randint(3, 6)
+    load = [{"create_topics": {"every": f"{draw.randint(150, 600)}ms", "replication": 1}}]
+    scenario = {"coordination": mode, "duration": "12s", "cluster": {"brokers": {"count": brokers}}, "workload": load}
+    stalled = []
+    for broker in range(1, brokers + 1):
+        faults = [{"at": "3s", "pause": {"node": f"broker:{broker}", "for": f"{length}s"}}]
+        rows = table(scenario | {"faults": faults}, "operations", "--seed", str(seed))
+        during = [row for row in rows if 3 * SECOND < int(row["asked_at_ns"]) < (3 + length) * SECOND]
+        stalled.append(mean(int(row["asked_at_ns"]) + int(row["took_ns"]) > (3 + length) * SECOND for row in during))
+    assert max(stalled) == 1
+    assert mode == "zookeeper" or sorted(stalled)[-2] < 0.2
+
+
+def test_a_load_that_one_broker_cannot_forward_is_spread():
+    [runs] = samples(
+        {"duration": "10s", "workload": [{"create_topics": {"every": "15ms", "keep": 1000}}]}, 5, "operation_latency"
+    )
+    assert max(max(latencies) for latencies in runs) < SECOND / 2
+
+
 def test_add_voter_is_not_retried_when_the_new_voter_is_down():
     result = run(
         {

@@ -51,17 +51,3 @@ def test_a_commit_that_skips_the_leaders_fsync_counts_as_replication(seed):
     scenario = generate(rng, "zookeeper") | {"faults": [slow]}
     [total], [replication] = samples(scenario, 1, "commit_latency", "commit_replicated")
     assert median(replication) == median(total) > 0
-
-
-@seeds
-def test_kraft_does_not_win_because_calls_avoid_a_paused_broker(seed):
-    rng = random.Random(seed)
-    pause = {"at": "3s", "pause": {"node": f"broker:{rng.randint(1, 3)}", "for": f"{rng.randint(4, 6)}s"}}
-    scenario = generate(rng, ["kraft", "zookeeper"]) | {"faults": [pause]}
-    assert finding(scenario, "operation_latency") in ("better", "open")
-    assert "admin_call_queue" in on_scenario(
-        "sweep", scenario, "--seeds", "1-20", "--coordination", "kraft", "--format", "json"
-    )
-    assert "admin_call_queue" not in on_scenario(
-        "sweep", scenario | {"faults": []}, "--seeds", "1-20", "--format", "json"
-    )
