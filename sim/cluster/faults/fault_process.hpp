@@ -155,7 +155,8 @@ struct StopFault {
   Span restart_after{};
 
   static constexpr FaultCard kCard{.name = "stop",
-                                   .what = "Shuts a process down cleanly (SIGTERM).",
+                                   .what = "Shuts a process down cleanly (SIGTERM). A supervised process is killed if "
+                                           "it outlasts `supervision.grace`.",
                                    .example = R"({"node": "broker:1", "restart_after": "1m"})"};
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
