@@ -144,8 +144,8 @@ void bind_scenario(py::module_& module) {
         return start ? std::optional(std::pair(start->pointer, start->value)) : std::nullopt;
       },
       py::arg("scenario"), "The setting that lets faults strike at random moments of the nodes' timers.");
-  module.def("setting_pointer", &scenario::setting_pointer, py::arg("name"), py::arg("source"),
-             "The JSON pointer for a configuration key, or the pointer that was given.");
+  module.def("setting_pointers", &scenario::setting_pointers, py::arg("name"), py::arg("source"),
+             "The JSON pointers for a configuration key, or the pointer that was given.");
   module.def("schema", [] { return scenario::json_schema("scenario"); }, "The JSON Schema of scenarios.");
   module.def("targets", &cluster::target_names, "Whom a fault can be for; <n> and <name> stand for those of a node.");
 }

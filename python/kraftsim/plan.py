@@ -52,7 +52,7 @@ class Plan:
         self.simulator = _core.SIMULATOR
         given: dict[str, list[Any]] = {}
         for name, values in (grid or {}).items():
-            key = name if callable(scenario) else _core.setting_pointer(name, "grid")
+            key = name if callable(scenario) else _core.setting_pointers(name, "grid")[0]
             if key in given:
                 raise ValueError(f"grid {name}: expected each parameter once, got {key} twice")
             given[key] = list(values) if isinstance(values, Iterable) else []
@@ -67,7 +67,7 @@ class Plan:
             if callable(scenario):
                 chosen = scenario(**{key: given[key][index] for key, index in zip(given, indices)})
             else:
-                chosen = scenario.with_(settings) if settings else scenario
+                chosen = scenario.with_(dict(zip(grid or {}, settings.values()))) if settings else scenario
             self.points.append(Point(chosen, settings, dict(zip(names, settings.values()))))
         self.scenario = self.points[0].scenario if callable(scenario) else scenario
 

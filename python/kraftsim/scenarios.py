@@ -151,7 +151,8 @@ class Scenario:
         """
         settings = self._settings
         changes = [(f"/{key}", value) for key, value in _by_json_key(fields).items()]
-        changes += [(_core.setting_pointer(name, "with_"), value) for name, value in values.items()]
+        for name, value in values.items():
+            changes += [(pointer, value) for pointer in _core.setting_pointers(name, "with_")]
         try:
             for pointer, value in changes:
                 settings += (_appended(self._text, settings, pointer, json.dumps(plain(value))),)

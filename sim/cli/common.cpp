@@ -86,7 +86,8 @@ std::vector<scenario::Override> overrides(const Arguments& arguments) {
     if (equals == std::string::npos) {
       throw UsageError(fmt::format("--set: expected POINTER=VALUE, such as /cluster/brokers/count=15, got '{}'", text));
     }
-    result.push_back({scenario::setting_pointer(text.substr(0, equals), "--set " + text), text.substr(equals + 1)});
+    std::ranges::move(scenario::setting_overrides(text.substr(0, equals), text.substr(equals + 1), "--set " + text),
+                      std::back_inserter(result));
   }
   return result;
 }

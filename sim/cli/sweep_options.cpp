@@ -28,7 +28,8 @@ Axis axis_of(const std::string& text) {
     throw UsageError(
         fmt::format("--grid: expected POINTER=A,B, such as /cluster/controllers/count=3,5, got '{}'", text));
   }
-  axis.pointer = scenario::setting_pointer(axis.pointer, "--grid " + text);
+  const std::vector<std::string> pointers = scenario::setting_pointers(axis.pointer, "--grid " + text);
+  if (pointers.size() == 1) axis.pointer = pointers.front();
   return axis;
 }
 

@@ -9,6 +9,7 @@
 
 #include "sim/experiment/frame.hpp"
 #include "sim/run/variants.hpp"
+#include "sim/scenario/names.hpp"
 
 namespace kraftsim::report {
 namespace {
@@ -38,7 +39,7 @@ std::vector<Point> points_of(const Plan& plan, bool side_files) {
   std::vector<std::string> pointers;
   std::vector<std::size_t> sizes;
   for (const Axis& axis : plan.grid) {
-    pointers.push_back(axis.pointer);
+    pointers.push_back(scenario::setting_pointers(axis.pointer, "--grid").front());
     sizes.push_back(axis.values.size());
   }
   const std::vector<std::string> names = names_of(pointers);
@@ -48,7 +49,8 @@ std::vector<Point> points_of(const Plan& plan, bool side_files) {
     std::vector<PointValue> values;
     for (std::size_t i = 0; i < choice.size(); ++i) {
       values.push_back({names[i], pointers[i], plan.grid[i].values[choice[i]]});
-      options.overrides.push_back({pointers[i], values.back().value});
+      std::ranges::move(scenario::setting_overrides(plan.grid[i].pointer, values.back().value, "--grid"),
+                        std::back_inserter(options.overrides));
     }
     points.push_back({.values = std::move(values), .scenario = scenario::read_text(plan.text, plan.path, options)});
     if (plan.shuffle_ties) points.back().scenario.arguments += " --shuffle-ties";

@@ -16,7 +16,7 @@ namespace kraftsim::report {
 
 /// Values to try in one place of the scenario.
 struct Axis {
-  std::string pointer;
+  std::string pointer;              // or a bare key that sets several
   std::vector<std::string> values;  // as --set takes them
 };
 

@@ -50,9 +50,9 @@ std::string_view plural(KeyRole role) {
 
 std::string_view section_name(KeyRole role) { return role == KeyRole::kZookeeperServer ? "zookeeper" : plural(role); }
 
-std::string setting_pointer(const std::string& name, const std::string& source) {
+std::vector<std::string> setting_pointers(const std::string& name, const std::string& source) {
   using cluster::KeyRole;
-  if (name.empty() || name.starts_with('/')) return name;
+  if (name.empty() || name.starts_with('/')) return {name};
   const auto error = [&](std::string message, std::string suggestion = {}) {
     return ScenarioError({{source, 0, 0, {}, std::move(message), std::move(suggestion)}});
   };
@@ -68,8 +68,7 @@ std::string setting_pointer(const std::string& name, const std::string& source) 
                 object_type("scenario").find(name) != nullptr ? "/" + name : nearest(name, all));
   }
   // Both roles accept these keys, but one of them applies the setting.
-  if (roles.contains(KeyRole::kController) &&
-      (name.starts_with("controller.quorum.") || name == keys::kBrokerSessionTimeout.name)) {
+  if (roles.contains(KeyRole::kController) && name.starts_with("controller.quorum.")) {
     roles = {KeyRole::kController};
   } else if (name == keys::kBrokerHeartbeatInterval.name) {
     roles = {KeyRole::kBroker};
@@ -79,8 +78,18 @@ std::string setting_pointer(const std::string& name, const std::string& source) 
     pointers.push_back(role == KeyRole::kClient ? "/workload/N/clients/config/" + name
                                                 : fmt::format("/cluster/{}/config/{}", section_name(role), name));
   }
-  if (roles.size() == 1 && !roles.contains(KeyRole::kClient)) return pointers.front();
+  // The controllers enforce the session timeout, and some releases derive a broker's heartbeat timeout from it.
+  const bool must_agree = name == keys::kBrokerSessionTimeout.name;
+  if (must_agree || (roles.size() == 1 && !roles.contains(KeyRole::kClient))) return pointers;
   throw error(fmt::format("'{}' is ambiguous; expected {}", name, fmt::join(pointers, " or ")));
+}
+
+std::vector<Override> setting_overrides(const std::string& name, const std::string& value, const std::string& source) {
+  std::vector<Override> overrides;
+  for (const std::string& pointer : setting_pointers(name, source)) {
+    overrides.push_back({.pointer = pointer, .value = value, .repeats_previous = !overrides.empty()});
+  }
+  return overrides;
 }
 
 std::string nearest_target(std::string_view text) {

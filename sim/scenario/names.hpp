@@ -13,6 +13,8 @@
 
 namespace kraftsim::scenario {
 
+struct Override;
+
 using cluster::known_keys;
 using cluster::KnownKey;
 
@@ -29,9 +31,12 @@ inline constexpr std::array<std::string_view, 2> kRetiredServices{"client.respon
 [[nodiscard]] std::string_view plural(cluster::KeyRole role);
 /// The role's member of "cluster" in a scenario: "controllers", "brokers", "zookeeper".
 [[nodiscard]] std::string_view section_name(cluster::KeyRole role);
-/// A JSON pointer as it is, or the pointer for a bare configuration key. Throws ScenarioError, which names `source`, if
-/// the key is unknown or if several kinds of nodes read it.
-[[nodiscard]] std::string setting_pointer(const std::string& name, const std::string& source);
+/// A JSON pointer as it is, or the pointers that a bare configuration key sets; the first names the setting in results.
+/// Throws ScenarioError, which names `source`, if the key is unknown or if several kinds of nodes read it differently.
+[[nodiscard]] std::vector<std::string> setting_pointers(const std::string& name, const std::string& source);
+/// The overrides that give each of those pointers the value.
+[[nodiscard]] std::vector<Override> setting_overrides(const std::string& name, const std::string& value,
+                                                      const std::string& source);
 /// The target that was probably meant, or empty.
 [[nodiscard]] std::string nearest_target(std::string_view text);
 

@@ -43,6 +43,7 @@ struct Override {
   std::string pointer;
   std::string value;  // JSON; text that is not JSON stands for itself as a string: 150ms
   std::optional<std::string> kafka_home{};  // the directory whose jars have the release `value` (engine_choice.hpp)
+  bool repeats_previous = false;            // it applies the previous override's bare key to another role
 };
 
 struct ReadOptions {

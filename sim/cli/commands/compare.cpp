@@ -50,7 +50,8 @@ std::vector<std::string> texts(const Arguments& arguments, const char* option) {
 }
 
 /// "count=5, replication=3".
-std::string name_of(const std::vector<Override>& settings) {
+std::string name_of(std::vector<Override> settings) {
+  std::erase_if(settings, [](const Override& set) { return set.repeats_previous; });
   std::vector<std::string> pointers;
   for (const Override& set : settings) pointers.push_back(set.pointer);
   const std::vector<std::string> names = report::names_of(pointers);
@@ -83,8 +84,8 @@ Design design_of(const std::string& text) {
       throw UsageError(fmt::format("--variant: expected [NAME:] POINTER=VALUE,... such as "
                                    "\"five: /cluster/controllers/count=5,/cluster/brokers/count=6\", got '{}'", text));
     }
-    design.settings.push_back(
-        {scenario::setting_pointer(part.substr(0, equals), "--variant " + part), part.substr(equals + 1)});
+    std::ranges::move(scenario::setting_overrides(part.substr(0, equals), part.substr(equals + 1), "--variant " + part),
+                      std::back_inserter(design.settings));
   }
   design.named = !design.name.empty();
   if (!design.named) design.name = name_of(design.settings);
@@ -199,7 +200,7 @@ struct ImpliedVariant {
 
 /// Removes those overrides from `common`: of --set, or else of --engine, or else of --kafka.
 ImpliedVariant take_implied_variant(const Arguments& arguments, std::vector<Override>& common) {
-  const auto of_set = std::ssize(texts(arguments, "set"));  // they come last
+  const auto of_set = std::ssize(common) - std::ssize(engine_overrides(arguments));  // they come last
   if (of_set > 0) {
     ImpliedVariant variant{"--set", {common.end() - of_set, common.end()}};
     common.erase(common.end() - of_set, common.end());
