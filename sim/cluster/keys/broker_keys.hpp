@@ -70,7 +70,7 @@ inline constexpr Declaration kSocketConnectionSetupTimeout{
                  "Timeout of a connection attempt; replaces the network's setup_timeout for this node. It doubles "
                  "after each failed attempt, including a refused one."}},
     .history = {DefaultChange{"KIP-601", "2.7", kKernelConnectTimeoutMs,
-                              "Brokers and clients abandon a connection attempt after 10 to 30 s. Before, only the "
+                              "Brokers and clients abandon a connection attempt after 10 s at first. Before, only the "
                               "operating system or a request timeout ended it."}},
 };
 
@@ -83,7 +83,9 @@ inline constexpr Declaration kSocketConnectionSetupTimeoutMax{
     .max = kDayMs,
     .since = "2.7",
     .uses = {Use{Component::kNetwork, "Upper limit of the connection setup timeout."}},
-    .history = kSocketConnectionSetupTimeout.history,
+    .history = {kSocketConnectionSetupTimeout.history[0],
+                DefaultChange{"apache/kafka#10306", "2.8", 127'000,
+                              "The connection setup timeout grows to at most 30 s. Before, it grew to 127 s."}},
 };
 
 inline constexpr Declaration kConnectionsMaxIdle{
@@ -131,8 +133,11 @@ inline constexpr Declaration kLogSegmentBytes{
     .max = kIntMax,
     .uses = {Use{Component::kRecovery,
                  "Segment size of topic logs. After an unclean shutdown, the active segment of every log is validated. "
-                 "Requires the recovery model."}},
+                 "Requires the recovery model. From Kafka 4.1, a broker requires at least 1 MiB."}},
 };
+/// A broker of this series or a later one does not start with smaller segments (KIP-1030).
+inline constexpr std::string_view kFirstReleaseWithLargeSegments = "4.1";
+inline constexpr std::int64_t kSmallestLargeSegment = kMiB;
 
 inline constexpr Declaration kReplicaSocketReceiveBufferBytes{
     .name = "replica.socket.receive.buffer.bytes",

@@ -147,6 +147,9 @@ inline constexpr Declaration kMetadataMaxRetentionBytes{
     .uses = {Use{Component::kRaft,
                  "Size of log and snapshots above which old snapshots are deleted, with the log up to the next "
                  "snapshot. -1: no limit."}},
+    .history = {DefaultChange{"KAFKA-14393", "3.4", -1,
+                              "Old snapshots are deleted when the metadata log and its snapshots exceed 100 MiB. "
+                              "Before, only their age counted."}},
 };
 
 inline constexpr Declaration kMetadataMaxRetentionTime{

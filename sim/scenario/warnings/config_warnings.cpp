@@ -12,6 +12,7 @@
 #include "sim/data/config.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/object_view.hpp"
+#include "sim/scenario/versions.hpp"
 #include "sim/scenario/warnings/key_effects.hpp"
 #include "sim/scenario/warnings/release_warnings.hpp"
 
@@ -41,8 +42,25 @@ std::string fetch_wait_conflict(const Configured& broker, std::string_view key) 
   return {};
 }
 
+std::string segment_conflict(const Configured& broker, std::string_view key) {
+  const std::string_view release = broker.release.empty() ? kafka_versions().back() : broker.release;
+  if (key != keys::kLogSegmentBytes.name || broker.spec->coordination != Coordination::kKraft ||
+      version_number(release) < version_number(keys::kFirstReleaseWithLargeSegments) ||
+      broker.value(key) >= keys::kSmallestLargeSegment) {
+    return {};
+  }
+  return fmt::format("a Kafka broker refuses to start: expected {} to be at least {} from Kafka {}, got {}", key,
+                     keys::kSmallestLargeSegment, keys::kFirstReleaseWithLargeSegments, broker.value(key));
+}
+
+/// Why a Kafka broker does not start with its value of the key; empty if it does.
+std::string broker_refusal(const Configured& broker, std::string_view key) {
+  const std::string refusal = fetch_wait_conflict(broker, key);
+  return refusal.empty() ? segment_conflict(broker, key) : refusal;
+}
+
 std::string broker_conflict(const Configured& broker, std::string_view key) {
-  if (std::string refusal = fetch_wait_conflict(broker, key); !refusal.empty()) return refusal;
+  if (std::string refusal = broker_refusal(broker, key); !refusal.empty()) return refusal;
   const cluster::ClusterSpec& spec = *broker.spec;
   if (key == keys::kMinInsyncReplicas.name && broker.value(key) > 1 && !spec.combined &&
       has_eligible_leader_replicas(spec) && !spec.coordinators.front().config.contains(key)) {
@@ -112,7 +130,8 @@ class ConfigWarner {
       for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
         for (const cluster::NodeSpec& node : *nodes) {
           if (!selects(node.id, spec)) continue;
-          Configured next{.spec = &spec, .role = key_role(node.id, spec.coordination), .values = node.config};
+          const KeyRole role = key_role(node.id, spec.coordination);
+          Configured next{.spec = &spec, .role = role, .values = node.config, .release = node.release};
           if (all.empty() || all.back() != next) all.push_back(std::move(next));
         }
       }
@@ -200,9 +219,10 @@ class ConfigWarner {
 
 std::string refusal_to_start(const cluster::ClusterSpec& spec) {
   for (const cluster::NodeSpec& node : spec.brokers) {
-    const Configured broker{.spec = &spec, .role = KeyRole::kBroker, .values = node.config};
-    std::string refusal = fetch_wait_conflict(broker, keys::kReplicaFetchWaitMax.name);
-    if (!refusal.empty()) return refusal;
+    const Configured broker{.spec = &spec, .role = KeyRole::kBroker, .values = node.config, .release = node.release};
+    for (const char* key : {keys::kReplicaFetchWaitMax.name, keys::kLogSegmentBytes.name}) {
+      if (std::string refusal = broker_refusal(broker, key); !refusal.empty()) return refusal;
+    }
   }
   return {};
 }

@@ -17,6 +17,7 @@ struct Configured {
   cluster::ConfigValues values{};
   bool has_producers = false;  // of clients
   bool has_consumers = false;
+  std::string_view release{};  // of a node; empty: the newest
 
   /// The key's definition for this mode and role; null if there is none.
   [[nodiscard]] const cluster::ConfigKey* find(std::string_view key) const;

@@ -78,6 +78,8 @@ SHOWN_IN_TRACES = {("KIP-951", "client.leader.discovery"), ("KAFKA-16926", "cont
 SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601", "socket.connection.setup.timeout.max.ms"),
                    ("KAFKA-19541", "controller.quorum.fetch.max.bytes"),
                    ("KAFKA-19541", "controller.quorum.fetch.snapshot.max.bytes"),
+                   ("KAFKA-14393", "metadata.max.retention.bytes"),  # test_impossible_input.py, as is the next
+                   ("apache/kafka#10306", "socket.connection.setup.timeout.max.ms"),
                    ("KAFKA-14658", "broker.binds.when.ready"),  # tests/sim/run/test_probe_kills.py
                    ("KIP-1030", "num.recovery.threads.per.data.dir"),
                    ("KAFKA-19975", "controller.reassignment.waits.for.all.replicas")}
