@@ -27,12 +27,16 @@ enum class JmxSource : std::uint8_t {
   kMetadataDisk,
 };
 
+/// The values that a metric can have; of a summed metric, its sum. All but kFromMinusOne begin at 0.
+enum class JmxRange : std::uint8_t { kUnbounded, kFromMinusOne, kToOne, kToBrokers, kToControllers, kToPartitions };
+
 struct JmxMetric {
   std::string_view name;  // "kafka.controller:type=KafkaController,name=ActiveControllerCount"
   std::string_view what;
   /// None where the node has no such metric, or does not run.
   std::optional<std::int64_t> (*value)(const cluster::ControlPlane::NodeState& node);
   JmxSource source = JmxSource::kRaft;
+  JmxRange range = JmxRange::kUnbounded;
   bool is_summed = false;  // alert rules look at the sum over all nodes
 
   /// The sum over the nodes describes the cluster.

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/measure/metrics.hpp"
+#include "sim/scenario/alert_rules.hpp"
 #include "sim/scenario/cluster_builder.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/fault_builder.hpp"
@@ -193,11 +194,7 @@ class Builder {
     for (const Coordination each : wanted_) {
       const std::string_view release = clusters_.release(each);
       if (release.empty() || has(release, each)) continue;
-      view_.wrong(problems_, "kafka",
-                  each == Coordination::kKraft
-                      ? fmt::format("KRaft is production-ready only since Kafka 3.3; use coordination \"zookeeper\" "
-                                    "for {}", release)
-                      : fmt::format("Kafka {} does not support ZooKeeper; the last release that does is 3.9", release));
+      view_.wrong(problems_, "kafka", release_conflict(release, each));
     }
   }
 
@@ -212,7 +209,10 @@ class Builder {
   void check_cluster() {
     check_counts();
     check_real_names(cluster_view(), problems_);
-    for (const ObjectView& topics : cluster_view().objects("topics")) check_topics(topics, "count");
+    for (const ObjectView& topics : cluster_view().objects("topics")) {
+      check_topics(topics, "count");
+      check_topic_records(topics);
+    }
     for (const ObjectView& load : view_.objects("workload")) {
       if (load.has("create_topics")) check_topics(load.object("create_topics"), "keep");
       for (const std::string_view change : {"add_voter", "remove_voter", "finalize"}) {
@@ -345,6 +345,18 @@ class Builder {
                            clusters_.brokers()));
   }
 
+  /// A topic's own min.insync.replicas takes one of the records of its creation.
+  void check_topic_records(const ObjectView& topics) {
+    const Field& partitions = *object_type("topics").find("partitions");
+    if (topics.count("partitions") < partitions.max || topics.count("min_insync_replicas") == 0 ||
+        std::ranges::count(wanted_, Coordination::kKraft) == 0) {
+      return;
+    }
+    topics.wrong(problems_, "partitions",
+                 fmt::format("expected at most {} with min_insync_replicas, which is another record, got {}: {}",
+                             partitions.max - 1, partitions.max, partitions.why_max));
+  }
+
   void check_quorum_change(const ObjectView& change, bool of_voter) {
     if (!names(Coordination::kKraft)) {
       change.wrong(problems_, {}, "quorum changes require coordination \"kraft\"");
@@ -441,27 +453,13 @@ class Builder {
       if (view.has("metric")) {
         bounds(view, expected);
       } else if (view.has("no_alert")) {
-        expected.no_alert = alert_rule(view.object("no_alert"));
+        expected.no_alert = read_alert_rule(view.object("no_alert"), problems_);
         scenario_.expect.push_back(expected);
         if (scenario_.jmx == Duration{}) scenario_.jmx = std::chrono::seconds(1);
       } else if (view.has("verdict")) {
         scenario_.expect.push_back(expected);
       }
     }
-  }
-
-  static measure::AlertRule alert_rule(const ObjectView& view) {
-    using Is = measure::AlertRule::Is;
-    const auto metrics = measure::jmx_metrics();
-    const auto metric = std::ranges::find(metrics, view.text("metric"), &measure::JmxMetric::short_name);
-    measure::AlertRule rule{.lasts = view.duration("for")};
-    if (metric != metrics.end()) rule.metric = static_cast<std::size_t>(metric - metrics.begin());
-    for (const auto& [name, is] : {std::pair("above", Is::kAbove), {"below", Is::kBelow}, {"not", Is::kNot}}) {
-      if (!view.has(name)) continue;
-      rule.is = is;
-      rule.limit = view.integer(name);
-    }
-    return rule;
   }
 
   /// Of a metric that counts, one limit; of others one expectation per quantile.

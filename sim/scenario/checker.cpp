@@ -150,7 +150,7 @@ class Checker {
     switch (known.kind) {
       case Kind::kText: read_.text(value, pointer); return;
       case Kind::kBoolean: read_.boolean(value, pointer); return;
-      case Kind::kInteger: read_.integer(value, pointer, known.min, known.max); return;
+      case Kind::kInteger: read_.integer(value, pointer, known.min, known.max, known.why_max); return;
       case Kind::kDuration: read_.duration(value, pointer, kraft::Duration(known.min)); return;
       case Kind::kDurationRange: read_.range(value, pointer); return;
       case Kind::kSpan: read_.span(value, pointer); return;

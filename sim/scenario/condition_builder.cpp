@@ -85,7 +85,7 @@ std::string mismatch(const Condition& condition, const ClusterSpec& spec) {
                            : can_report(*metric, node, spec.coordination);
   };
   const std::string mode = fmt::format("with coordination \"{}\"", line(spec.coordination));
-  if (!condition.state && !fits(cluster::broker_id(1)) && !fits(cluster::coordinator_id(1))) {
+  if (!condition.state && !is_reported(*metric, spec.coordination)) {
     return fmt::format("no node reports {} {}", condition.metric, mode);
   }
   for (const Target& target : condition.nodes) {
@@ -139,6 +139,11 @@ void read_state(const ObjectView& when, Condition& condition, Problems& problems
 
 }  // namespace
 }  // namespace condition_rules
+
+bool is_reported(const measure::JmxMetric& metric, cluster::Coordination mode) {
+  return condition_rules::can_report(metric, cluster::broker_id(1), mode) ||
+         condition_rules::can_report(metric, cluster::coordinator_id(1), mode);
+}
 
 ObjectType when_object() {
   std::vector<std::string_view> metrics;

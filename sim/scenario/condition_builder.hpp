@@ -5,9 +5,13 @@
 #include <vector>
 
 #include "sim/cluster/faults/fault.hpp"
+#include "sim/measure/jmx.hpp"
 #include "sim/scenario/fault_builder.hpp"
 
 namespace kraftsim::scenario {
+
+/// Whether some node reports the metric in that mode.
+[[nodiscard]] bool is_reported(const measure::JmxMetric& metric, cluster::Coordination mode);
 
 /// The object type of "when".
 [[nodiscard]] ObjectType when_object();

@@ -24,7 +24,11 @@ constexpr std::int64_t kMostBrokers = 10'000;
 constexpr std::int64_t kMost = 100'000'000;
 constexpr std::int64_t kMostRivals = 9;
 constexpr std::int64_t kMostPartitionsInUse = 10'000;
-constexpr std::int64_t kMostPartitions = 9'999;  // of one request: Kafka makes 10,000 records of it at most
+constexpr std::int64_t kMostPartitions = 9'999;
+constexpr std::string_view kWhyMostPartitions =
+    "a KRaft controller rejects a request that needs more than 10,000 metadata records with POLICY_VIOLATION "
+    "(KAFKA-14996), and a topic needs one more than it has partitions. ZooKeeper mode has no such limit, but larger "
+    "topics are not simulated";
 
 std::vector<std::string_view> coordinations() { return {"kraft", "zookeeper", "migration"}; }
 
@@ -352,7 +356,7 @@ ObjectType topics() {
           {.name = "names", .shape = Shape::kList,
            .what = "A name for each topic. A topic of the checkpoint with the same name is replaced."},
           {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-           .what = "Partitions per topic."},
+           .why_max = kWhyMostPartitions, .what = "Partitions per topic."},
           {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
            .what = "Replication factor. Must not exceed the number of brokers."},
           {.name = "min_insync_replicas", .kind = Kind::kInteger, .fallback = "0", .min = 0, .max = kMostBrokers,
@@ -372,6 +376,9 @@ std::vector<Field> link_fields() {
 
 ObjectType network() {
   ObjectType type{.name = "network", .what = "Links between nodes.", .fields = link_fields()};
+  type.fields.push_back({.name = "local_latency", .kind = Kind::kLatency,
+                         .what = "One-way latency within a rack or a combined node. Defaults to `latency`; a "
+                                 "scenario's `latency` also replaces the profile's value of this key."});
   type.fields.push_back({.name = "connection", .kind = Kind::kObject, .of = "connection",
                          .what = "TCP behaviour and Kafka's connection setup."});
   type.fields.push_back({.name = "dns", .kind = Kind::kObject, .of = "dns", .what = "Caching of name lookups."});
@@ -419,8 +426,12 @@ ObjectType connection() {
       .fields = {
           {.name = "handshake", .kind = Kind::kBoolean,
            .what = "Whether a connection needs a handshake before use. If false, connections are always established."},
+          {.name = "negotiation_processing", .kind = Kind::kLatency,
+           .what = "Time that ApiVersions and SASL take after the handshake, in addition to one round trip on the "
+                   "connection's link."},
           {.name = "negotiation", .kind = Kind::kLatency,
-           .what = "Time that a client spends on ApiVersions and SASL after the handshake."},
+           .what = "The same time including the round trip, as measured on a link with the network's `latency`. Other "
+                   "links add or subtract their difference. It replaces `negotiation_processing`."},
           {.name = "setup_timeout", .kind = Kind::kDuration, .min = 1,
            .what = "Timeout of a first connection attempt (socket.connection.setup.timeout.ms). It doubles after each "
                    "failed attempt. Defaults to 10s."},
@@ -618,18 +629,18 @@ std::vector<ObjectType> workload_objects() {
            {.name = "every", .kind = Kind::kDuration, .required = true, .min = 1,
             .what = "Interval between topic creations."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostPartitions,
-            .what = "Partitions per topic."},
+            .why_max = kWhyMostPartitions, .what = "Partitions per topic."},
            {.name = "replication", .kind = Kind::kInteger, .fallback = "1", .min = 1, .max = kMostBrokers,
             .what = "Replication factor."},
            {.name = "keep", .kind = Kind::kInteger, .fallback = "100", .min = 1, .max = kMost,
             .what = "Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. "
                     "With `clients`, deletions and creations alternate."},
            {.name = "clients", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "Number of clients that share the load, each with one request in flight. 0 uses as many as are "
-                    "needed to sustain the rate."},
+            .what = "Number of clients that share the load, each with one request in flight. With 0, one client "
+                    "sends without waiting, and others join it while completed calls take longer than their interval."},
            {.name = "rivals", .kind = Kind::kInteger, .fallback = "0", .max = kMostRivals,
             .what = "Number of additional clients that send the same create or delete request concurrently, each "
-                    "through a random broker."},
+                    "through the next broker."},
            {.name = "until", .kind = Kind::kDuration,
             .what = "No request is sent after this time. By default the load lasts for the whole run."},
        }},

@@ -52,6 +52,7 @@ struct Field {
   std::string_view fallback{};  // the default as a file would state it, without quotes; empty: see `what`
   std::int64_t min = 0;
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
+  std::string_view why_max{};  // of an integer whose limit is Kafka's
   std::string_view what{};
 };
 

@@ -111,6 +111,18 @@ const std::vector<std::string_view>& metadata_versions() {
   return kVersions;
 }
 
+std::string release_conflict(std::string_view release, cluster::Coordination mode) {
+  using cluster::Coordination;
+  if (mode == Coordination::kKraft) {
+    return fmt::format(R"(KRaft is production-ready only since Kafka 3.3; use coordination "zookeeper" for {})",
+                       release);
+  }
+  if (!has(release, Coordination::kZookeeper)) {
+    return fmt::format("Kafka {} does not support ZooKeeper; the last release that does is 3.9", release);
+  }
+  return fmt::format(R"(a migration is simulated only with Kafka 3.9, got {}; use "3.9" or remove this key)", release);
+}
+
 std::string mistake_in_release(std::string_view release, Clusters clusters) {
   using cluster::Coordination;
   return upgrade_rules::first_mistake(clusters, [&](const cluster::ClusterSpec& spec) -> std::string {
@@ -118,9 +130,7 @@ std::string mistake_in_release(std::string_view release, Clusters clusters) {
       return "all nodes run one release during a migration; simulate the upgrade in a scenario of its own";
     }
     if (has(release, spec.coordination)) return upgrade_rules::without_releases(spec);
-    return spec.coordination == Coordination::kKraft
-               ? fmt::format("KRaft is production-ready only since Kafka 3.3, got {}", release)
-               : fmt::format("Kafka {} does not support ZooKeeper; the last release that does is 3.9", release);
+    return release_conflict(release, spec.coordination);
   });
 }
 

@@ -20,6 +20,9 @@ using Clusters = std::span<const cluster::ClusterSpec>;
 /// The releases and levels that a scenario can name as a metadata.version.
 [[nodiscard]] const std::vector<std::string_view>& metadata_versions();
 
+/// Why the release cannot run in that mode. Requires that it cannot.
+[[nodiscard]] std::string release_conflict(std::string_view release, cluster::Coordination mode);
+
 // Each returns what is wrong, or nothing.
 [[nodiscard]] std::string mistake_in_release(std::string_view release, Clusters clusters);
 /// Of any change of the feature levels or the registrations.

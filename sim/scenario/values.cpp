@@ -65,13 +65,15 @@ std::optional<bool> ValueReader::boolean(const Value& value, Pointer pointer) co
 }
 
 std::optional<std::int64_t> ValueReader::integer(const Value& value, Pointer pointer, std::int64_t min,
-                                                 std::int64_t max) const {
+                                                 std::int64_t max, std::string_view why_max) const {
   if (value.kind != Value::Kind::kInteger) {
     return bad(value, pointer, fmt::format("expected an integer {1}, got {0}", describe(value), limits(min, max)));
   }
   const auto number = whole_number(value);
   if (number && *number >= min && *number <= max) return number;
-  return bad(value, pointer, fmt::format("expected an integer {1}, got {0}", shown(value.text), limits(min, max)));
+  std::string message = fmt::format("expected an integer {1}, got {0}", shown(value.text), limits(min, max));
+  if (!why_max.empty() && number > max) message += fmt::format(": {}", why_max);
+  return bad(value, pointer, std::move(message));
 }
 
 std::optional<Duration> ValueReader::duration(const Value& value, Pointer pointer, Duration least) const {

@@ -26,7 +26,8 @@ class ValueReader {
   using Pointer = std::string_view;
   std::optional<std::string> text(const Value& value, Pointer pointer) const;
   std::optional<bool> boolean(const Value& value, Pointer pointer) const;
-  std::optional<std::int64_t> integer(const Value& value, Pointer pointer, std::int64_t min, std::int64_t max) const;
+  std::optional<std::int64_t> integer(const Value& value, Pointer pointer, std::int64_t min, std::int64_t max,
+                                      std::string_view why_max = {}) const;
   std::optional<kraft::Duration> duration(const Value& value, Pointer pointer, kraft::Duration least = {}) const;
   struct Range {
     kraft::Duration low{};

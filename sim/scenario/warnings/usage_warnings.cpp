@@ -2,10 +2,12 @@
 #include "sim/scenario/warnings/usage_warnings.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "sim/measure/metrics.hpp"
+#include "sim/scenario/alert_rules.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/duration_text.hpp"
 
@@ -54,6 +56,15 @@ void warn_of_expectation(const ObjectView& root, const ObjectView& expected, Pro
   }
 }
 
+void warn_of_alert(const ObjectView& expected, const Scenario& scenario, Problems& problems) {
+  std::set<std::string> warnings;
+  for (const cluster::ClusterSpec& spec : scenario.clusters) {
+    if (expected.has("coordination") && expected.text("coordination") != line(spec.coordination)) continue;
+    const std::string warning = alert_warning(expected.object("no_alert"), scenario, spec);
+    if (!warning.empty() && warnings.insert(warning).second) expected.wrong(problems, "no_alert", warning);
+  }
+}
+
 void warn_of_broker_disks(const ObjectView& fault, Problems& problems) {
   for (const char* type : {"slow_disk", "stall_disk"}) {
     for (const ObjectView::Item& node : fault.object(type).items("node")) {
@@ -96,7 +107,10 @@ void find_retired_services(const Value& object, const std::string& pointer, Prob
 
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
   warn_of_unreplicated_topics(root, scenario, problems);
-  for (const ObjectView& expected : root.objects("expect")) warn_of_expectation(root, expected, problems);
+  for (const ObjectView& expected : root.objects("expect")) {
+    warn_of_expectation(root, expected, problems);
+    if (expected.has("no_alert")) warn_of_alert(expected, scenario, problems);
+  }
   const auto runs_in = [&](cluster::Coordination mode) {
     return std::ranges::count(scenario.clusters, mode, &cluster::ClusterSpec::coordination) > 0;
   };
