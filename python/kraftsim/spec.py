@@ -521,6 +521,8 @@ class Network(SpecObject):
     - latency: One-way latency per message.
     - bandwidth: Bandwidth per direction of a link. Unlimited by default.
     - loss: Fraction of segments lost. TCP turns each loss into a retransmission delay.
+    - local_latency: One-way latency within a rack or a combined node. Defaults to `latency`; a scenario's `latency`
+      also replaces the profile's value of this key.
     - connection: TCP behaviour and Kafka's connection setup.
     - dns: Caching of name lookups.
     - links: Overrides for individual links.
@@ -530,6 +532,7 @@ class Network(SpecObject):
     latency: Latency | None = None
     bandwidth: str | None = None
     loss: float | None = None
+    local_latency: Latency | None = None
     connection: Connection | None = None
     dns: Dns | None = None
     links: Sequence[Link] | None = None
@@ -563,7 +566,10 @@ class Connection(SpecObject):
     """TCP behaviour and Kafka's connection setup.
 
     - handshake: Whether a connection needs a handshake before use. If false, connections are always established.
-    - negotiation: Time that a client spends on ApiVersions and SASL after the handshake.
+    - negotiation_processing: Time that ApiVersions and SASL take after the handshake, in addition to one round trip
+      on the connection's link.
+    - negotiation: The same time including the round trip, as measured on a link with the network's `latency`. Other
+      links add or subtract their difference. It replaces `negotiation_processing`.
     - setup_timeout: Timeout of a first connection attempt (socket.connection.setup.timeout.ms). It doubles after
       each failed attempt. Defaults to 10s.
     - setup_timeout_max: Upper limit of that timeout (socket.connection.setup.timeout.max.ms). Defaults to 30s, or
@@ -577,6 +583,7 @@ class Connection(SpecObject):
     """
 
     handshake: bool | None = None
+    negotiation_processing: Latency | None = None
     negotiation: Latency | None = None
     setup_timeout: Duration | None = None
     setup_timeout_max: Duration | None = None
@@ -1062,10 +1069,10 @@ class CreateTopics(Workload):
     - replication: Replication factor. Default: 1.
     - keep: Number of topics to keep. Beyond it, the oldest is deleted half an interval after each creation. With
       `clients`, deletions and creations alternate. Default: 100.
-    - clients: Number of clients that share the load, each with one request in flight. 0 uses as many as are needed
-      to sustain the rate. Default: 0.
-    - rivals: Number of additional clients that send the same create or delete request concurrently, each through a
-      random broker. Default: 0.
+    - clients: Number of clients that share the load, each with one request in flight. With 0, one client sends
+      without waiting, and others join it while completed calls take longer than their interval. Default: 0.
+    - rivals: Number of additional clients that send the same create or delete request concurrently, each through
+      the next broker. Default: 0.
     - until: No request is sent after this time. By default the load lasts for the whole run.
     """
 
@@ -1247,7 +1254,7 @@ class Crash(Fault):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Stop(Fault):
-    """Shuts a process down cleanly (SIGTERM).
+    """Shuts a process down cleanly (SIGTERM). A supervised process is killed if it outlasts `supervision.grace`.
 
     - node: The target nodes.
     - restart_after: Time from SIGTERM to the restart. A process that has not exited by then is killed. By default

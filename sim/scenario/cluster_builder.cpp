@@ -2,6 +2,7 @@
 #include "sim/scenario/cluster_builder.hpp"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <set>
 
@@ -34,9 +35,19 @@ void overlay(const ObjectView& view, world::LinkProfile& link) {
   if (const auto loss = view.fraction("loss")) link.loss_millionths = *loss;
 }
 
-void overlay(const ObjectView& view, world::ConnectionProfile& connection) {
+/// The part of a negotiation on `link` that is not the link's median round trip.
+engine::Quantiles without_round_trip(const engine::Quantiles& negotiation, const world::LinkProfile& link) {
+  const kraft::Duration round_trip = 2 * link.latency.quantile(500'000);
+  std::vector<engine::Quantiles::Point> points = negotiation.points();
+  for (engine::Quantiles::Point& point : points) point.value = std::max(point.value - round_trip, kraft::Duration{});
+  return points.empty() ? negotiation : engine::Quantiles::from_points(std::move(points));
+}
+
+/// `link` is the default link of the same file.
+void overlay(const ObjectView& view, const world::LinkProfile& link, world::ConnectionProfile& connection) {
   if (view.has("handshake")) connection.handshake = view.boolean("handshake");
-  if (const auto wait = view.latency("negotiation")) connection.negotiation = *wait;
+  if (const auto processing = view.latency("negotiation_processing")) connection.negotiation = *processing;
+  if (const auto total = view.latency("negotiation")) connection.negotiation = without_round_trip(*total, link);
   if (const auto wait = view.maybe_duration("setup_timeout")) {
     world::Backoff& timeout = connection.limits.setup_timeout;
     timeout = {.initial = *wait, .max = std::max(*wait, timeout.max)};
@@ -108,6 +119,24 @@ std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const C
   return nodes;
 }
 
+/// The nodes of each rack, with the other roles of their processes, and the roles of each process without a rack.
+std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
+  std::map<std::string, std::set<NodeId>> racks;
+  std::vector<std::set<NodeId>> sites;
+  for (const auto* nodes : {&spec.coordinators, &spec.brokers}) {
+    for (const NodeSpec& node : *nodes) {
+      const std::set process{node.id, partner_of(spec, node.id).value_or(node.id)};
+      if (node.rack) {
+        racks[*node.rack].insert(process.begin(), process.end());
+      } else if (node.id != *process.rbegin()) {
+        sites.push_back(process);
+      }
+    }
+  }
+  for (auto& [name, nodes] : racks) sites.push_back(std::move(nodes));
+  return sites;
+}
+
 }  // namespace
 
 ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
@@ -119,7 +148,10 @@ ClusterBuilder::ClusterBuilder(const ObjectView& scenario, const Value* profile)
 
 void ClusterBuilder::lay_over(const ObjectView& view) {
   overlay(view.object("network"), surroundings_.link);
-  overlay(view.object("network").object("connection"), surroundings_.connection);
+  if (view.object("network").has("latency") || view.object("network").has("local_latency")) {
+    surroundings_.local_latency = view.object("network").latency("local_latency");
+  }
+  overlay(view.object("network").object("connection"), surroundings_.link, surroundings_.connection);
   const ObjectView dns = view.object("network").object("dns");
   world::DnsProfile& caching = surroundings_.connection.dns;
   caching.ttl = dns.maybe_duration("ttl").value_or(caching.ttl);
@@ -154,10 +186,6 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
   spec.availability = scenario_.boolean("availability");
   spec.release = release(coordination);
   const bool moves = coordination == Coordination::kMigration;
-  if (moves && !release().empty() && !has(release(), coordination)) {
-    problems.add(scenario_.find("kafka")->place, "/kafka",
-                 "a migration is always simulated with Kafka 3.9; remove this key");
-  }
   const bool kraft = coordination == Coordination::kKraft || moves;
   for (std::int32_t number = 1; number <= coordinators(coordination); ++number) {
     spec.coordinators.push_back(kraft ? node("controllers", coordination, KeyRole::kController, number)
@@ -187,6 +215,7 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     std::vector<std::string> names = topics.texts("names");
     if (std::ssize(names) == spec.topics.back().count) spec.topics.back().names = std::move(names);
   }
+  local_links(spec, problems);
   links(spec, problems);
   spec.workload = workload(coordination);
   spec.workload.administration = administration();
@@ -291,6 +320,26 @@ void ClusterBuilder::share_files(ClusterSpec& spec) const {
     // The process has one metadata log, which is counted on the controller.
     if (controller.disk_size == surroundings_.disk_size) controller.disk_size = broker.disk_size;
     broker.disk_size = 0;
+  }
+}
+
+/// They come first, so that the links that the scenario states replace them.
+void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
+  if (!surroundings_.local_latency) return;
+  world::LinkProfile link = surroundings_.link;
+  link.latency = *surroundings_.local_latency;
+  for (const std::set<NodeId>& site : sites_of(spec)) {
+    if (spec.links.size() + site.size() * site.size() > kMostLinks) {
+      scenario_.wrong(problems, "cluster",
+                      fmt::format("expected at most {} links within racks; set network.latency, which applies to all "
+                                  "links", kMostLinks));
+      return;
+    }
+    for (const NodeId a : site) {
+      for (const NodeId b : site) {
+        if (a != b) spec.links.push_back({a, b, link});
+      }
+    }
   }
 }
 

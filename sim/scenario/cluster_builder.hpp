@@ -38,6 +38,7 @@ class ClusterBuilder {
   /// The physical world of a scenario.
   struct Surroundings {
     world::LinkProfile link;
+    std::optional<engine::Quantiles> local_latency;
     world::ConnectionProfile connection;
     world::DiskProfile disk;
     std::int64_t disk_size = 0;
@@ -51,6 +52,7 @@ class ClusterBuilder {
   void exceptions(cluster::ClusterSpec& spec) const;
   void releases(cluster::ClusterSpec& spec) const;
   void share_files(cluster::ClusterSpec& spec) const;
+  void local_links(cluster::ClusterSpec& spec, Problems& problems) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
   void add_data_clients(const ObjectView& view, cluster::Coordination mode, cluster::Workload& load) const;

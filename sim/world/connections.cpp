@@ -1,8 +1,9 @@
 // The World's connections: TCP as far as a control plane can tell.
 //
-// What is modelled: a handshake that costs a round trip and is tried again (RFC 6298), a refusal by a machine without
-// the process, silence from a machine that is gone, order, bandwidth, retransmission with back-off for loss and cuts,
-// FIN and RST after one latency, an end that stays open because it was never told, and the closing of idle connections.
+// What is modelled: a handshake that costs a round trip and is tried again (RFC 6298), a negotiation that costs another
+// one, a refusal by a machine without the process, silence from a machine that is gone, order, bandwidth,
+// retransmission with back-off for loss and cuts, FIN and RST after one latency, an end that stays open because it was
+// never told, and the closing of idle connections.
 // Acknowledgements, windows and the kernel's own giving up (minutes) are not: a request times out long before.
 //
 // A cut swallows what would arrive while it lasts.
@@ -210,13 +211,36 @@ bool World::handle(Handshake& attempt) {
   connection.server_generation = attempt.connection.generation;
   connection.flow(Direction::kToClient) = Flow{};
   const ChannelPolicy& policy = network_.policy(connection);
-  if (!policy.is_kafka || !policy.negotiates) return connected(attempt.connection);
+  return policy.is_kafka && policy.negotiates ? negotiate(attempt.connection) : connected(attempt.connection);
+}
+
+/// ApiVersions takes a round trip and its processing time, counted from when the server's process runs.
+bool World::negotiate(ConnectionRef ref) {
+  Connection& connection = network_[ref.index];
+  const Process& server = at(connection.server);
+  network_.forget_last_damage();
+  const Duration there = network_.negotiation_latency(connection, Direction::kToServer);
+  const Duration back = network_.negotiation_latency(connection, Direction::kToClient);
+  if (const Duration delay = network_.last_damage().delay; delay > Duration{}) {
+    note_damage(connection, now_, now_ + delay, /*is_delay=*/true);
+  }
   if (server.state == ProcessState::kPaused) note_paused(server, connection.client, connection.channel);
-  const Time ready = server.state == ProcessState::kPaused ? server.paused_until : now_;
-  const Duration negotiation = network_.profile().negotiation.sample(connection.rng);
-  if (ready + negotiation == now_) return connected(attempt.connection);
-  push(ready + negotiation, ConnectDone{attempt.connection});
+  const Duration processing = network_.profile().negotiation.sample(connection.rng);
+  const Time done = std::max(now_, server.paused_until) + there + processing + back;
+  if (done == now_) return connected(ref);
+  push(done, ConnectDone{ref});
   return false;
+}
+
+/// Their ConnectDone is due after the pause's original end, and will find nothing left to do.
+void World::resume_negotiations(NodeId server) {
+  for (std::uint32_t index = 0; index < network_.connection_count(); ++index) {
+    const Connection& connection = network_[index];
+    const ConnectionRef ref{index, connection.generation};
+    if (connection.server == server && is_connecting(ref) && connection.both_open(ref.generation)) {
+      push(now_, ConnectDone{ref});
+    }
+  }
 }
 
 bool World::handle(ConnectDone& done) {

@@ -194,11 +194,20 @@ Network::Arrival Network::suffer(std::uint32_t link, Flow& flow, Time departs, c
 
 Duration Network::packet_latency(Connection& connection, Direction direction) {
   const std::uint32_t index = link_index(connection, direction);
-  Duration latency = profiles_[links_[index].profile].latency.sample(connection.rng);
-  if (links_[index].damages != 0) {
-    for (const auto& [id, damage] : damaged_[index].damages) {
-      latency += delayed_by(id, damage.latency.sample(damaged_[index].rng));
-    }
+  const Duration latency = profiles_[links_[index].profile].latency.sample(connection.rng);
+  return latency + damage_latency(index);
+}
+
+Duration Network::negotiation_latency(const Connection& connection, Direction direction) {
+  const std::uint32_t index = link_index(connection, direction);
+  return profiles_[links_[index].profile].latency.quantile(kMillion / 2) + damage_latency(index);
+}
+
+Duration Network::damage_latency(std::uint32_t link) {
+  Duration latency{};
+  if (links_[link].damages == 0) return latency;
+  for (const auto& [id, damage] : damaged_[link].damages) {
+    latency += delayed_by(id, damage.latency.sample(damaged_[link].rng));
   }
   return latency;
 }

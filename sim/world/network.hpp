@@ -182,6 +182,9 @@ class Network {
   [[nodiscard]] Arrival transmit(Connection& connection, Direction direction, Time departs, const Payload& payload);
   /// The latency of a packet without content: SYN, SYN-ACK, FIN, RST.
   [[nodiscard]] Duration packet_latency(Connection& connection, Direction direction);
+  /// The latency of one leg of a negotiation. It is the link's median, plus its damages, because
+  /// ConnectionProfile::negotiation has the variation of the whole exchange.
+  [[nodiscard]] Duration negotiation_latency(const Connection& connection, Direction direction);
   /// A damage of the link loses the packet that arrives now.
   [[nodiscard]] bool loses(Connection& connection, Direction direction) {
     const std::uint32_t index = link_index(connection, direction);
@@ -219,6 +222,7 @@ class Network {
   [[gnu::noinline]] Time departure(Link& wire, Time departs, const Payload& payload);
   /// Puts on top of a message's times what the link's damages do to it.
   [[gnu::noinline]] Arrival suffer(std::uint32_t link, Flow& flow, Time departs, const Payload& payload);
+  Duration damage_latency(std::uint32_t link);
   bool damage_loses(std::uint32_t link);
   /// Returns `delay`.
   Duration delayed_by(DamageId id, Duration delay);

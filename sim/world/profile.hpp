@@ -73,7 +73,7 @@ struct ChannelPolicy {
 /// TCP and what Kafka does on top of a fresh connection.
 struct ConnectionProfile {
   bool handshake = true;  // false: connections stand ready, as the Raft papers' simulators have it
-  Quantiles negotiation;         // after the handshake: ApiVersions, SASL; the client's wait
+  Quantiles negotiation;  // ApiVersions and SASL after the handshake, in addition to the link's round trip
   ConnectionLimits limits{};     // of the processes that have none of their own
   std::array<ChannelPolicy, kChannels> channels{};
   // First RTO, which doubles: Linux's lowest, 200 ms, on top of a round trip, which a delayed ACK makes 40 ms.

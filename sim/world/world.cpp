@@ -560,6 +560,7 @@ void World::mend(NodeId node) {
     if (process.state != ProcessState::kPaused || process.paused_until == now_) continue;
     process.resume(now_);
     push(now_, PauseEnd{each});
+    resume_negotiations(each);
   }
 }
 

@@ -350,6 +350,9 @@ class World {
     return {first, at(first).boot()};
   }
   void attempt_handshake(Handshake attempt);
+  bool negotiate(ConnectionRef ref);
+  /// Completes the negotiations that wait for this server, whose pause has ended early.
+  void resume_negotiations(NodeId server);
   bool connected(ConnectionRef ref);
   bool lose_client(ConnectionRef ref, std::optional<Duration> timed_out = {});
   bool tell_lost(ConnectionRef ref, std::optional<Duration> timed_out = {});

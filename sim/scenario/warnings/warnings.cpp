@@ -144,7 +144,7 @@ Wrong election_timeout(const Cluster& cluster, const NodeSpec& node) {
 Wrong request_timeout(const Cluster& cluster, const NodeSpec& node) {
   const world::ConnectionProfile& connection = cluster.spec().connection;
   const Duration answer = cluster.round_trip(node);
-  const Duration connecting = connection.handshake ? answer + connection.negotiation.quantile(kMedian) : Duration{};
+  const Duration connecting = connection.handshake ? 2 * answer + connection.negotiation.quantile(kMedian) : Duration{};
   const Duration timeout = keys::kQuorumRequestTimeout.duration(node.config);
   if (timeout > connecting + answer) return {};
   return {fmt::format("{} has a request timeout of {}, but connecting takes {} and the response another {}; set "

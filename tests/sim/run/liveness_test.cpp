@@ -60,6 +60,12 @@ TEST_CASE("cuts among the core end, all others stay for good") {
   }
 }
 
+TEST_CASE("connections that were opened to paused controllers work once the pause is healed") {
+  const Scenario scenario =
+      with(R"([{"at": "1s", "pause": {"node": "coordinators", "for": "1h"}}])", R"({"core": "majority"})", 5);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) CHECK(result(scenario, seed).verdict == Verdict::kHeld);
+}
+
 TEST_CASE("a pause ends for the core and lasts for everybody else") {
   const Scenario scenario = with(R"([{"at": "1s", "pause": {"node": "coordinators", "for": "1h"}}])",
                                  R"({"core": "majority"})", 5);

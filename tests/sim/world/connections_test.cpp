@@ -15,13 +15,28 @@ TEST_CASE("the first request makes the connection; what is asked meanwhile goes 
 }
 
 TEST_CASE("negotiation is the client's wait after the handshake") {
-  WorldOptions options = plain_options();
-  options.connection.negotiation = Quantiles(20ms);
+  const WorldOptions options = negotiating_options(18ms);
   Lab lab(2, options);
   lab.world.request(n(0), n(1), text("a"));
   CHECK(lab.run(50ms) == Log{"23ms 1<-0 a"});
   lab.world.request(n(0), n(1), text("b"));
   CHECK(lab.run(60ms) == Log{"23ms 1<-0 a", "51ms 1<-0 b"});
+}
+
+TEST_CASE("the handshake and the negotiation each take the round trip of their link, including its damage") {
+  kraft::Rng rng(1);
+  for (int i = 0; i < 50; ++i) {
+    const Duration there = rng.between(0ms, 100ms);
+    const Duration back = rng.between(0ms, 100ms);
+    const Duration damage = rng.between(1ms, 100ms);
+    const Duration processing = rng.between(0ms, 20ms);
+    Lab lab(2, negotiating_options(processing));
+    lab.world.set_link(n(0), n(1), {.latency = Quantiles(there)});
+    lab.world.set_link(n(1), n(0), {.latency = Quantiles(back)});
+    static_cast<void>(lab.world.damage_link(n(1), n(0), {.latency = Quantiles(damage)}));
+    lab.world.request(n(0), n(1), text("a"));
+    CHECK(lab.run(2s) == Log{kraft::line(at(2 * (there + back + damage) + processing + there)) + " 1<-0 a"});
+  }
 }
 
 TEST_CASE("an answer goes over the asker's connection, and nowhere if there is none") {
@@ -138,8 +153,7 @@ TEST_CASE("a connection that was idle for connections.max.idle.ms at either end 
 }
 
 TEST_CASE("a paused server's kernel accepts, but negotiation waits for the process") {
-  WorldOptions options = plain_options();
-  options.connection.negotiation = Quantiles(20ms);
+  const WorldOptions options = negotiating_options(18ms);
   Lab lab(2, options);
   lab.world.pause(n(1), 100ms);
   lab.world.request(n(0), n(1), text("a"));
@@ -152,6 +166,15 @@ TEST_CASE("a paused server's kernel accepts, but negotiation waits for the proce
   CHECK(other.run(1s) == Log{"111ms 1<-0 a"});
 }
 
+TEST_CASE("a negotiation completes when the server's pause is ended early") {
+  Lab lab(2, negotiating_options(18ms));
+  lab.world.pause(n(1), 1h);
+  lab.world.request(n(0), n(1), text("a"));
+  lab.run(100ms);
+  lab.world.mend(n(1));
+  CHECK(lab.run(2h) == Log{"101ms 1<-0 a"});
+}
+
 TEST_CASE("a paused client sends what waited for the connection when it runs again") {
   Lab lab(2);
   lab.world.request(n(0), n(1), text("a"));
@@ -160,8 +183,7 @@ TEST_CASE("a paused client sends what waited for the connection when it runs aga
 }
 
 TEST_CASE("the server dies during the negotiation: a reset if it left a kernel, else a time-out") {
-  WorldOptions options = plain_options();
-  options.connection.negotiation = Quantiles(20ms);
+  const WorldOptions options = negotiating_options(18ms);
   for (const bool machine : {false, true}) {
     Lab lab(2, options);
     lab.world.request(n(0), n(1), text("a"));
@@ -227,7 +249,7 @@ TEST_CASE("a client that lost its connection waits before it tries again, twice 
 
 TEST_CASE("a client that hung up waits as well; what it asks meanwhile waits too, or fails as the wait ends") {
   WorldOptions options = plain_options();
-  options.connection.channels.fill({.reconnect = {50ms, 50ms}});  // and no more: nothing is drawn
+  options.connection.channels.fill({.negotiates = false, .reconnect = {50ms, 50ms}});  // nothing is drawn
   options.connection.channels[1].fails_in_backoff = true;
   Lab lab(2, options);
   for (const Channel channel : {Channel{0}, Channel{1}}) lab.world.request(n(0), n(1), text("asked"), channel);

@@ -46,9 +46,19 @@ inline Time at(Duration since_start) { return Time(since_start); }
 
 /// 1 ms each way, a disk that takes 5 ms to sync, no negotiation.
 inline WorldOptions plain_options() {
-  return {.seed = 7,
-          .link = {.latency = Quantiles(1ms)},
-          .connection = {.negotiation = Quantiles(), .retransmission_timeout = 200ms}};
+  WorldOptions options{.seed = 7,
+                       .link = {.latency = Quantiles(1ms)},
+                       .connection = {.negotiation = Quantiles(), .retransmission_timeout = 200ms}};
+  for (ChannelPolicy& policy : options.connection.channels) policy.negotiates = false;
+  return options;
+}
+
+/// The same with a negotiation that takes `processing` in addition to its round trip.
+inline WorldOptions negotiating_options(Duration processing) {
+  WorldOptions options = plain_options();
+  options.connection.negotiation = Quantiles(processing);
+  options.connection.channels = {};
+  return options;
 }
 
 struct Lab {

@@ -138,9 +138,7 @@ TEST_CASE("nodes in one process pause, crash and start together; a machine takes
 }
 
 TEST_CASE("giving up on a connection that is still being made forgets the request and not the connection") {
-  WorldOptions options = plain_options();
-  options.connection.negotiation = Quantiles(100ms);
-  Lab lab(2, options);
+  Lab lab(2, negotiating_options(98ms));
   lab.world.request(n(0), n(1), text("too late"));
   lab.run(50ms);
   lab.world.give_up(n(0), n(1), 0, 50ms);
