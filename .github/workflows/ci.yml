@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v7.0.1
       - run: git config --global --add safe.directory "$PWD"
       - if: matrix.conda
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: make demo
       - run: env -u CI make test  # tests that need Linux or Debian's packages may be skipped
 
@@ -47,10 +47,11 @@ jobs:
     timeout-minutes: 60
     steps:
       - name: Tools that the checkout needs
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v7.0.1
         with:
           fetch-depth: 0  # tools/lint compares its exemptions with a past release
+      - uses: mamba-org/setup-micromamba@v3  # for tools/validation/conda_build
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/cache@v5
         with:

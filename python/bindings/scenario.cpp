@@ -138,8 +138,8 @@ void bind_scenario(py::module_& module) {
       py::arg("text"), py::arg("settings"), py::arg("checked"), "A scenario that was read, as one text.");
   module.def("list_length", &list_length, py::arg("text"), py::arg("settings"), py::arg("pointer"),
              "The length of a list in a scenario: 0 if it is absent, None if the value is not a list.");
-  module.def("setting_pointer", &scenario::setting_pointer, py::arg("name"), py::arg("source"),
-             "The JSON pointer for a configuration key, or the pointer that was given.");
+  module.def("setting_pointers", &scenario::setting_pointers, py::arg("name"), py::arg("source"),
+             "The JSON pointers for a configuration key, or the pointer that was given.");
   module.def("schema", [] { return scenario::json_schema("scenario"); }, "The JSON Schema of scenarios.");
   module.def("targets", &cluster::target_names, "Whom a fault can be for; <n> and <name> stand for those of a node.");
 }

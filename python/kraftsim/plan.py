@@ -52,7 +52,9 @@ class Plan:
         self.simulator = _core.SIMULATOR
         given: dict[str, list[Any]] = {}
         for name, values in (grid or {}).items():
-            key = name if callable(scenario) else _core.setting_pointer(name, "grid")
+            key = name if callable(scenario) else _core.setting_pointers(name, "grid")[0]
+            if key in given:
+                raise ValueError(f"grid {name}: expected each parameter once, got {key} twice")
             given[key] = list(values) if isinstance(values, Iterable) else []
             if isinstance(values, (str, Mapping)) or not given[key]:
                 raise ValueError(f"grid {name}: expected a list of values such as [3, 5], got {values!r}")
@@ -65,7 +67,7 @@ class Plan:
             if callable(scenario):
                 chosen = scenario(**{key: given[key][index] for key, index in zip(given, indices)})
             else:
-                chosen = scenario.with_(settings) if settings else scenario
+                chosen = scenario.with_(dict(zip(grid or {}, settings.values()))) if settings else scenario
             self.points.append(Point(chosen, settings, dict(zip(names, settings.values()))))
         self.scenario = self.points[0].scenario if callable(scenario) else scenario
 
@@ -145,7 +147,7 @@ def shard_gaps(points: int, seeds: int, number: int, of: int) -> list[Gap]:
 
 def expect_grid_replaces_nothing(grid: Grid, settings: list[str]) -> None:
     """Raises ValueError if a parameter would silently replace one of these pointers, or another parameter."""
-    axes = [_core.setting_pointer(name, "grid") for name in grid]
+    axes = [pointer for name in grid for pointer in _core.setting_pointers(name, "grid")]
     try:
         _core.expect_none_replaced(settings, axes)
     except ValueError as error:

@@ -29,7 +29,8 @@ Axis axis_of(const std::string& text) {
     throw UsageError(
         fmt::format("--grid: expected POINTER=A,B, such as /cluster/controllers/count=3,5, got '{}'", text));
   }
-  axis.pointer = scenario::setting_pointer(axis.pointer, "--grid " + text);
+  const std::vector<std::string> pointers = scenario::setting_pointers(axis.pointer, "--grid " + text);
+  if (pointers.size() == 1) axis.pointer = pointers.front();
   return axis;
 }
 
@@ -38,7 +39,9 @@ void expect_grid_replaces_nothing(const Plan& plan) {
   std::vector<std::string> axes;
   for (const scenario::Override& set : plan.settings) settings.push_back(set.pointer);
   if (plan.coordination) settings.emplace_back("/coordination");
-  for (const Axis& axis : plan.grid) axes.push_back(axis.pointer);
+  for (const Axis& axis : plan.grid) {
+    std::ranges::move(scenario::setting_pointers(axis.pointer, "--grid"), std::back_inserter(axes));
+  }
   try {
     report::expect_none_replaced(settings, axes);
   } catch (const std::invalid_argument& error) {

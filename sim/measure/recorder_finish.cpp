@@ -167,7 +167,7 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   measures.voters_behind = std::ssize(behind);
   measures.unfinished = unfinished(measures, end);
   measure_episodes(episodes(), inputs_.is_supervised, end, measures);
-  measures.not_modelled = model_gaps(inputs_, episodes(), measures.operations, end);
+  measures.not_modelled = model_gaps(inputs_, episodes(), end);
   add_to_measures(watched, began_, measures);
 
   std::ranges::stable_sort(measures.missed, {}, &Missed::from);
