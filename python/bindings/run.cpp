@@ -12,6 +12,7 @@
 #include "sim/report/html/page.hpp"
 #include "sim/report/text/elections_text.hpp"
 #include "sim/report/text/story_text.hpp"
+#include "sim/report/text/text.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::python {
@@ -41,7 +42,8 @@ py::tuple shown(const scenario::Scenario& scenario, const RunResult& result) {
   if (result.trace.enabled()) frames.push_back(report::trace_frame(result));
   const py::tuple sections = py::make_tuple(
       report::paragraph(report::assumptions_text(scenario)) + report::not_modelled_text(result.measures.not_modelled),
-      report::story_text(result.measures.story), report::elections_text(result.measures, {}));
+      report::story_text(result.measures.story), report::elections_text(result.measures, {}),
+      report::expectations_text(result, report::Paint(false)));
   return py::make_tuple(report::run_json(report::this_build(), scenario, {result}),
                         report::reproduce_line(scenario, result), shown(std::move(frames)), sections,
                         result.trace.enabled() ? report::packed_events(result) : "", engine_facts(result));

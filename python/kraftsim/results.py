@@ -344,23 +344,24 @@ class Run:
         return [(row["label"], row["text"]) for row in self.impact] or [("Summary", self.summary)]
 
     @property
-    def _sections(self) -> tuple[str, str, str]:
-        """The caveats, the timeline and the elections. A run that an earlier release pickled has only one text."""
+    def _sections(self) -> tuple[str, ...]:
+        """The caveats, timeline, elections and expectations. A run that an earlier release pickled has fewer."""
         return ("", self._told, "") if isinstance(self._told, str) else self._told
 
     @property
     def _brief(self) -> str:
         """The summary, the caveats and the event narrative, for a message that already states the verdict."""
-        caveats, timeline, _ = self._sections
+        caveats, timeline, *_ = self._sections
         return f"{self.summary}\n{caveats}{timeline}".rstrip()
 
     def __str__(self) -> str:
         width = max(len(label) for label, _ in self._impact_rows)
         impact = [line for label, text in self._impact_rows for line in _paragraph(text, f"  {label:{width}}  ")]
-        caveats, timeline, elections = (text.splitlines() for text in self._sections)
+        caveats, timeline, elections = (text.splitlines() for text in self._sections[:3])
+        expectations = "".join(self._sections[3:]).splitlines()
         bugs = [line for text in self._known_bug_texts for line in _paragraph(text, "")]
-        sections = [[self._headline, *_paragraph(self.detail, "  ")], bugs, ["Impact", *impact], caveats,
-                    ["Timeline", *timeline] if timeline else [], ["Elections", *elections] if elections else []]
+        sections = [[self._headline, *_paragraph(self.detail, "  "), *expectations], bugs, ["Impact", *impact],
+                    caveats, ["Timeline", *timeline] if timeline else [], ["Elections", *elections] if elections else []]
         return "\n\n".join("\n".join(section) for section in sections if section)
 
     def __repr__(self) -> str:

@@ -1837,8 +1837,11 @@ class ScenarioFields(TypedDict, total=False):
     - name: Name shown in results. Defaults to the file name.
     - description: A description of the scenario.
     - duration: Length of a run in simulated time, excluding the warm-up.
-    - warm_up: Time between the cluster becoming ready and time 0 of the run. With a distribution, faults occur at a
-      different phase of the nodes' timers in each run. Default: "5s".
+    - warm_up: Time between the cluster becoming ready and time 0 of the run. A random `timer_phase` extends it by a
+      few seconds. Default: "5s".
+    - timer_phase: With `random`, the seed determines the phase of every periodic timer at time 0. With `fixed`, the
+      timers count from the start of the cluster, so a fault meets the same phase in every run. Defaults to `fixed`
+      if `warm_up` is a single duration or the file has a `replay` section, and otherwise to `random`.
     - jmx: Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless
       `no_alert` is used, which samples every second. Default: "0s".
     - availability: Names the affected topics in the availability results, which costs time and memory in large
@@ -1880,6 +1883,7 @@ class ScenarioFields(TypedDict, total=False):
     description: str
     duration: Duration
     warm_up: Latency
+    timer_phase: Literal["random", "fixed"]
     jmx: Duration
     availability: bool
     stop_at_first_failover: bool

@@ -143,7 +143,8 @@ def test_tune_checks_its_arguments_and_can_be_interrupted() -> None:
         kraftsim.tune(QUIET, "1/year")
     with pytest.raises(ValueError, match="<dict>: "):
         kraftsim.tune(SMALL)
-    tuning = interrupt_until_partial_result(lambda: kraftsim.tune(QUIET, "1/week")).result
+    pausing = QUIET | {"faults": [{"at": "1s", "every": "1m", "pause": {"node": "active_controller", "for": "10ms"}}]}
+    tuning = interrupt_until_partial_result(lambda: kraftsim.tune(pausing, "1/week")).result
     assert tuning.to_dict()["interrupted"] and tuning.settings is None
 
 

@@ -45,7 +45,7 @@ def test_tables_say_to_which_point_a_row_belongs(whole):
     assert list(whole.failovers["controller.quorum.fetch.timeout.ms"])[::6] == [1000, 2000, 1000, 2000]
     slow = whole.interval("controller_failover", count=3, **{"controller.quorum.fetch.timeout.ms": 2000})
     fast = whole.interval("controller_failover", count=3, **{"controller.quorum.fetch.timeout.ms": 1000})
-    assert fast.low <= fast.value <= fast.high < slow.value
+    assert fast.low <= fast.value <= fast.high and fast.value < slow.low <= slow.value <= slow.high
 
 
 def test_a_row_can_be_run_again(whole):

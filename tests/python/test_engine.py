@@ -22,6 +22,7 @@ pytest_plugins = "pytester"
 
 SMALL: dict[str, Any] = {"version": 1, "description": "d", "duration": "2s", "cluster": {"brokers": {"count": 1}}}
 MIXED = SMALL | {"cluster": {"nodes": {"controller:2": {"engine": "kafka-raft"}}}}
+PAUSES = [{"at": "1s", "every": "1s", "pause": {"node": "active_controller", "for": "10ms"}}]
 CALLS: dict[str, Callable[..., object]] = {
     "run": lambda **options: kraftsim.run(SMALL, **options),
     "sweep": lambda **options: kraftsim.sweep(SMALL, "1-2", jobs=1, **options),
@@ -33,7 +34,7 @@ CALLS: dict[str, Callable[..., object]] = {
     "diff": lambda **options: kraftsim.diff(SMALL, **options),
     "explain": lambda **options: kraftsim.explain(SMALL, jobs=1, **options),
     "explain_sweep": lambda **options: kraftsim.explain_sweep(SMALL, "1-2", jobs=1, **options),
-    "tune": lambda **options: kraftsim.tune(SMALL, jobs=1, **options),
+    "tune": lambda **options: kraftsim.tune(SMALL | {"faults": PAUSES}, jobs=1, **options),
     "Simulation": lambda **options: kraftsim.Simulation(SMALL, **options),
 }
 

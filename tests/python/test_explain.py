@@ -7,11 +7,11 @@ import kraftsim
 
 
 def test_the_cause_is_named():
-    told = kraftsim.explain("demo", 7, coordination="kraft", lucks=4)
-    assert told.answer == ("controller 2, the active controller, is killed and restarts after 30 s; "
+    told = kraftsim.explain("demo", 1, coordination="kraft", lucks=4)
+    assert told.answer == ("controller 3, the active controller, is killed and restarts after 30 s; "
                            "controller.quorum.fetch.timeout.ms = 2000, the default (1 s shorter if set to 1000)")
     assert str(told).startswith("Symptom: no active controller for 1.9 s (controller.quorum.fetch.timeout.ms: 2 s)\n"
-                                "Causes:\n  - controller 2")
+                                "Causes:\n  - controller 3")
     effect = told.to_dict()["effect"]
     assert (effect["kind"], effect["at_ns"]) == ("controller_lost", 10_000_000_000)
     assert told.to_dict()["tried"][0]["still"] == 0

@@ -11,7 +11,7 @@ from interrupts import interrupt_until_partial_result
 import kraftsim
 
 SPLIT = {
-    "version": 1, "name": "split", "description": "Votes are split with seed 11.", "duration": "60s",
+    "version": 1, "name": "split", "description": "Votes are split with seed 38.", "duration": "60s",
     "cluster": {"controllers": {"count": 3}, "brokers": {"count": 3},
                 "topics": [{"count": 5, "partitions": 2, "replication": 3}]},
     "faults": [{"at": "5s", "pause": {"node": "broker:1", "for": "100ms"}},
@@ -22,7 +22,7 @@ SPLIT = {
 
 @pytest.fixture(scope="module")
 def shrunk() -> kraftsim.Shrunk:
-    return kraftsim.shrink(SPLIT, seed=11)
+    return kraftsim.shrink(SPLIT, seed=38)
 
 
 def test_the_cause_of_a_missed_expectation_stays(shrunk):
@@ -56,7 +56,7 @@ def test_ctrl_c_keeps_the_smallest_so_far(leader_killed):
     threading.Timer(0.5, _thread.interrupt_main).start()
     with pytest.raises(KeyboardInterrupt):
         kraftsim.shrink(slow)
-    stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=11))
+    stopped = interrupt_until_partial_result(lambda: kraftsim.shrink(SPLIT, seed=38))
     assert "shrunk so far" in str(stopped) and stopped.result.run.verdict == "violated"
 
 

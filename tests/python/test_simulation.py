@@ -38,7 +38,8 @@ def test_driven_by_hand(leader_killed, coordination):
     assert sim.nodes[leader].process == "down"
     assert f"no active controller, {leader} down" in repr(sim)
     assert sim.run_until(lambda sim: sim.active_controller is not None, most="20s")
-    assert {node.fenced for name, node in sim.nodes.items() if name.startswith("broker")} <= {True, False}
+    running = [node for name, node in sim.nodes.items() if name.startswith("broker") and node.process == "up"]
+    assert running and {node.fenced for node in running} <= {True, False}
     run = sim.finish()
     assert sim.over and run.verdict == "held" and len(run.failovers) == 1
     assert run.scenario.to_dict()["faults"] == [{"at": "12s", **CRASH}]

@@ -135,19 +135,6 @@ std::string observed_text(const scenario::ExpectationResult& expectation) {
   return expectation.observed.empty() ? duration_text(expectation.observed_ns) : expectation.observed;
 }
 
-std::string expectations_text(const RunResult& run, const Paint& paint) {
-  std::string text;
-  for (const scenario::ExpectationResult& expectation : run.expect) {
-    const char* const unknown = expectation.observed.empty() ? "no sample" : "inconclusive";
-    const std::string mark = !expectation.held  ? paint.doubtful(unknown)
-                             : *expectation.held ? paint.good("ok")
-                                                 : paint.bad("not met");
-    text += fmt::format("  expected: {}; observed: {}: {}\n", expectation.text,
-                        observed_text(expectation), mark);
-  }
-  return text;
-}
-
 std::string liveness_text(const scenario::LivenessResult& liveness, cluster::Naming naming) {
   if (liveness.core.empty()) return {};
   const std::string how = liveness.took ? "recovered after " + duration_text(liveness.took->count())
@@ -236,6 +223,19 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
 }
 
 }  // namespace
+
+std::string expectations_text(const RunResult& run, const Paint& paint) {
+  std::string text;
+  for (const scenario::ExpectationResult& expectation : run.expect) {
+    const char* const unknown = expectation.observed.empty() ? "no sample" : "inconclusive";
+    const std::string mark = !expectation.held  ? paint.doubtful(unknown)
+                             : *expectation.held ? paint.good("ok")
+                                                 : paint.bad("not met");
+    text += fmt::format("  expected: {}; observed: {}: {}\n", expectation.text,
+                        observed_text(expectation), mark);
+  }
+  return text;
+}
 
 std::string failure_text(const Build& build, const scenario::Scenario& scenario, const RunResult& run,
                          const TextOptions& options) {

@@ -24,6 +24,8 @@ struct TextOptions {
 
 [[nodiscard]] std::string run_text(const Build& build, const scenario::Scenario& scenario,
                                    const std::vector<scenario::RunResult>& runs, const TextOptions& options);
+/// One indented line for each expectation of the run.
+[[nodiscard]] std::string expectations_text(const scenario::RunResult& run, const Paint& paint);
 [[nodiscard]] std::string sweep_text(const Build& build, const SweepFacts& facts, const std::vector<Summary>& sides,
                                      const TextOptions& options);
 /// The part of it that shows the points of a grid.

@@ -48,7 +48,8 @@ def test_commit_latency_is_compared_by_stage_if_there_are_writes(write: Any) -> 
     text = " ".join(output(*arguments).split())
     assert "One KRaft commit is a record batch" in text and "One ZooKeeper commit is a transaction" in text
     assert "append linger: none vs 25ms (controller.quorum.append.linger.ms)" in text
-    assert "commit stage: linger KRaft 25.0 ms" in text
+    assert "commit stage" not in text
+    assert "commit stage: linger KRaft 25.0 ms" in " ".join(output(*arguments, "--verbose").split())
     idle = json.loads(output("compare", write(IDLE), "--seeds", "1-3", "--format", "json"))["comparison"]
     assert idle["quantiles"] == idle["notes"] == []
 

@@ -171,7 +171,7 @@ def test_interrupting_a_run_says_so(write):
 
 
 def test_what_brokers_said_to_producers_is_counted():
-    done = kraftsim("run", "clients_broker_killed", "--coordination", "kraft")
+    done = kraftsim("run", "clients_broker_killed", "--coordination", "kraft", "--verbose")
     assert re.search(r"errors retried by clients: NETWORK_EXCEPTION \d+", done.stdout)
 
 

@@ -85,6 +85,8 @@ def test_compare_applies_the_release_to_both_sides_of_set(box):
 
 
 def test_tune_stops(box):
+    pauses = [{"at": "1s", "every": "1s", "pause": {"node": "active_controller", "for": "10ms"}}]
+    box.scenario.write_text(json.dumps(SCENARIO | {"faults": pauses}))
     done = box.run("tune", box.scenario, "--jobs", "1", "--format", "json", MOCK_FAULT="run1:crash")
     assert done.returncode == ENGINE_ERROR
     result = json.loads(done.stdout)

@@ -34,7 +34,7 @@ TEST_CASE("the story says why no controller can act, and what would be right") {
        {"no active controller for the whole run (at least 30 s): ",
         "the other voters at localhost, so each contacts only itself", "[correct-voter-addresses]"}},
       {"mistake_another_cluster_id",
-       {"no active controller for 30.2 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
+       {"no active controller for 30.4 s: controller 1 is down; ", "another: controller 3", "[format-empty-node]"}},
       {"mistake_no_voters_after_upgrade",
        {"for the whole run (at least 30 s): controllers 2 and 3 are down; ",
         "of controllers 2 and 3 specifies no controller", "[restore-voters]"}},

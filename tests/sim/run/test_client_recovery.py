@@ -93,7 +93,7 @@ def test_a_client_reconnects_after_up_to_a_second():
         "workload": [{"clients": {"producers": 1}}],
         "faults": [{"between": ["2s", "4s"], "stop": {"node": "broker:1", "restart_after": "15s"}}],
     }
-    [runs] = samples(scenario, 30, "unavailable_writing_longest")
+    [runs] = samples(scenario, 100, "unavailable_writing_longest")
     stalls = [run[0] / SECOND for run in runs]
     assert 0.6 < max(stalls) - min(stalls) < 3
 
@@ -103,7 +103,7 @@ def test_a_follower_that_fetches_before_the_new_leader_is_ready_stalls_producers
     def stall(backoff_ms):
         scenario = small_cluster([{"at": "5s", "rolling_restart": {"node": "brokers"}}])
         scenario["cluster"]["brokers"] = {"config": {"replica.fetch.backoff.ms": backoff_ms}}
-        [runs] = samples(scenario | {"coordination": mode}, 9, "unavailable_writing_longest")
+        [runs] = samples(scenario | {"coordination": mode}, 41, "unavailable_writing_longest")
         return median(run[0] for run in runs) / SECOND
 
     assert 1 <= stall(1000) < 2.5

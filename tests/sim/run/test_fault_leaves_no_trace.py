@@ -54,7 +54,8 @@ def generate(seed, mode):
         "cluster": cluster,
         "workload": [
             {"clients": {"producers": 1, "consumers": 1, "every": "1s"}},
-            {"create_topics": {"every": "2s", "replication": 3, "keep": 3}},
+            # Not a multiple of the NoOpRecord interval: a request that always joins that batch would linger less.
+            {"create_topics": {"every": "1930ms", "replication": 3, "keep": 3}},
         ],
         "faults": [generate_fault(rng, mode) for _ in range(rng.choice([1, 1, 2]))],
     }

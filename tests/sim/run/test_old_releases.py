@@ -51,7 +51,7 @@ def test_a_follower_that_leaves_the_isr_raises_the_leader_epoch_before_3_6(relea
         "faults": [{"at": "5s", "stop": {"node": "broker:1"}}],
     }
     # Consumers of the partitions that keep their leader notice the new epoch.
-    assert ("FENCED_LEADER_EPOCH" in on_scenario("run", scenario)) == raises_it
+    assert ("FENCED_LEADER_EPOCH" in on_scenario("run", scenario, "--verbose")) == raises_it
 
 
 @pytest.mark.parametrize(("release", "is_killed"), [("2.0", True), ("3.0", False)])

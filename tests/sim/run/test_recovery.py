@@ -155,10 +155,12 @@ def test_the_slowest_resource_limits_a_catch_up(config, constants, extra, limit)
     assert limit in catch_up["text"]
 
 
-def test_recovering_brokers_share_their_leader():
-    """Broker 1 sends 6 GB at 106 MB/s, of which new records take 6 MB/s."""
+@pytest.mark.parametrize("seed", ["1", "2", "3", "4"])
+def test_recovering_brokers_share_their_leader(seed):
+    """Broker 1 sends 6 GB at 106 MB/s, of which new records take 6 MB/s. With some seeds, the two brokers are not
+    fenced together, and one is elected while it is down."""
     faults = [{"at": "5s", "crash": {"node": ["broker:2", "broker:3"], "wipe": True, "restart_after": "27s"}}]
-    catch_ups = entries(run(cluster(faults, network_bandwidth="106MB/s")), "catch_up")
+    catch_ups = entries(run(cluster(faults, network_bandwidth="106MB/s"), "--seed", seed), "catch_up")
     assert [seconds(entry) for entry in catch_ups] == pytest.approx([60, 60], abs=0.6)
     assert "the network interface of broker 1" in catch_ups[0]["text"]
 

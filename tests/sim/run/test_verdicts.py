@@ -42,7 +42,7 @@ def impact(result):
 
 
 def test_the_report_marks_a_lower_bound():
-    text = " ".join(on_scenario("run", THREE_ZONES | {"faults": ALL_CONTROLLERS_DIE}).split())
+    text = " ".join(on_scenario("run", THREE_ZONES | {"faults": ALL_CONTROLLERS_DIE}, "--verbose").split())
     assert "no active controller until the end (at least 50 s)" in text
     assert "outage longest total controller > 50.000 s > 50.000 s" in text
 
@@ -71,7 +71,8 @@ def test_a_shutdown_that_has_not_finished_is_a_lower_bound():
 
 
 def test_each_wave_of_an_outage_has_its_own_count_and_duration():
-    result = run(THREE_ZONES, "--seed", "3", "--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
+    scenario = THREE_ZONES | {"timer_phase": "fixed"}
+    result = run(scenario, "--seed", "3", "--set", "/cluster/controllers/config/broker.session.timeout.ms=2500")
     first, second = entries(result, "partitions_unserved")
     assert (first["at_ns"], first["count"], first["total"]) == (10 * SECOND, 20, 60)
     assert first["duration_ns"] == pytest.approx(5 * SECOND, rel=0.05)
@@ -201,6 +202,7 @@ def test_a_fault_that_was_never_injected_decides_nothing():
 
 def test_a_metadata_outage_that_no_request_has_met_yet_is_a_lower_bound():
     scenario = {
+        "timer_phase": "fixed",  # the requests are at 30 s and 60 s
         "workload": [{"create_topics": {"every": "30s"}}],
         "faults": [{"at": "35s", "crash": {"node": "coordinators"}}],
     }

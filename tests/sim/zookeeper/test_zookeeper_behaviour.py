@@ -24,7 +24,7 @@ LAST_REPLICA = [
 
 
 def test_preferred_leaders_are_elected_at_the_check_interval(run):
-    seen = run(40, RESTART, brokers={INTERVAL: 20})
+    seen = run(40, RESTART, brokers={INTERVAL: 20}, timer_phase="fixed")
     # The first check is 5 s after the controller's election, which is at the end of the warm-up.
     assert seen.first(PREFERRED) == pytest.approx(20, abs=0.2)
     assert seen.total(PREFERRED) == 2
@@ -85,7 +85,7 @@ def test_a_restarted_broker_serves_nothing_before_it_has_registered(run):
 
 
 def test_a_failed_startup_closes_its_session(run):
-    seen = run(60, fault(1, "crash", "broker:1", restart_after="1s"), manager="systemd")
+    seen = run(60, fault(1, "crash", "broker:1", restart_after="1s"), manager="systemd", timer_phase="fixed")
     assert len(seen.times("error=NODEEXISTS")) > 5
     assert seen.total(r"sessions expired\D*(\d+)") == 1
 
