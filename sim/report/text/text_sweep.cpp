@@ -104,7 +104,9 @@ std::string verdicts_text(const SweepFacts& facts, const std::vector<Summary>& s
   }
   const auto has_known_bugs = [](const Summary& summary) { return !known_bug_runs(*summary.side).empty(); };
   const std::string losses = passes_with_loss(sides);
-  if (all.held == runs && !losses.empty()) {
+  if (runs == 0) {
+    text += "No run completed.\n";
+  } else if (all.held == runs && !losses.empty()) {
     text += paint.doubtful("All runs passed, but " + losses + ".") + '\n';
   } else if (all.held == runs && std::ranges::any_of(sides, has_known_bugs)) {
     text += "All runs passed, apart from known Kafka bugs that let a run continue.\n";

@@ -306,6 +306,7 @@ TEST_CASE("nothing to chart, nobody to pair: empty sides still make a page and a
   const SweepFacts facts{.seeds = {.first = 1, .last = 20}, .interrupted = true, .samples = true};
   const std::string page = text_of(swept, facts);
   CHECK(page.find("No run completed.") != std::string::npos);
+  CHECK(page.find("All runs passed") == std::string::npos);
   const auto json = ordered_json::parse(json_of(swept, facts));
   CHECK(json["differences"]["elected"]["mean"].is_null());
   CHECK(json["interrupted"] == true);
