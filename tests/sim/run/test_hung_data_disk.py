@@ -58,7 +58,7 @@ def test_appends_block_on_a_broker_that_still_leads(mode):
 def test_a_short_stall_is_absorbed():
     result = run(cluster([{"at": "5s", "stall_disk": {"node": "broker:2", "for": "9s"}}], duration="30s"))
     assert "they would block within 10 s" in entries(result, "writes_cached")[0]["text"]
-    assert entries(result, "writing_stood") == []
+    assert "writing_stood" not in [entry["kind"] for entry in result["story"]]
     assert impact(result, "producers")["status"] == "not_simulated"
     assert list(gaps(result)) == ["file_system_stall"]
 
