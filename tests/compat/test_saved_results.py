@@ -168,7 +168,9 @@ def test_a_released_replay_file_keeps_its_timer_phase(released: Path) -> None:
     path = released / "c5849e73/saved/materialised.json"
 
     def digest(*options: str) -> str:
-        return json.loads(kraftsim("run", path, "--seed", "7", "--format", "json", *options).stdout)["runs"][0]["digest"]
+        return json.loads(kraftsim("run", path, "--seed", "7", "--format", "json", *options).stdout)["runs"][0][
+            "digest"
+        ]
 
     assert "warm_up" not in path.read_text()
     assert digest() == digest("--set", "/warm_up=5s") != digest("--set", "/timer_phase=random")

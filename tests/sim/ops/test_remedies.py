@@ -52,7 +52,9 @@ def test_every_remedy_has_a_precondition_a_recovery_test_and_documentation():
     tests = [Path(__file__), *(ROOT / f"tests/interop/{name}.py" for name in INTEROP)]
     tests += [ROOT / f"tests/sim/kraft/test_{name}.py" for name in ("upgrades", "static_voters")]
     assert sorted(set().union(*map(applied_in, tests))) == sorted(catalogue.values())
-    assert set(re.findall(r"`([a-z-]+)`(?=,| \|)", (ROOT / "docs/validation.md").read_text())) >= set(catalogue.values())
+    assert set(re.findall(r"`([a-z-]+)`(?=,| \|)", (ROOT / "docs/validation.md").read_text())) >= set(
+        catalogue.values()
+    )
 
 
 def test_the_recovery_tests_on_real_kafka_are_registered():

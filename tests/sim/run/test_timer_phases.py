@@ -99,7 +99,9 @@ def test_a_sweep_covers_every_phase_of_the_heartbeats():
 def test_brokers_that_fail_together_are_not_detected_together(mode):
     cluster = {"brokers": {"count": 4}, "topics": TOPICS}
     faults = [{"at": "1s", "crash": {"node": ["broker:1", "broker:2"]}}]
-    rows = sweep_table(BROKER_CRASH | {"coordination": mode, "cluster": cluster, "faults": faults}, range(1, 41), "fencings")
+    rows = sweep_table(
+        BROKER_CRASH | {"coordination": mode, "cluster": cluster, "faults": faults}, range(1, 41), "fencings"
+    )
     by_seed = {}
     for row in rows:
         by_seed.setdefault(row["seed"], []).append(int(row["from_ns"]) / 1e9)
