@@ -50,6 +50,12 @@ template <class Enum> Enum enumerator_named(const std::string& name) {
   fail_on_name(name);
 }
 
+/// Whether this member of the value is derived when a result is read, and therefore not stored.
+template <class T> bool is_derived(const T& value, const void* member) {
+  if constexpr (std::same_as<T, measure::Measures>) return member == &value.story;
+  return false;
+}
+
 template <class T> Json encoded(const T& value) {
   if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
     return value;
@@ -66,10 +72,9 @@ template <class T> Json encoded(const T& value) {
   } else if constexpr (KeptStruct<T>) {
     Json json = Json::object();
     KeptMembers<T>::visit(value, [&]<class Member>(const char* name, const Member& member) {
-      if constexpr (std::same_as<T, measure::Measures> && std::same_as<Member, decltype(measure::Measures::story)>) {
-        if (&member == &value.story) return;  // derived when the result is read
+      if constexpr (!NotKept<Member>) {
+        if (!is_derived(value, &member)) json[name] = encoded(member);
       }
-      if constexpr (!NotKept<Member>) json[name] = encoded(member);
     });
     if constexpr (std::same_as<T, measure::JmxSample>) json["metric"] = measure::jmx_metrics()[value.metric].name;
     return json;

@@ -15,7 +15,7 @@
 namespace kraftsim::measure {
 namespace {
 
-constexpr std::int64_t kUsualAttempts = 10;                     // until somebody wins an election
+constexpr std::int64_t kUsualAttempts = 10;  // until somebody wins an election
 
 const Failover* failover_to(const Measures& measures, const Term& term) {
   for (const Failover& failover : measures.failovers) {
@@ -80,8 +80,8 @@ std::string found_late(const Facts& facts, Time active_from, const Failover& fai
   }
   const Duration late = std::min(until - active_from, *last->forwarding - active);
   if (late < kLate) return text;
-  return text + fmt::format("; some brokers forward requests to the previous controller for up to {} longer",
-                            about(late));
+  return text +
+         fmt::format("; some brokers forward requests to the previous controller for up to {} longer", about(late));
 }
 
 }  // namespace

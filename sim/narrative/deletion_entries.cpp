@@ -35,7 +35,8 @@ std::vector<Backlog> backlogs_of(const std::vector<DeletionWaits::Wait>& waits) 
 }  // namespace
 
 void add_deletion_waits(Narrative& narrative) {
-  for (const auto& [span, longest_wait, topics] : backlogs_of(narrative.seen().deletions.until(narrative.facts().end))) {
+  for (const auto& [span, longest_wait, topics] :
+       backlogs_of(narrative.seen().deletions.until(narrative.facts().end))) {
     const Causes causes = narrative.causes().behind_nodes({span.broker}, span.from, span.to);
     // If only the controller failed, the broker was not the reason for the wait.
     if (!causes.empty() && causes == narrative.causes().behind_nodes({}, span.from, span.to)) continue;

@@ -25,10 +25,10 @@ namespace {
 namespace po = boost::program_options;
 
 void shrink_options(Options& options) {
-  options.add_options()
-      ("seed", po::value<Seed>()->value_name("N"), "seed of the failing run (default: the file's replay seed)")
-      ("out", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")
-      ("quiet,q", po::bool_switch(), "print only errors on stderr");
+  options.add_options()("seed", po::value<Seed>()->value_name("N"),
+                        "seed of the failing run (default: the file's replay seed)")(
+      "out", po::value<std::string>()->value_name("FILE"), "output file (default: FILE.shrunk.json)")(
+      "quiet,q", po::bool_switch(), "print only errors on stderr");
   add_duration_option(options, "for", "60s", "time limit for shrinking");
   add_engine_options(options);
 }
@@ -60,11 +60,12 @@ int shrink_main(const Arguments& arguments) {
   const scenario::ShrinkResult result = scenario::shrink(
       document, path,
       {.keep_going = [&] { return !interrupted() && Clock::now() < end; },
-       .on_smaller = [&](const scenario::ScenarioSize& size) {
-         if (Clock::now() < next) return;
-         next = Clock::now() + std::chrono::seconds(5);
-         announce(arguments, fmt::format("smallest so far: {} faults, {} nodes", size.faults, size.nodes));
-       }});
+       .on_smaller =
+           [&](const scenario::ScenarioSize& size) {
+             if (Clock::now() < next) return;
+             next = Clock::now() + std::chrono::seconds(5);
+             announce(arguments, fmt::format("smallest so far: {} faults, {} nodes", size.faults, size.nodes));
+           }});
   if (result.run.verdict != scenario::Verdict::kViolated) {
     if (interrupted()) {
       std::fputs("kraftsim: interrupted before the first run finished\n", stderr);
