@@ -388,7 +388,8 @@ Json sweep_object(const Build& build, const SweepFacts& facts, const std::vector
           {"interrupted", facts.interrupted},
           {"sides", std::move(list)},
           {"recorded_by", text_or_null(facts.recorded_by)},
-          {"caveats", caveat_sentences(sides)}};
+          {"caveats", caveat_sentences(sides)},
+          {"digest", kraft::hex(digest_of(sides))}};
 }
 
 Json compared_quantiles_json(const MetricQuantiles& row, const std::string& design) {

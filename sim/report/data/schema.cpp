@@ -431,6 +431,7 @@ Json sweep() {
                  {"sides", list_of(ref("side"))},
                  {"recorded_by", maybe(text())},
                  {"caveats", list_of(text())},
+                 {"digest", ref("digest")},
                  {"different_roles", different_roles_schema()},
                  {"differences", by_name(metrics(), std::move(difference))},
                  {"comparison", comparison()}},

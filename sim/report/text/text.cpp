@@ -231,8 +231,9 @@ std::string expectations_text(const RunResult& run, const Paint& paint) {
     const std::string mark = !expectation.held  ? paint.doubtful(unknown)
                              : *expectation.held ? paint.good("ok")
                                                  : paint.bad("not met");
+    const bool has_observation = expectation.observed_ns || !expectation.observed.empty();
     text += fmt::format("  expected: {}; observed: {}: {}\n", expectation.text,
-                        observed_text(expectation), mark);
+                        has_observation ? observed_text(expectation) : "nothing", mark);
   }
   return text;
 }

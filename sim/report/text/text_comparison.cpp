@@ -151,10 +151,11 @@ std::string list_text(const std::string& title, const std::vector<std::string>& 
 }
 
 std::string outcomes_text(const Comparison& comparison, const std::vector<std::string>& names) {
+  const auto always_fails_over = [](const Outcomes& outcomes) { return outcomes.none + outcomes.unfinished == 0; };
+  if (std::ranges::all_of(comparison.outcomes, always_fails_over)) return {};
   std::vector<std::string> items;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Outcomes& outcomes = comparison.outcomes[i];
-    if (outcomes.none + outcomes.unfinished == 0) continue;
     const std::uint64_t runs = outcomes.failovers + outcomes.none + outcomes.unfinished;
     items.push_back(fmt::format("{}: {} of {}", names[i], count_text(outcomes.failovers + outcomes.unfinished),
                                 count_text(runs)));
