@@ -61,12 +61,14 @@ RunValues run_values(const scenario::RunResult& run) {
   values.metrics.reserve(measure::metrics().size());
   for (const measure::Metric& metric : measure::metrics()) {
     MetricMeans& means = values.metrics.emplace_back(means_of(metric, measures));
+    if (missing_input(metric, measures)) means.compared.reset();
     if (means.compared && is_lower_bound(metric, measures)) means.compared->open = true;
   }
   return values;
 }
 
 std::vector<measure::Sample> compared_samples(const measure::Measures& measures, const measure::Metric& metric) {
+  if (missing_input(metric, measures)) return {};
   if (metric.per != "failover") return metric.observed(measures);
   std::vector<measure::Sample> samples;
   for (std::size_t which = 0; which < measures.failovers.size(); ++which) {

@@ -119,6 +119,7 @@ void Command::look(const Presence& presence, Time at) {
       coordination_ == cluster::Coordination::kKraft || (ensemble_leader_ && has_majority(*ensemble_leader_, presence));
   ensemble_lost_ = ensemble_serves ? std::nullopt : std::optional(ensemble_lost_.value_or(at));
   const bool can = can_commit(presence);
+  if (can && presence.has_slow_parts() && !can_commit(presence.without_slow_parts())) needed_slow_parts_ = true;
   if (can && lost_) {
     outages_.back().to = at;
     lost_ = false;
@@ -154,6 +155,17 @@ bool Command::can_commit(const Presence& presence) const {
   if (!ensemble_leader_ || !has_majority(*ensemble_leader_, presence)) return false;
   return std::ranges::any_of(voters_, [&](NodeId server) {
     return presence.talk(server, *active_) && presence.talk(server, *ensemble_leader_);
+  });
+}
+
+bool Command::keeps_session(NodeId broker, const Presence& presence) const {
+  if (!presence.runs(broker) || (active_ && !presence.linked(broker, *active_))) return false;
+  const auto is_linked = [&](NodeId node) { return presence.linked(broker, node); };
+  const auto is_linked_server = [&](NodeId node) { return cluster::is_of_ensemble(node) && is_linked(node); };
+  if (mode_ == cluster::Coordination::kMigration && std::ranges::none_of(moving_voters_, is_linked_server)) return false;
+  if (coordination_ == cluster::Coordination::kKraft) return std::ranges::any_of(voters_, is_linked);
+  return std::ranges::any_of(voters_, [&](NodeId server) {
+    return is_linked(server) && (!ensemble_leader_ || presence.talk(server, *ensemble_leader_));
   });
 }
 

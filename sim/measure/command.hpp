@@ -58,6 +58,10 @@ class Command {
   [[nodiscard]] bool is_voter(NodeId node) const { return std::ranges::count(voters_, node) > 0; }
   /// A majority of the voters is running and connected.
   [[nodiscard]] bool could_elect() const { return majority_; }
+  /// At some time, the active controller could commit only over a slow link or disk.
+  [[nodiscard]] bool needed_slow_parts() const { return needed_slow_parts_; }
+  /// The broker runs, and reaches the nodes that keep its session alive.
+  [[nodiscard]] bool keeps_session(NodeId broker, const Presence& presence) const;
   [[nodiscard]] const std::set<NodeId>& replaced_disks() const { return strangers_; }
   /// Since when nobody could commit, if so.
   [[nodiscard]] std::optional<Time> lost_since() const;
@@ -97,6 +101,7 @@ class Command {
   bool unproven_ = false;
   std::string why_;    // nobody can commit since the last look; empty if there is no reason but that nobody is elected
   bool majority_ = true;  // one could come about since then
+  bool needed_slow_parts_ = false;
   Time looked_{};
 };
 

@@ -80,7 +80,7 @@ constexpr Metric kUnavailableController =
            "total time without a controller that can commit: none is active, or it is paused or has no majority",
            "kafka.controller:type=KafkaController,name=ActiveControllerCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller.count()); }}
-        .open_if(so_far::controller, Subject::kController);
+        .open_if(so_far::controller, Subject::kCommits);
 
 constexpr std::array kMetrics{
     // After the fault, until ...
@@ -151,7 +151,7 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) { return Value(m.operations.ok); }, {}, /*more_is_better=*/true},
     Metric{"operations_failed", Unit::kCount, "run", "metadata operations that failed or had no effect", "",
            [](const Measures& m, std::size_t) { return Value(m.operations.failed); }}
-        .open_if(so_far::changes, Subject::kOperations),
+        .open_if(so_far::changes, Subject::kOperations).needs(Input::kOperations),
     Metric{"admin_changes_failed", Unit::kCount, "run",
            "voter changes, feature upgrades and unregistrations that were refused, timed out or remained pending", "",
            [](const Measures& m, std::size_t) { return Value(m.admin_changes_failed); }},
@@ -166,7 +166,7 @@ constexpr std::array kMetrics{
     Metric{"unavailable_controller_longest", Unit::kNanoseconds, "run",
            "longest interval without an active controller that can commit", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.controller_longest.count()); }}
-        .open_if(so_far::controller, Subject::kController),
+        .open_if(so_far::controller, Subject::kCommits),
     Metric{"unavailable_changes", Unit::kNanoseconds, "run",
            "total time with metadata operations pending and none succeeding; an interval counts if it lasts 200 ms, or "
            "four times the median latency before the first fault if that is longer; no value without operations",
@@ -188,28 +188,28 @@ constexpr std::array kMetrics{
            "time without an available leader, summed over all partitions",
            "kafka.controller:type=KafkaController,name=OfflinePartitionsCount",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions.count()); }}
-        .open_if(so_far::partitions, Subject::kLeaders),
+        .open_if(so_far::partitions, Subject::kLeaders).needs(Input::kTopics),
     Metric{"unavailable_partitions_longest", Unit::kNanoseconds, "run",
            "longest time that any partition had no available leader",
            "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_longest.count()); }}
-        .open_if(so_far::partitions, Subject::kLeaders),
+        .open_if(so_far::partitions, Subject::kLeaders).needs(Input::kTopics),
     Metric{"unavailable_partitions_most", Unit::kCount, "run",
            "peak number of partitions without an available leader", "",
            [](const Measures& m, std::size_t) { return Value(m.unavailable.partitions_most); }}
-        .about(Subject::kLeaders),
+        .about(Subject::kLeaders).needs(Input::kTopics),
     Metric{"unavailable_acks_all_longest", Unit::kNanoseconds, "run",
            "longest time that any partition could not acknowledge acks=all writes", "",
            [](const Measures& m, std::size_t) {
              if (!m.availability) return Value();
              return Value(m.availability->longest_at_least.value_or(m.availability->longest()).count());
-           }}.open_if(so_far::acks_all, Subject::kAcksAll),
+           }}.open_if(so_far::acks_all, Subject::kAcksAll).needs(Input::kTopics),
     Metric{"partitions_with_loss", Unit::kCount, "run",
            "partitions that lose acknowledged acks=all records if written to continuously",
            "",
            [](const Measures& m, std::size_t) {
              return m.availability ? Value(m.availability->partitions_with_loss()) : Value();
-           }}.open_if(so_far::acks_all),
+           }}.open_if(so_far::acks_all).needs(Input::kTopics),
     Metric{"unavailable_writing_longest", Unit::kNanoseconds, "run",
            "longest time that producers could not write to one of their partitions", "",
            [](const Measures& m, std::size_t) {

@@ -43,6 +43,7 @@ struct Metric {
   Getter so_far = nullptr;  // a lower bound, if the value was still growing at the end (lower_bounds.hpp)
   std::string_view alias_of{};  // of a deprecated name: data formats keep it, reports for people omit it
   Subject subject = Subject::kOther;
+  Input input = Input::kNone;
 
   [[nodiscard]] constexpr Metric open_if(Getter lower_bound, Subject measured = Subject::kOther) const {
     Metric metric = about(measured);
@@ -52,6 +53,11 @@ struct Metric {
   [[nodiscard]] constexpr Metric about(Subject measured) const {
     Metric metric = *this;
     metric.subject = measured;
+    return metric;
+  }
+  [[nodiscard]] constexpr Metric needs(Input needed) const {
+    Metric metric = *this;
+    metric.input = needed;
     return metric;
   }
   /// The same metric under a name that an earlier release used.

@@ -82,6 +82,17 @@ std::vector<NodeId> brokers_with_absorbed_stalls(const Episodes& episodes, Time 
   return brokers;
 }
 
+/// Those at either end of a link between brokers that a fault delayed severely.
+std::vector<NodeId> brokers_with_slow_links(const RunInputs& seen) {
+  std::vector<NodeId> brokers;
+  for (const FaultSeen& fault : seen.faults) {
+    for (const auto& [from, to] : fault.slow_links) {
+      if (cluster::is_broker(from) && cluster::is_broker(to)) brokers.insert(brokers.end(), {from, to});
+    }
+  }
+  return brokers;
+}
+
 bool wipes(const FaultSeen& fault) {
   const auto* const crash = get_if<cluster::CrashFault>(&*fault.action);
   return crash != nullptr ? crash->wipe : fault.is_of_roll() && cluster::breaks_durability(*fault.action);
@@ -127,7 +138,7 @@ EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episode
   return changes;
 }
 
-std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, Time end) {
+std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, bool slow_commits, Time end) {
   std::vector<NotModelled> gaps;
   const auto pending = std::ranges::find_if(seen.waiting, [&](const auto& fault) { return fault.is_pending(end); });
   if (pending != seen.waiting.end()) {
@@ -143,6 +154,12 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
     gaps.push_back({.mechanism = "process_start",
                     .text = "the time that a JVM needs to start (recovery.process_start). Real restarts take longer, "
                             "which can fail a probe or keep a crash loop below the start limit."});
+  }
+  if (slow_commits) {
+    gaps.push_back({.mechanism = "slow_commits",
+                    .text = "a slow link or disk as an outage of the controller. The controller counts as available "
+                            "while its commits wait. To measure the wait, add an administration workload and see "
+                            "unavailable_changes."});
   }
   if (seen.has_zookeeper_disk_size) {
     gaps.push_back({.mechanism = "zookeeper_disk_size",
@@ -184,6 +201,9 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
          "They block once the page cache is full, while the broker remains leader. To simulate that, set "
          "workload[].clients.rate or recovery.produce_rate, and recovery.page_cache.");
   }
+  note("slow_replication", brokers_with_slow_links(seen), "a slow link as an outage of acks=all writes on ",
+       "Partitions count as available while their followers lag. To measure the wait, add producers and see "
+       "unavailable_writing_longest.");
   const auto fails_unnoticed = [&](const FaultSeen& fault) {
     const auto exited = [&](const Episode& exit) {
       return exit.payload.has_value() && exit.at >= fault.at && std::ranges::count(fault.nodes, exit.node) > 0;

@@ -10,8 +10,9 @@
 
 namespace kraftsim::measure {
 
-/// At most one note for each mechanism. `end` is the end of the run.
-[[nodiscard]] std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, Time end);
+/// At most one note for each mechanism. `slow_commits` is Command::needed_slow_parts, and `end` the end of the run.
+[[nodiscard]] std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episodes, bool slow_commits,
+                                                  Time end);
 /// The ISR changes in which a broker with an erased disk or a failed log directory was the last in-sync replica.
 [[nodiscard]] EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episodes);
 

@@ -2,6 +2,17 @@
 #include "sim/measure/presence.hpp"
 
 namespace kraftsim::measure {
+namespace {
+
+template <class Part> void add_or_remove(std::multiset<Part>& parts, Part part, bool add) {
+  if (add) {
+    parts.insert(part);
+  } else {
+    parts.extract(part);
+  }
+}
+
+}  // namespace
 
 void Presence::set(NodeId node, ProcessState state) {
   states_[node] = state;
@@ -35,6 +46,17 @@ void Presence::set_unreachable(Link link, bool unreachable) {
     unreachable_.erase(link);
     lost_.erase(link);
   }
+}
+
+void Presence::set_slow(Link link, bool slow) { add_or_remove(slow_links_, link, slow); }
+
+void Presence::set_slow(NodeId node, bool slow) { add_or_remove(slow_disks_, node, slow); }
+
+Presence Presence::without_slow_parts() const {
+  Presence reduced = *this;
+  reduced.cut_.insert(slow_links_.begin(), slow_links_.end());
+  reduced.stalled_.insert(slow_disks_.begin(), slow_disks_.end());
+  return reduced;
 }
 
 ProcessState Presence::state(NodeId node) const {

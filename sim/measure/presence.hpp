@@ -27,6 +27,13 @@ class Presence {
   /// Attempts to connect get no answer, or again, as far as one fault is concerned; a connection that stands lives on
   /// until one of its ends does not.
   void set_unreachable(Link link, bool unreachable);
+  /// One fault begins or ends to delay the link's messages, or the node's disk, as long as an outage would.
+  void set_slow(Link link, bool slow);
+  void set_slow(NodeId node, bool slow);
+
+  [[nodiscard]] bool has_slow_parts() const { return !slow_links_.empty() || !slow_disks_.empty(); }
+  /// The same, with every slow link cut and every slow disk stalled.
+  [[nodiscard]] Presence without_slow_parts() const;
 
   /// Who was never spoken of runs.
   [[nodiscard]] ProcessState state(NodeId node) const;
@@ -47,6 +54,8 @@ class Presence {
   std::set<Link> cut_;
   std::map<Link, int> unreachable_;  // by how many faults
   std::set<Link> lost_;  // unreachable, and the connection is gone
+  std::multiset<Link> slow_links_;    // once for each fault
+  std::multiset<NodeId> slow_disks_;  // likewise
 };
 
 }  // namespace kraftsim::measure

@@ -7,6 +7,7 @@
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/measure/availability/tracker.hpp"
+#include "sim/measure/severe_delay.hpp"
 
 namespace kraftsim::measure {
 
@@ -93,6 +94,10 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   }
   if (inputs_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
   if (effects.sets == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
+  if (delays_severely(fault.action)) {
+    for (const auto& [link, damage] : fault.damages) inputs_.faults.back().slow_links.push_back(link);
+    set_slow(inputs_.faults.back(), true, at);
+  }
   return inputs_.faults.size() - 1;
 }
 
@@ -116,6 +121,7 @@ void Recorder::fault_ended(std::size_t fault, Time at) {
   const FaultSeen& over = inputs_.faults[fault];
   const cluster::FaultEffects effects = over.action ? cluster::effects(*over.action) : cluster::FaultEffects{};
   if (effects.sets == world::Mechanism::kDiskStall) stall(over.nodes, false, at);
+  if (over.action && delays_severely(*over.action)) set_slow(over, false, at);
   if (effects.asks_first) killed_while_stopping(over.nodes, at);
   inputs_.faults[fault].ended = at;
   --standing_;
@@ -139,6 +145,14 @@ void Recorder::planned(const std::vector<cluster::Fault>& faults) {
 void Recorder::stall(const std::vector<NodeId>& nodes, bool stalled, Time at) {
   for (const NodeId node : nodes) presence_.set_stalled(node, stalled);
   look_at_command(at);
+}
+
+void Recorder::set_slow(const FaultSeen& fault, bool slow, Time at) {
+  for (const cluster::DirectedLink& link : fault.slow_links) presence_.set_slow(link, slow);
+  if (holds_alternative<cluster::SlowDiskFault>(*fault.action)) {
+    for (const NodeId node : fault.nodes) presence_.set_slow(node, slow);
+  }
+  command_.look(presence_, at);
 }
 
 void Recorder::process(NodeId node, ProcessState state, Time at) {

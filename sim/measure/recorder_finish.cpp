@@ -167,7 +167,7 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   measures.voters_behind = std::ssize(behind);
   measures.unfinished = unfinished(measures, end);
   measure_episodes(episodes(), inputs_.is_supervised, end, measures);
-  measures.not_modelled = model_gaps(inputs_, episodes(), end);
+  measures.not_modelled = model_gaps(inputs_, episodes(), command_.needed_slow_parts(), end);
   add_to_measures(watched, began_, measures);
 
   std::ranges::stable_sort(measures.missed, {}, &Missed::from);
@@ -214,11 +214,9 @@ Unfinished Recorder::unfinished(const Measures& measures, Time end) const {
   for (const Episode& overload : episodes().of(Kind::kWritesCached)) {
     if (overload.is_open() && !has_blocked_appends(overload.node)) open.recent_fault = true;
   }
-  open.silent_broker = std::ranges::any_of(brokers_, [&](NodeId broker) {
-    const std::optional<NodeId>& active = command_.active();
-    const bool heard = presence_.runs(broker) && (!active || presence_.linked(broker, *active));
-    return !heard && !is_fenced(broker);
-  });
+  const Presence reliable = presence_.without_slow_parts();
+  open.silent_broker = std::ranges::any_of(
+      brokers_, [&](NodeId broker) { return !command_.keeps_session(broker, reliable) && !is_fenced(broker); });
   open.zookeeper_lags = zookeeper_behind_since_ && end - *zookeeper_behind_since_ > std::chrono::seconds(1) &&
                         std::ranges::any_of(measures.migration, [](const Moving& state) { return !state.to; });
   return open;

@@ -73,7 +73,11 @@ ExpectationResult judge(const Expectation& expected, std::optional<kraft::Durati
     if (!recovery && watched > expected.within) result.held = false;
     return result;
   }
-  return judge_bounds(expected, samples_for(expected, run.measures));
+  result = judge_bounds(expected, samples_for(expected, run.measures));
+  if (const auto why = missing_input(*measure::find_metric(expected.metric), run.measures)) {
+    result.observed = "nothing, because " + *why;
+  }
+  return result;
 }
 
 /// Whether every value in the range is within the limits, or none is.
@@ -126,6 +130,7 @@ void discount_if_hidden(const Expectation& expected, const measure::Measures& me
 std::vector<measure::Sample> samples_for(const Expectation& expected, const measure::Measures& measures) {
   const measure::Metric* metric = measure::find_metric(expected.metric);
   ENSURE(metric != nullptr, "the reader lets no other metric pass");
+  if (missing_input(*metric, measures)) return {};
   std::vector<measure::Sample> samples = metric->observed(measures);
   if (samples.empty() || !is_lower_bound(*metric, measures)) return samples;
   if (metric->per == "run") {
@@ -145,7 +150,7 @@ ExpectationResult judge_bounds(const Expectation& expected, std::span<const meas
     const measure::Sample sum = *all.sum();
     if (sum.value > *expected.most || !sum.open) result.held = sum.value <= *expected.most;
     result.lower_bound = sum.open;
-    result.observed = "observed " + std::to_string(sum.value) + (sum.open ? " so far" : "");
+    result.observed = std::to_string(sum.value) + (sum.open ? " so far" : "");
   } else {
     const measure::Range range = *all.quantile_range(expected.quantile_millionths);
     result.held = is_within(range, expected);
@@ -175,6 +180,7 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
       result.verdict = Verdict::kViolated;
       result.invariant = "Expectation";
       result.detail = "expected " + judged.text + ", ";
+      if (expected.most) result.detail += "observed ";
       result.detail += !judged.observed.empty() ? judged.observed
                        : judged.observed_ns     ? "observed " + report::duration_text(*judged.observed_ns)
                                                 : "never observed";

@@ -36,7 +36,7 @@ ExpectationResult judge_over_sweep(const Expectation& expected, std::span<const 
 }
 
 std::string sweep_result_text(const ExpectationResult& result) {
-  const std::string observed = !result.observed.empty() ? result.observed
+  const std::string observed = !result.observed.empty() ? (result.held ? "observed " : "") + result.observed
                                : result.observed_ns     ? "observed " + kraft::line(Duration(*result.observed_ns))
                                                         : "no sample";
   return fmt::format("{} over all seeds: {} ({})", result.text,

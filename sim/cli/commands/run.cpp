@@ -14,6 +14,7 @@
 #include "sim/cli/kafka_log.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
+#include "sim/experiment/caveats.hpp"
 #include "sim/report/data/csv.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/html/events.hpp"
@@ -143,6 +144,17 @@ std::string result_text(const Scenario& scenario, const std::vector<RunResult>& 
   return {};
 }
 
+std::vector<std::string> caveat_sentences(const Scenario& scenario, const std::vector<RunResult>& runs) {
+  std::vector<report::SideCaveats> sides;
+  for (const RunResult& run : runs) {
+    sides.push_back(
+        {.label = line(run.coordination), .runs = 1, .caveats = report::caveats_of(run.measures, run.seed)});
+  }
+  std::vector<std::string> sentences = report::caveat_texts(sides);
+  for (const report::SidesDiffer& roles : report::different_roles(scenario, runs)) sentences.push_back(roles.text);
+  return sentences;
+}
+
 /// True if a second time gives the same.
 bool same_again(const Scenario& scenario, const std::vector<RunResult>& runs, const Arguments& arguments) {
   bool same = true;
@@ -176,6 +188,9 @@ int run_main(const Arguments& arguments) {
                                           said_coordination(arguments), scenario.arguments);
   announce(arguments, command);
   warn(arguments, scenario);
+  if (std::ranges::any_of(scenario.expect, &scenario::Expectation::over_sweep)) {
+    announce(arguments, R"(note: expectations with "over": "sweep" are not evaluated; use kraftsim sweep)");
+  }
   const scenario::Replay& saved = scenario.replay;
   const bool is_another = saved.seed != seed || saved.shuffle_ties != flag(arguments, "shuffle-ties");
   if (!saved.invariant.empty() && is_another) {
@@ -197,9 +212,7 @@ int run_main(const Arguments& arguments) {
   }
   log.write(runs);
   if (prints_trace) write_trace(runs, [](std::string_view text) { print(std::string(text)); });
-  for (const report::SidesDiffer& roles : report::different_roles(scenario, runs)) {
-    announce_caveats(arguments, {roles.text});
-  }
+  announce_caveats(arguments, caveat_sentences(scenario, runs));
   print(result_text(scenario, runs, arguments));
   if (trace) trace->write([&](const OutputFile::Sink& sink) { write_trace(runs, sink); });
   if (dirs) write_log_dirs(runs, dirs->path());

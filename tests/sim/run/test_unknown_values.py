@@ -1,6 +1,7 @@
 """A value that is unknown or not modelled never passes, wins, supports a recommendation or reads as "no impact"."""
 
 import json
+import random
 import subprocess
 
 import pytest
@@ -17,7 +18,7 @@ def with_fault(fault, **more):
 
 
 def never_more_than(metric):
-    is_count = metric in ("records_lost", "failovers", "unavailable_partitions_most")
+    is_count = not metric.startswith("unavailable_") or metric.endswith("_most")
     return {"metric": metric} | ({"most": 0} if is_count else {"max": {"below": "1s"}})
 
 
@@ -26,12 +27,20 @@ ACKS_0 = with_fault(
 )
 STALLED_DISK = with_fault({"stall_disk": {"node": "broker:1", "for": "20s"}})
 SLOW_CPU = with_fault({"slow_cpu": {"node": "broker:1", "percent": 1000, "for": "10s"}})
+LOSSY_LINK = with_fault({"bad_link": {"from": "broker:1", "to": "brokers", "both": True, "loss": 0.99}}, workload=[])
+SLOW_LINK = with_fault(
+    {"bad_link": {"from": "active_controller", "to": "*", "both": True, "latency": "30s"}}, coordination="zookeeper"
+)
+SLOW_FSYNC = with_fault({"slow_disk": {"node": "coordinators", "fsync": "60s", "for": "200s"}})
 # A scenario, a metric that its simulation cannot measure, and the row of the impact table that shows the metric.
 HIDDEN = {
     "acks=0": (ACKS_0, "records_lost", "data_loss"),
     "stalled disk, clients": (STALLED_DISK, "unavailable_writing_longest", "producers"),
     "stalled disk, partitions": (STALLED_DISK, "unavailable_acks_all_longest", "partitions"),
     "slow CPU": (SLOW_CPU, "unavailable_reading_longest", "consumers"),
+    "lossy link": (LOSSY_LINK, "unavailable_acks_all_longest", "partitions"),
+    "slow link": (SLOW_LINK, "unavailable_controller_longest", "controller"),
+    "slow fsync": (SLOW_FSYNC, "unavailable_controller_longest", "controller"),
 }
 each_case = pytest.mark.parametrize(("scenario", "metric", "area"), HIDDEN.values(), ids=HIDDEN)
 
@@ -55,6 +64,64 @@ def test_an_unknown_value_passes_no_expectation_over_a_sweep(tmp_path, scenario,
     expectation = never_more_than(metric) | {"over": "sweep"}
     done = command(tmp_path, "sweep", scenario | {"expect": [expectation]}, "--seeds", "1-3")
     assert done.returncode == INCONCLUSIVE, (area, done.stdout, done.stderr)
+
+
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper"])
+def test_a_slow_minority_leaves_the_controller_known_to_be_available(mode):
+    fault = {"slow_disk": {"node": "minority", "fsync": "60s", "for": "20s"}}
+    expect = [never_more_than("unavailable_controller"), never_more_than("failovers")]
+    assert run(with_fault(fault, coordination=mode, expect=expect))["verdict"] == "held"
+
+
+def network_fault(rng):
+    ends = {"from": rng.choice(["broker:1", "broker:2"]), "to": "coordinators", "both": rng.random() < 0.5}
+    damage = rng.choice([{"latency": f"{rng.randint(20, 60)}s"}, {"loss": 0.99}])
+    return rng.choice([{"cut": ends}, {"bad_link": ends | damage}])
+
+
+@pytest.mark.parametrize("mode", ["kraft", "zookeeper", "migration"])
+@pytest.mark.parametrize("seed", range(6))
+def test_a_count_of_fencings_that_a_longer_run_exceeds_does_not_pass(mode, seed):
+    rng = random.Random(seed)
+    scenario = with_fault(network_fault(rng), coordination=mode, workload=[])
+    scenario["expect"] = [{"metric": "brokers_fenced", "most": 0}]
+    assert run(scenario | {"duration": "120s"})["verdict"] == "violated"
+    assert run(scenario | {"duration": f"{rng.randint(6, 12)}s"})["verdict"] != "held"
+
+
+@pytest.mark.parametrize(
+    ("metric", "why"),
+    [
+        ("operations_failed", "no metadata operation was requested"),
+        ("partitions_with_loss", "no topics"),
+        ("unavailable_partitions_most", "no topics"),
+        ("unavailable_partitions_longest", "no topics"),
+        ("unavailable_acks_all_longest", "no topics"),
+    ],
+)
+def test_a_metric_with_nothing_to_measure_passes_no_expectation(tmp_path, metric, why):
+    scenario = {"duration": "10s", "expect": [never_more_than(metric)]}
+    result = run(scenario)
+    assert result["verdict"] == "inconclusive" and why in result["detail"]
+    scenario["expect"][0]["over"] = "sweep"
+    assert command(tmp_path, "sweep", scenario, "--seeds", "1-3").returncode == INCONCLUSIVE
+
+
+def test_a_cluster_without_topics_does_not_win_a_comparison_of_partitions(tmp_path):
+    metric = "unavailable_partitions_longest"
+    options = ["--seeds", "1-20", "--variant", "none: /cluster/topics=null", "--limit", f"{metric}=10%"]
+    done = command(tmp_path, "compare", with_fault({"crash": {"node": "broker:1"}}, workload=[]), *options)
+    assert done.returncode == INCONCLUSIVE and "better" not in done.stdout, done.stderr
+
+
+@pytest.mark.parametrize("output", ["csv", "openmetrics", "perfetto"])
+def test_a_format_without_room_for_caveats_prints_them_on_standard_error(tmp_path, output):
+    assert "not modelled" in command(tmp_path, "run", SLOW_CPU, "--format", output).stderr.lower()
+
+
+def test_a_single_run_says_that_it_does_not_evaluate_an_expectation_over_a_sweep(tmp_path):
+    scenario = {"duration": "1s", "expect": [never_more_than("failovers") | {"over": "sweep"}]}
+    assert "are not evaluated" in command(tmp_path, "run", scenario).stderr
 
 
 def test_an_unknown_loss_does_not_win_a_comparison(tmp_path):
