@@ -100,8 +100,9 @@ Coordination mode_named(std::string_view name) {
 }
 
 SwarmEngine swarm_engine_named(std::string_view name) {
-  const auto* const found = std::ranges::find(kSwarmEngineNames, name);
-  if (found != kSwarmEngineNames.end()) return static_cast<SwarmEngine>(found - kSwarmEngineNames.begin());
+  for (std::size_t index = 0; index < kSwarmEngineNames.size(); ++index) {
+    if (kSwarmEngineNames.at(index) == name) return static_cast<SwarmEngine>(index);
+  }
   throw std::invalid_argument(
       fmt::format("engine: expected one of {}, got '{}'", fmt::join(kSwarmEngineNames, ", "), name));
 }

@@ -35,7 +35,7 @@ void shrink_options(Options& options) {
 
 int shrink_main(const Arguments& arguments) {
   const std::string path = operands(arguments).front();
-  const std::string out = arguments.count("out") > 0
+  const std::string out = arguments.contains("out")
                               ? arguments["out"].as<std::string>()
                               : std::filesystem::path(path == scenario::kStandardInput ? "stdin" : path)
                                     .replace_extension(".shrunk.json")
@@ -45,7 +45,7 @@ int shrink_main(const Arguments& arguments) {
       first_mode_of(scenario::read_text(text, path, {.overrides = engine_overrides(arguments), .only = {}}));
   const OutputFile file(out, "--out");
   scenario::Document document = scenario::parse_document(text);
-  if (arguments.count("seed") > 0) {
+  if (arguments.contains("seed")) {
     scenario::set_replay_seed(document, arguments["seed"].as<Seed>().value);
   }
   if (document.contains("coordination")) document["coordination"] = line(scenario.coordination.front());
