@@ -198,12 +198,9 @@ def test_shrinking_keeps_a_quorum_mixed(kafka_engine: Any, tmp_path: Any) -> Non
 @pytest.mark.parametrize(
     ("seed", "bug"),
     [
-        (701770, "new_voter_rejects_pre_votes"),
         (702252, "stale_elr_index"),
-        (702932, "lost_scram_credentials"),
         (705204, None),  # the Raft client appends a voter change that the controller does not know of yet
         (706346, None),  # a ClearElrRecord clears a last known leader of -1
-        (706499, "failed_directory_leads"),
         (707955, "failed_directory_leads"),
         (900327, None),  # a topic is deleted between the lookup of its name and a second deletion
     ],
@@ -213,3 +210,18 @@ def test_a_rare_run_is_classified(kafka_engine: Any, tmp_path: Any, seed: int, b
     options = ("--engine", "kafka", "--seeds", str(seed), "--no-shrink", "--out", tmp_path, "--format", "json")
     failures = json.loads(kraftsim("swarm", *options).stdout)["failures"]
     assert [failure["known_bug"] for failure in failures] == ([bug] if bug else [])
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("generated_by", "seed", "bug"),
+    [(701770, 38, "new_voter_rejects_pre_votes"), (702932, 27, "lost_scram_credentials")],
+)
+def test_a_rare_run_of_a_generated_scenario_is_classified(
+    kafka_engine: Any, tmp_path: Any, generated_by: int, seed: int, bug: str
+) -> None:
+    kafka_engine("4.4.0")
+    scenario = tmp_path / "generated.json"
+    scenario.write_text(kraftsim("swarm", "--engine", "kafka", "--seeds", str(generated_by), "--print").stdout)
+    [run] = json.loads(kraftsim("run", scenario, "--seed", str(seed), "--format", "json").stdout)["runs"]
+    assert run["verdict"] == "violated" and f"known Kafka bug {bug}" in run["detail"]
