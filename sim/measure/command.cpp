@@ -162,7 +162,8 @@ bool Command::keeps_session(NodeId broker, const Presence& presence) const {
   if (!presence.runs(broker) || (active_ && !presence.linked(broker, *active_))) return false;
   const auto is_linked = [&](NodeId node) { return presence.linked(broker, node); };
   const auto is_linked_server = [&](NodeId node) { return cluster::is_of_ensemble(node) && is_linked(node); };
-  if (mode_ == cluster::Coordination::kMigration && std::ranges::none_of(moving_voters_, is_linked_server)) return false;
+  if (mode_ == cluster::Coordination::kMigration && std::ranges::none_of(moving_voters_, is_linked_server))
+    return false;
   if (coordination_ == cluster::Coordination::kKraft) return std::ranges::any_of(voters_, is_linked);
   return std::ranges::any_of(voters_, [&](NodeId server) {
     return is_linked(server) && (!ensemble_leader_ || presence.talk(server, *ensemble_leader_));

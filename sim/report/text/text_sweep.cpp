@@ -310,7 +310,10 @@ std::string metrics_text(const SweepFacts& facts, const Summary& summary, const 
                  fmt::format("{} {}{}", count_text(samples.observed.count()), metric.per,
                              metric.per == "batch" ? "es" : "s"));
   }
-  const char* const nothing = summary.side->runs.empty() ? "No run completed.\n" : "No run had an outage of the controller, or of a topic or client that the scenario has.\n";
+  const char* const nothing =
+      summary.side->runs.empty()
+          ? "No run completed.\n"
+          : "No run had an outage of the controller, or of a topic or client that the scenario has.\n";
   return heading(shown_title(*summary.side) + ": metrics", Paint(options.colour)) + (has_rows ? table.text() : nothing);
 }
 
