@@ -252,7 +252,7 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
     state.in_isr = std::ranges::count(status.isr, broker) > 0;
     state.under_min_isr = std::ssize(status.isr) < status.min_isr;
     if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
-      // What the new leader lacks is truncated everywhere. One that is down is replaced before anything fetches from it.
+      // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.
       if (at(leader).logs == Logs::kLoaded) state.add_lag(-state_of(leader).lag);
       state.knows_leader = !at(broker).is_fenced;
       state.behind_since = kraft::kNever;

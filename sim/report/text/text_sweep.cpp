@@ -409,7 +409,9 @@ std::string sweep_text(const Build& build, const SweepFacts& facts, const std::v
   std::string missing;
   for (const std::string& sentence : missing_metric_sentences(sides, facts.metrics)) missing += paragraph(sentence);
   if (!missing.empty()) text += missing + '\n';
-  const auto has_lower_bounds = [&](const Summary& summary) { return shows_lower_bounds(facts, summary, main, options); };
+  const auto has_lower_bounds = [&](const Summary& summary) {
+    return shows_lower_bounds(facts, summary, main, options);
+  };
   if (std::ranges::any_of(sides, has_lower_bounds)) text += paragraph(kLowerBoundNote) + '\n';
   text += met_text(sides, options) + digest_text(sides);
   return text + failures_text(build, sides, options);
