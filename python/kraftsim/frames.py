@@ -41,7 +41,7 @@ def _in_unit(nanos: Any, durations: Durations) -> Any:
     import numpy
 
     if durations == "timedelta":
-        return numpy.where(nanos.mask, numpy.timedelta64("NaT"), nanos.data.astype("timedelta64[ns]"))
+        return numpy.where(nanos.mask, numpy.timedelta64("NaT", "ns"), nanos.data.astype("timedelta64[ns]"))
     return nanos.astype(float).filled(numpy.nan) / (1e9 if durations == "seconds" else 1e6)
 
 

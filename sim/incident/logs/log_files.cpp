@@ -101,9 +101,11 @@ ReadResult stream_lines(const InputFile& file, const std::function<void(std::str
   std::string chunk;
   std::string text;
   std::optional<char> separator;
+  int status = Z_OK;
   for (bool is_first = true;; is_first = false) {
     chunk.resize(kChunk);
     chunk.resize(static_cast<std::size_t>(std::max(0, gzread(input.get(), chunk.data(), kChunk))));
+    if (status == Z_OK) gzerror(input.get(), &status);  // since zlib 1.3.2, the next read clears a truncation error
     if (chunk.empty()) break;
     if (is_first) {
       const bool is_wide = chunk.starts_with("\xFF\xFE") || chunk.starts_with("\xFE\xFF");
@@ -117,8 +119,6 @@ ReadResult stream_lines(const InputFile& file, const std::function<void(std::str
     take_lines(text += chunk, separator.value_or('\n'), each);
     if (!progress(static_cast<std::uint64_t>(std::max<z_off_t>(0, gzoffset(input.get()))))) return ReadResult::kStopped;
   }
-  int status = Z_OK;
-  gzerror(input.get(), &status);
   if (status == Z_ERRNO) throw unreadable();
   if (!text.empty()) take_lines(text += '\n', '\n', each);
   return status == Z_OK ? ReadResult::kComplete : ReadResult::kTruncated;

@@ -1,6 +1,8 @@
 // What `storage` takes and refuses. That it writes what Kafka writes is shown beside Kafka (tests/interop/storage.py).
 #include "sim/ops/storage/storage.hpp"
 
+#include <unistd.h>
+
 #include <filesystem>
 #include <fstream>
 
@@ -23,7 +25,8 @@ constexpr const char* kController =
     "controller.listener.names=CONTROLLER\nlog.dirs=/nowhere/a,/nowhere/b\n";
 
 fs::path file_with(const std::string& text) {
-  const fs::path path = fs::temp_directory_path() / "kraftsim_storage_test.properties";
+  // Another user's file of the same name could not be overwritten.
+  const fs::path path = fs::temp_directory_path() / ("kraftsim_storage_" + std::to_string(getuid()) + ".properties");
   std::ofstream(path) << text;
   return path;
 }
