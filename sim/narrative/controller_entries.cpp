@@ -15,7 +15,7 @@
 namespace kraftsim::measure {
 namespace {
 
-constexpr std::int64_t kUsualAttempts = 10;  // until somebody wins an election
+constexpr std::int64_t kUsualAttempts = 10;  // until a leader is elected
 
 const Failover* failover_to(const Measures& measures, const Term& term) {
   for (const Failover& failover : measures.failovers) {
