@@ -17,8 +17,10 @@ import pytest
 
 TOOLS = Path(__file__).resolve().parents[2] / "tools/real_cluster"
 sys.path.insert(0, str(TOOLS))
-from kafka_harness import faults, layout, relay, scenario  # noqa: E402
+sys.path.insert(0, str(TOOLS.parent / "validation"))
+from kafka_harness import entry, faults, layout, relay, scenario  # noqa: E402
 from kafka_harness.client import Client, Operation  # noqa: E402
+from stall_comparison import comparison, real, scenarios, simulated  # noqa: E402
 
 BASE = {"version": 1, "description": "A test.", "duration": "40s"}
 SANDBOX = "from kafka_harness.sandbox import enter_sandbox\nenter_sandbox()\n"
@@ -71,7 +73,7 @@ def namespaces():
         ),
         ({"workload": [{"administration": {"every": "1s"}}]}, 'requests: expected "configs"'),
         (fault(stall_disk={"node": "controller:1", "for": "1s"}), "/faults/0/stall_disk: is not supported"),
-        (fault(crash={"node": "broker:1", "machine": True}), "/faults/0/crash/machine: is not supported"),
+        (fault(crash={"node": "broker:1", "wipe": True}), "/faults/0/crash/wipe: is not supported"),
         (fault(pause={"node": "broker:1", "for": {"uniform": ["1s", "2s"]}}), "for: expected a fixed duration"),
         (fault(rolling_restart={"node": "brokers", "gate": "min_isr"}), 'gate: expected "in_sync" or'),
         (fault(partition={"isolate": "broker:1"}) | {"cluster": {"combined": True}}, "expected both roles"),
@@ -131,6 +133,103 @@ def test_a_network_fault_affects_the_links_that_the_simulator_would(tmp_path, ki
     injector.inject(kind, action | {"for": "0s"})
     assert impaired == set(expected.split())
     assert ("skipped" in injector.records[0]) == (not expected)
+
+
+def racked_cluster(folder):
+    cluster = {"controllers": {"count": 1, "racks": ["a"]}, "brokers": {"count": 2, "racks": ["a", "b"]}}
+    workload = [{"clients": {"name": "near", "rack": "b"}}, {"clients": {}}]
+    stated = {"coordination": "kraft", "cluster": cluster, "workload": workload}
+    return layout.nodes_of(stated, folder), [each.host for each in entry.entries_of(stated, 4, ["t:0"], folder)]
+
+
+@pytest.mark.parametrize(
+    "kind, action, expected, recorded",
+    [
+        ("partition", {"isolate": "broker:1"}, "101>1 1>101 101>102 102>101 101>near near>101", [101]),
+        ("partition", {"groups": [["rack:b"], ["rack:a"]]}, "102>1 1>102 102>101 101>102 near>101 101>near", [102]),
+        ("partition", {"isolate": "clients:2"}, "2>101 101>2 2>102 102>2", [101, 102]),
+        ("cut", {"from": "*", "to": "broker:1"}, "1>101 102>101 near>101 2>101", [101]),
+        ("cut", {"from": "broker:1", "to": "*"}, "101>1 101>102 101>near", [101]),
+        ("cut", {"from": "clients", "to": "group_coordinator:near"}, "near>102 2>102", [102]),
+        ("cut", {"from": "partition_leader:my-topic-0", "to": "clients:near"}, "101>near", [101]),
+    ],
+)
+def test_a_network_fault_reaches_clients_by_name_and_rack(tmp_path, kind, action, expected, recorded):
+    nodes, clients = racked_cluster(tmp_path)
+    names, impaired = {host.address: host.name.rpartition("-")[2] for host in nodes + clients}, set()
+
+    @contextmanager
+    def impair(links, delay):
+        yield impaired.update(f"{names[source]}>{names[target]}" for source, target in links)
+
+    leaders = {"offsets:0": 102, "my-topic:0": 101}
+    observer = SimpleNamespace(groups={"near": "offsets:0"}, partition_leader=leaders.get)
+    injector = faults.Injector(nodes, SimpleNamespace(impair=impair), observer, None, clients)
+    injector.inject(kind, action | {"for": "0s"})
+    assert impaired == set(expected.split())
+    assert [record["node_id"] for record in injector.records] == recorded
+
+
+def test_a_power_loss_drops_packets_from_before_the_kill_until_the_restart(tmp_path):
+    (nodes, clients), steps = racked_cluster(tmp_path), []
+
+    @contextmanager
+    def impair(links, delay):
+        yield steps.append(f"drop {len(links)}")
+        steps.append("restore")
+
+    nodes[1].process = SimpleNamespace(poll=lambda: None)
+    nodes[1].stop, nodes[1].start = lambda number, _: steps.append(number.name), lambda: steps.append("start")
+    network = SimpleNamespace(impair=impair, enter=[host.address for host in nodes + clients])
+    action = {"node": "broker:1", "machine": True, "restart_after": "0s"}
+    faults.Injector(nodes, network, None, None, clients).inject("crash", action)
+    assert steps == ["drop 8", "SIGKILL", "restore", "start"]
+    faults.refuse_power_loss_of_clients(fault(crash={"node": "rack:a", "machine": True}), clients)
+    with pytest.raises(scenario.Refused, match="expected a rack without clients, got rack:b"):
+        faults.refuse_power_loss_of_clients(fault(crash={"node": "rack:b", "machine": True}), clients)
+
+
+def test_a_group_id_maps_to_kafkas_offsets_partition():
+    hashes = {"hello": 99162322, "Hello World": 862545276, "polygenelubricants": 0}  # the last is Integer.MIN_VALUE
+    assert [entry.offsets_partition(group, 50) for group in hashes] == [code % 50 for code in hashes.values()]
+
+
+def test_stalls_are_compared_by_rank_and_by_the_leaders_at_time_0(capsys):
+    stated = scenarios.generate("first")["first_01_kill"]
+
+    def run(broker, *stalls):
+        columns = "partition", "leader", "from_ns", "length_ns"
+        shared = {"entry": "java", "role": "producers", "open": "false"}
+        rows = [shared | dict(zip(columns, (str(int(value)) for value in stall), strict=True)) for stall in stalls]
+        outcome = simulated.outcome_of_seed(stated, [{"nodes": f"broker {broker}"}], rows)
+        return outcome | {"load": 0.5, "coordinator_hit": {}}
+
+    def passes(trial):
+        seeds = [run(1, (0, 1, 3e9, 10e9), (0, 2, 20e9, 3e9), (1, 2, 3e9, 5e9), (2, 3, 3e9, 1e9))] * 2
+        return comparison.report({"s": {"scenario": stated, "trials": [trial]}}, {"s": {"seeds": seeds}})
+
+    assert passes(run(3, (5, 3, 3e9, 10.9e9), (2, 1, 3e9, 4.6e9)))
+    assert "range: 2 of 2" in capsys.readouterr().out
+    assert not passes(run(3, (5, 3, 3e9, 11.1e9), (2, 1, 3e9, 5e9)))
+    assert "!11.1 (10.0-10.0)" in capsys.readouterr().out
+    assert not passes(run(3, (5, 3, 3e9, 10e9), (2, 3, 3e9, 5e9)))
+    assert "!set 2+0" in capsys.readouterr().out
+
+
+def test_trials_overlap_but_their_start_ups_do_not(tmp_path, monkeypatch):
+    (harness := tmp_path / "harness").write_text(f"""
+import pathlib, sys, time
+def step(name):
+    with open({str(tmp_path / "steps")!r}, "a") as file:
+        print(name, file=file)
+step("start"), time.sleep(0.5), step("ready"), print({real.READY!r}, flush=True)
+while pathlib.Path({str(tmp_path / "steps")!r}).read_text().count("ready") < 2:
+    time.sleep(0.05)
+sys.exit(sys.argv[2].endswith("2"))
+""")
+    monkeypatch.setattr(real, "HARNESS", harness)
+    assert real.run([(tmp_path / "s.json", tmp_path / name) for name in "12"], lanes=2) == 1
+    assert (tmp_path / "steps").read_text().split() == ["start", "ready"] * 2
 
 
 def test_waits_last_until_the_next_acknowledgement_and_latencies_omit_failures():

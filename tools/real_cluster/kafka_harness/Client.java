@@ -1,6 +1,7 @@
 // The producers, consumers and admin client of a trial. Arguments: the admin client's settings, as KEY=VALUE.
 // Each input line is a command, which gets the response "done RESULT" or "error REASON". A workload continues in the
 // background, and prints "STREAM PARTITION NUMBER SENT COMPLETED SUCCEEDED" for each operation, with times in ms.
+// A consumer group also prints "assigned-STREAM MEMBER PARTITIONS ..." and "reread-STREAM 0 RECORDS ...".
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.serialization.*;
 
 public class Client {
   static final Map<String, Object> BOOTSTRAP = new HashMap<>();
+  static Map<String, Object> adminSettings;
   static Admin admin;
 
   interface Step {
@@ -20,7 +22,7 @@ public class Client {
   }
 
   public static void main(String[] arguments) {
-    admin = Admin.create(settings(String.join(" ", arguments)));
+    adminSettings = settings(String.join(" ", arguments));
     BOOTSTRAP.putAll(settings(arguments[0]));
     for (Scanner input = new Scanner(System.in); input.hasNextLine();) {
       try {
@@ -32,13 +34,24 @@ public class Client {
     System.exit(0);
   }
 
+  /** Created on first use, so that the process of a `clients` entry has none. */
+  static synchronized Admin admin() {
+    if (admin == null) admin = Admin.create(adminSettings);
+    return admin;
+  }
+
   static Object execute(Scanner in) throws Exception {
     switch (in.next()) {
       case "create" -> {
         var topic = new NewTopic(in.next(), in.nextInt(), in.nextShort());
-        admin.createTopics(List.of(topic.configs(settings(in.nextLine())))).all().get();
+        admin().createTopics(List.of(topic.configs(settings(in.nextLine())))).all().get();
       }
-      case "produce" -> produce(in.next(), in.nextLong(), partitions(in.next()), settings(in.nextLine()));
+      case "produce" -> produce(in.next(), in.nextLong(), 1, 0, partitions(in.next()), settings(in.nextLine()));
+      case "produce-at-rate" ->
+        produce(in.next(), in.nextLong(), Double.parseDouble(in.next()), in.nextInt(), partitions(in.next()),
+            settings(in.nextLine()));
+      case "join" ->
+        join(in.next(), in.nextInt(), in.next().equals("sync"), partitions(in.next()), settings(in.nextLine()));
       case "consume" -> consume(in.next(), partitions(in.next()), settings(in.nextLine()));
       case "call" ->
         call(in.next(), in.next(), in.nextLong(), in.nextInt(), in.nextInt(), in.nextLine().trim().split(" "));
@@ -47,7 +60,7 @@ public class Client {
       }
       case "caught-up" -> {
         var quorum =
-            admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(1000)).quorumInfo().get();
+            admin().describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(1000)).quorumInfo().get();
         var recent = quorum.voters().stream().filter(voter -> voter.lastCaughtUpTimestamp().orElse(0) > now() - 2000);
         return recent.map(voter -> voter.replicaId()).toList();
       }
@@ -93,30 +106,84 @@ public class Client {
     }).start();
   }
 
-  static void produce(String stream, long everyMs, List<TopicPartition> partitions, Map<String, Object> settings)
-      throws Exception {
+  /** Writes `records` to each partition in each interval, padded to `size` bytes. */
+  static void produce(String stream, long everyMs, double records, int size, List<TopicPartition> partitions,
+      Map<String, Object> settings) throws Exception {
     settings.putAll(BOOTSTRAP);
     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     // If a new leader rejects the first batch and accepts the second, the partition stalls for delivery.timeout.ms.
     for (TopicPartition to : partitions)
       producer.send(new ProducerRecord<>(to.topic(), to.partition(), null, "first")).get();
-    repeat(everyMs, Integer.MAX_VALUE, number -> {
-      for (TopicPartition to : partitions) {
-        int index = partitions.indexOf(to);
-        double sent = now();
-        var record =
-            new ProducerRecord<String, String>(to.topic(), to.partition(), null, stream + ":" + index + ":" + number);
-        producer.send(record, (position, error) -> report(stream, index, number, sent, error));
+    repeat(everyMs, Integer.MAX_VALUE, tick -> {
+      for (int next = (int) (tick * records); next < (int) ((tick + 1) * records); next++) {
+        for (TopicPartition to : partitions) {
+          int index = partitions.indexOf(to), number = next;
+          double sent = now();
+          String value = stream + ":" + index + ":" + number;
+          value += " ".repeat(Math.max(0, size - value.length()));
+          var record = new ProducerRecord<String, String>(to.topic(), to.partition(), null, value);
+          producer.send(record, (position, error) -> report(stream, index, number, sent, error));
+        }
       }
     });
   }
 
-  static KafkaConsumer<String, String> consumer(List<TopicPartition> partitions, Map<String, Object> settings) {
+  static KafkaConsumer<String, String> consumer(Map<String, Object> settings) {
     settings.putAll(BOOTSTRAP);
     settings.put("auto.offset.reset", "earliest");
-    var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+  }
+
+  static KafkaConsumer<String, String> consumer(List<TopicPartition> partitions, Map<String, Object> settings) {
+    var consumer = consumer(settings);
     consumer.assign(partitions);
     return consumer;
+  }
+
+  record Listener(String stream, int member) implements ConsumerRebalanceListener {
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+      report("assigned-" + stream, member, partitions.size(), now(), null);
+    }
+  }
+
+  /** Counts the records below the first offset that no member has read, and advances that offset. */
+  static int countReread(ConsumerRecords<String, String> records, Map<TopicPartition, Long> unread) {
+    int count = 0;
+    synchronized (unread) {
+      for (var from : records.partitions()) {
+        for (var record : records.records(from)) {
+          if (record.offset() < unread.getOrDefault(from, 0L)) count++;
+          unread.merge(from, record.offset() + 1, Math::max);
+        }
+      }
+    }
+    return count;
+  }
+
+  static void join(
+      String stream, int members, boolean sync, List<TopicPartition> partitions, Map<String, Object> settings) {
+    settings.putAll(Map.of("group.protocol", "classic", "enable.auto.commit", !sync));
+    Map<TopicPartition, Long> unread = new HashMap<>();
+    for (int member = 0; member < members; member++) {
+      settings.put("client.id", stream + "-" + member);
+      var consumer = consumer(settings);
+      consumer.subscribe(
+          partitions.stream().map(TopicPartition::topic).distinct().toList(), new Listener(stream, member));
+      repeat(0, Integer.MAX_VALUE, number -> {
+        var records = consumer.poll(Duration.ofMillis(100));
+        for (var from : records.partitions())
+          if (partitions.contains(from)) report(stream, partitions.indexOf(from), number, now(), null);
+        int again = countReread(records, unread);
+        if (again > 0) report("reread-" + stream, 0, again, now(), null);
+        try {
+          if (sync && !records.isEmpty()) consumer.commitSync();
+        } catch (KafkaException error) {
+          org.slf4j.LoggerFactory.getLogger(Client.class).warn("commitSync failed: {}", error.toString());
+        }
+      });
+    }
   }
 
   static void consume(String stream, List<TopicPartition> partitions, Map<String, Object> settings) {
@@ -132,7 +199,7 @@ public class Client {
     try (var consumer = consumer(partitions, new HashMap<>())) {
       var ends = consumer.endOffsets(partitions);
       while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition)))
-        consumer.poll(Duration.ofSeconds(1)).forEach(record -> values.add(record.value()));
+        consumer.poll(Duration.ofSeconds(1)).forEach(record -> values.add(record.value().trim()));
     }
     return values;
   }
@@ -154,14 +221,14 @@ public class Client {
     return switch (request) {
       case "createTopics" -> {
         var topic = new NewTopic(operands[0] + number, Integer.parseInt(operands[1]), Short.parseShort(operands[2]));
-        yield admin.createTopics(List.of(topic)).all();
+        yield admin().createTopics(List.of(topic)).all();
       }
-      case "deleteTopics" -> admin.deleteTopics(List.of(operands[0] + number)).all();
+      case "deleteTopics" -> admin().deleteTopics(List.of(operands[0] + number)).all();
       case "incrementalAlterConfigs" -> {
         var set =
             new AlterConfigOp(new ConfigEntry("retention.ms", "" + (86_400_000 + number)), AlterConfigOp.OpType.SET);
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, operands[0]);
-        yield admin.incrementalAlterConfigs(Map.of(topic, List.of(set))).all();
+        yield admin().incrementalAlterConfigs(Map.of(topic, List.of(set))).all();
       }
       default -> throw new IllegalArgumentException("unknown request " + request);
     };

@@ -4,7 +4,7 @@ import queue
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
-from typing import NamedTuple
+from typing import IO, NamedTuple
 
 from .node import HERE, Node
 
@@ -19,16 +19,24 @@ class Operation(NamedTuple):
 
 
 class Client:
-    def __init__(self, command: list[str], on_line: Callable[[str], None] | None = None) -> None:
+    def __init__(
+        self, command: list[str], on_line: Callable[[str], None] | None = None, errors: IO[str] | None = None
+    ) -> None:
         self.operations: list[Operation] = []
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True
+        )
         self._responses: queue.Queue[str] = queue.Queue()
         self._asking = threading.Lock()
         threading.Thread(target=self._read, args=(on_line or self._record,), daemon=True).start()
 
     @classmethod
     def on(cls, host: Node, servers: str, *admin_settings: str) -> "Client":
-        return cls(host.java(HERE / "Client.java", f"bootstrap.servers={servers}", *admin_settings))
+        return cls(
+            host.java(
+                "Client" if host.classes else HERE / "Client.java", f"bootstrap.servers={servers}", *admin_settings
+            )
+        )
 
     def ask(self, *words: object) -> str:
         with self._asking:

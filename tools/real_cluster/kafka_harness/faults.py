@@ -5,8 +5,9 @@ import math
 import random
 import threading
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from signal import SIGCONT, SIGKILL, SIGSTOP, SIGTERM
 from typing import Any
 
@@ -36,15 +37,30 @@ def sides_of(action: Json) -> list[list[str]]:
     return [listed(side) for side in sides]
 
 
-def refuse_split_nodes(scenario: Json, nodes: list[Node]) -> None:
+def refuse_split_nodes(scenario: Json, nodes: list[Node], clients: list[Node]) -> None:
     """The simulator can cut off one role of a combined node, but a real one has a single address."""
     combined = [node for node in nodes if {"brokers", "coordinators"} <= node.targets]
-    fixed = {"*"}.union(*(node.targets for node in nodes))
+    fixed = {"*"}.union(*(node.targets for node in nodes + clients))
     for index, (kind, action) in enumerate(map(action_of, scenario["faults"])):
         for side, node in itertools.product(sides_of(action) if kind in NETWORK_FAULTS else [], combined):
-            if not fixed >= set(side) or len({name.startswith("broker") for name in node.targets & set(side)}) == 1:
+            named = node.targets & set(side)
+            is_split = len({name.startswith("broker") for name in named}) == 1
+            if not fixed >= set(side) or (is_split and not any(name.startswith("rack:") for name in named)):
                 both = 'both roles of a combined node, as in ["controller:1", "broker:1"]'
                 raise Refused(f"/faults/{index}/{kind}: expected {both}, got {', '.join(side)}")
+
+
+def refuse_power_loss_of_clients(scenario: Json, clients: list[Node]) -> None:
+    for index, (_, action) in enumerate(map(action_of, scenario["faults"])):
+        for target in listed(action["node"]) if action.get("machine") else []:
+            if any(target in host.targets for host in clients):
+                raise Refused(f"/faults/{index}/crash/machine: expected a rack without clients, got {target}")
+
+
+def is_linked(one: Node, other: Node) -> bool:
+    """Clients connect only to brokers."""
+    roles = one.targets | other.targets
+    return one is not other and ("clients" not in roles or "brokers" in roles)
 
 
 def occurrences(fault: Json, duration: float) -> Iterator[tuple[float, float]]:
@@ -60,11 +76,20 @@ def occurrences(fault: Json, duration: float) -> Iterator[tuple[float, float]]:
 class Injector:
     """`passes(gate, node, before)` checks the gate of a rolling restart. Setting `ended` ends all faults."""
 
-    def __init__(self, nodes: list[Node], network: Network, observer: Observer, passes: Callable[..., bool]) -> None:
+    def __init__(
+        self,
+        nodes: list[Node],
+        network: Network,
+        observer: Observer,
+        passes: Callable[..., bool],
+        clients: Sequence[Node] = (),
+    ) -> None:
+        self.clients = list(clients)  # the hosts of the `clients` entries
         self.nodes, self.network, self.observer, self.passes = nodes, network, observer, passes
         self.records: list[Json] = []
         self.ended = threading.Event()
         self._pauses: Counter[object] = Counter()
+        self._power_cuts: dict[Node, ExitStack] = {}
 
     def sleep(self, duration: float) -> bool:
         """Returns whether the trial continues."""
@@ -74,6 +99,12 @@ class Injector:
         kind, _, which = target.partition(":")
         if target == "active_controller":
             return self.observer.active_controller()
+        if kind in ("partition_leader", "group_coordinator"):
+            partition = ":".join(which.rsplit("-", 1)) if kind == "partition_leader" else self.observer.groups[which]
+            leader = self.observer.partition_leader(partition)
+            return [node for node in self.resolve("brokers") if node.id == leader]
+        if kind in ("rack", "clients"):
+            return [host for host in self.nodes + self.clients if target in host.targets]
         role = self.resolve("brokers" if kind == "broker" else "coordinators") if which in ("any", "leader") else []
         role = [node for node in role if kind == "follower" or f"{kind}:1" in role[0].targets]
         if which == "leader":
@@ -88,14 +119,14 @@ class Injector:
 
     def select(self, targets: list[str]) -> list[Node]:
         chosen = {node for target in targets for node in self.resolve(target)}
-        return [node for node in self.nodes if node in chosen]
+        return [node for node in self.nodes + self.clients if node in chosen]
 
     def inject(self, kind: str, action: Json, longest: float = math.inf) -> None:
         """Returns when the fault has ended."""
         duration = min(longest, seconds(action["for"]) if "for" in action else math.inf)
         if kind in NETWORK_FAULTS:
             return self._impair(kind, action, duration)
-        nodes = self.select(listed(action["node"]))
+        nodes = [node for node in self.select(listed(action["node"])) if node in self.nodes]
         if kind == "rolling_restart":
             return self._roll(nodes, action)
         if not (nodes := [node for node in nodes if node.is_running() != (kind == "start")]):
@@ -110,12 +141,25 @@ class Injector:
     def _skip(self, kind: str, reason: str) -> None:
         self.records.append({"type": kind, "at": now(), "skipped": reason})
 
+    def start(self, node: Node) -> None:
+        """Also restores the network of a machine that has lost power."""
+        self._power_cuts.pop(node, ExitStack()).close()
+        node.start()
+
+    def _cut_power(self, node: Node) -> None:
+        others = [address for address in self.network.enter if address != node.address]
+        links = [link for other in others for link in ((node.address, other), (other, node.address))]
+        self._power_cuts.setdefault(node, ExitStack()).enter_context(self.network.impair(links, None))
+
     def _signal(self, kind: str, node: Node, action: Json, duration: float, longest: float) -> None:
         if kind == "start":
             self._record(kind, node)
-            return node.start()
+            return self.start(node)
         number = {"pause": SIGSTOP, "crash": SIGKILL}.get(kind, SIGTERM)
         record, process = self._record(kind, node, signal=number.name), node.process
+        if action.get("machine"):
+            record["machine"] = True
+            self._cut_power(node)
         if kind == "pause":
             self._pauses[process] += 1
             node.send(SIGSTOP)
@@ -129,23 +173,26 @@ class Injector:
             record |= {"killed_after_grace": node.stop(number, down if down < math.inf else None), "exited": now()}
             if not self.sleep(down - (now() - record["at"]) / 1000) or node.process is not process:
                 return
-            node.start()
+            self.start(node)
         record["until"] = now()
 
     def _impair(self, kind: str, action: Json, duration: float) -> None:
         stated = sides_of(action)
         sides = [self.select([target for target in side if target != "*"]) for side in stated]
+        everything = self.nodes + [host for host in self.clients if any(t.startswith("rack:") for t in host.targets)]
         if "links" in action:
             pairs = list(zip(sides[::2], sides[1::2], strict=True))
         elif kind != "partition" and all("*" in side for side in stated):
-            pairs = [(self.nodes, self.nodes)]
+            pairs = [(everything, everything)]
         else:
             if kind == "partition":  # a node belongs to the first group that names it
                 sides = [[n for n in side if not any(n in each for each in sides[:i])] for i, side in enumerate(sides)]
-            rest = [node for node in self.nodes if not any(node in side for side in sides)]
+            elif "*" in stated[0]:  # all traffic to a node includes that of clients without a rack
+                everything = self.nodes + self.clients
+            rest = [node for node in everything if not any(node in side for side in sides)]
             sides = [side + rest * ("*" in names) for side, names in zip(sides, stated, strict=True)]
             pairs = list(itertools.combinations(sides, 2))
-        links = {(a, b) for one, other in pairs for a in one for b in other if a is not b}
+        links = {(a, b) for one, other in pairs for a in one for b in other if is_linked(a, b)}
         if kind == "partition" or action.get("both"):
             links |= {(b, a) for a, b in links}
         if not links:
@@ -153,7 +200,9 @@ class Injector:
         delay = seconds(action.get("latency", "0s")) if kind == "bad_link" else None
         details: Json = {"links": sorted([a.name, b.name] for a, b in links)}
         details |= {} if delay is None else {"latency_ms": delay * 1000}
-        smaller = dict.fromkeys(node for pair in pairs for node in min(pair, key=len))
+        linked = {node for link in links for node in link} - set(self.clients)
+        ends = [[[node for node in side if node in linked] for side in pair] for pair in pairs]
+        smaller = dict.fromkeys(node for pair in ends for node in min(filter(None, pair), key=len, default=[]))
         with self.network.impair([(a.address, b.address) for a, b in links], delay):
             records = [self._record(kind, node, **details) for node in smaller]
             self.sleep(duration)

@@ -16,8 +16,13 @@ def _ids(role: Json, first: int) -> list[int]:
     return [*stated, *range(following, following + 9)][: role.get("count", 3)]
 
 
+def _rack(role: Json, number: int) -> str | None:
+    racks: list[str] = role.get("racks", [])
+    return racks[(number - 1) % len(racks)] if racks else None
+
+
 def nodes_of(scenario: Json, directory: Path) -> list[Node]:
-    """The controllers or ZooKeeper servers come first. Address 0 is left for the clients."""
+    """The controllers or ZooKeeper servers come first. Address 0 is left for the admin client."""
     cluster, kraft = scenario["cluster"], scenario["coordination"] == "kraft"
     kind = "controller" if kraft else "zookeeper"
     role, broker_role = cluster.get("controllers" if kraft else "zookeeper", {}), cluster.get("brokers", {})
@@ -32,6 +37,8 @@ def nodes_of(scenario: Json, directory: Path) -> list[Node]:
         shared["controller.listener.names"] = "CONTROLLER"
     for number, node in enumerate(nodes, 1):
         node.targets = {f"{kind}:{number}", f"{kind}:id={node.id}", f"coordinator:{number}", "coordinators"}
+        if rack := _rack(role, number):
+            node.targets.add(f"rack:{rack}")
         if kraft:
             listener = f"CONTROLLER://{node.address}:{CONTROLLER_PORT}"
             node.settings |= {"process.roles": "controller", "node.id": node.id, "listeners": listener, **shared}
@@ -49,6 +56,11 @@ def nodes_of(scenario: Json, directory: Path) -> list[Node]:
         own: Json = {"process.roles": "broker", "node.id": id} if kraft else {"broker.id": id}
         own["listeners"] = own["advertised.listeners"] = f"PLAINTEXT://{node.address}:{BROKER_PORT}"
         own["log.cleaner.dedupe.buffer.size"] = 4 << 20  # the default takes a third of the heap
+        if rack := _rack(broker_role, number):
+            node.targets.add(f"rack:{rack}")
+            own["broker.rack"] = rack
+        if sum(target.startswith("rack:") for target in node.targets) > 1:
+            raise Refused(f"/cluster/combined: expected one rack for both roles of node {number}, found two")
         config = broker_role.get("config", {})
         if conflicts := [key for key in config if node.settings.get(key, config[key]) != config[key]]:
             raise Refused(f"/cluster/combined: expected one value of {conflicts[0]} for both roles, found two")

@@ -52,6 +52,8 @@ class Node:
     options: Sequence[str] = FAST_START
     targets: set[str] = field(default_factory=set)  # the scenario targets that always include it
     process: subprocess.Popen[bytes] | None = None
+    classes: Path | None = None  # the harness's compiled programs
+    is_paused: bool = False
     _starting: threading.Lock = field(default_factory=threading.Lock)
 
     @property
@@ -62,7 +64,8 @@ class Node:
         """The command for a Java program on this host. By default, its logs are not among the node's."""
         folder = self.directory / (logs or "data/tools")
         logging = [f"-Dkafka.logs.dir={folder}", f"-Dlog4j.configuration={(HERE / 'log4j.properties').as_uri()}"]
-        program = ["java", "-Duser.timezone=UTC", *logging, *self.options, "-cp", f"{self.jars}/*"]
+        path = f"{self.jars}/*" + (f":{self.classes}" if self.classes else "")
+        program = ["java", "-Duser.timezone=UTC", *logging, *self.options, "-cp", path]
         return [*self.enter, *program, *map(str, arguments)]
 
     def _configure(self) -> Path:
@@ -76,9 +79,13 @@ class Node:
         file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
         return file
 
-    def format(self, cluster_id: str, *options: str) -> None:
+    def prepare_format(self, cluster_id: str, *options: str) -> list[str]:
+        """Empties the data directory, and returns the arguments of the storage tool."""
         shutil.rmtree(self.data, ignore_errors=True)
-        command = self.java("kafka.tools.StorageTool", "format", "-t", cluster_id, "-c", self._configure(), *options)
+        return ["format", "-t", cluster_id, "-c", str(self._configure()), *options]
+
+    def format(self, cluster_id: str, *options: str) -> None:
+        command = self.java("kafka.tools.StorageTool", *self.prepare_format(cluster_id, *options))
         if (done := subprocess.run(command, capture_output=True, text=True)).returncode != 0:
             raise RuntimeError(f"cannot format {self.name}: {done.stderr.strip()[:500]}")
 
@@ -89,6 +96,7 @@ class Node:
         main = "org.apache.zookeeper.server.quorum.QuorumPeerMain" if "clientPort" in self.settings else "kafka.Kafka"
         with self._starting:
             if not self.is_running():
+                self.is_paused = False
                 command = self.java(main, self._configure(), logs=self.name)
                 with (self.directory / self.name / "console.out").open("a") as out:
                     self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
@@ -96,6 +104,7 @@ class Node:
     def send(self, number: signal.Signals) -> None:
         if self.process:
             self.process.send_signal(number)
+            self.is_paused = {signal.SIGSTOP: True, signal.SIGCONT: False}.get(number, self.is_paused)
 
     def stop(self, number: signal.Signals = signal.SIGTERM, grace: float | None = None) -> bool:
         """Waits for the exit. Returns whether the process had to be killed after `grace` seconds."""

@@ -11,7 +11,10 @@ from .probes import Json
 
 
 class Observer:
-    def __init__(self, nodes: list[Node], topics: list[str]) -> None:
+    def __init__(self, nodes: list[Node], partitions: list[str], groups: dict[str, str]) -> None:
+        """Partitions are "TOPIC:INDEX". `groups` has the offsets partition of each `clients` entry with a group."""
+        self.partitions, self.groups = partitions, groups
+        self._topics = list(dict.fromkeys(partition.split(":")[0] for partition in partitions))
         self.changes: dict[str, list[Json]] = {}
         self.latest: dict[str, dict[Node, Json]] = defaultdict(dict)
         for node in nodes:
@@ -21,7 +24,11 @@ class Observer:
             elif "coordinators" in node.targets:
                 self._watch("quorum_state_files", "node", node, 0.02, probes.quorum_state)
             if "brokers" in node.targets:
-                self._watch("metadata_responses", "broker", node, 0.1, lambda node: probes.metadata(node, topics))
+                self._watch("metadata_responses", "broker", node, 0.1, self._metadata)
+
+    def _metadata(self, node: Node) -> Json:
+        """Probes would fill the accept queue of a paused broker, and so change how it treats clients."""
+        return {} if node.is_paused else probes.metadata(node, self._topics)
 
     def _watch(self, table: str, column: str, node: Node, every: float, probe: Callable[[Node], Json]) -> None:
         def poll() -> None:
@@ -52,6 +59,23 @@ class Observer:
         states = self.latest["metadata_responses"]
         named = Counter(state["controller"] for state in states.values() if state).most_common(1)
         return [node for node in states if named and node.id == named[0][0] and node.is_running()]
+
+    def partition_leader(self, partition: str) -> int:
+        """The id of the leader in the latest epoch that a broker reports, or -1."""
+        states = [
+            s for s in self.latest["metadata_responses"].values() if len(s.get("leaders", ())) == len(self.partitions)
+        ]
+        if not states or partition not in self.partitions:
+            return -1
+        index = self.partitions.index(partition)
+        return int(max((state["epochs"][index], state["leaders"][index]) for state in states)[1])
+
+    def placement(self) -> Json:
+        return {
+            "at": now(),
+            "leaders": [self.partition_leader(partition) for partition in self.partitions],
+            "coordinators": {name: self.partition_leader(partition) for name, partition in self.groups.items()},
+        }
 
     def tables(self, end: float) -> dict[str, list[Json]]:
         rows = {name: sorted(rows, key=lambda row: row["at"]) for name, rows in self.changes.items()}

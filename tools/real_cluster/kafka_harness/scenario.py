@@ -24,7 +24,7 @@ def keys(names: str, **more: object) -> Json:
     return dict.fromkeys(names.split()) | more
 
 
-ROLE = keys("ids", count=range(1, 10), config=CONFIG)
+ROLE = keys("ids racks", count=range(1, 10), config=CONFIG)
 SUPPORTED = keys(
     "$schema version name description duration warm_up coordination kafka profile",
     recovery=keys("process_start"),
@@ -39,15 +39,17 @@ SUPPORTED = keys(
         topics=keys("count names partitions replication min_insync_replicas"),
     ),
     workload={
-        "clients": keys("every partitions", producers=range(17), consumers=range(17), config=CONFIG)
-        | {"acks": ["all", "1", 1, "-1", -1]},
+        "clients": keys(
+            "name rack every partitions rate record_size", producers=range(17), consumers=range(17), config=CONFIG
+        )
+        | {"acks": ["all", "1", 1, "-1", -1], "library": ["java", "librdkafka"], "commit": ["auto", "sync"]},
         "create_topics": keys("every partitions replication keep"),
         "administration": keys("every", requests=["configs"]),
     },
     faults=keys(
         "at between every times until",
         pause=keys("node for"),
-        crash=keys("node restart_after"),
+        crash=keys("node restart_after machine"),
         stop=keys("node restart_after"),
         restart=keys("node restart_after"),
         start=keys("node"),

@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -14,8 +15,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from . import faults, probes
-from .client import Client
+from . import cache, faults, probes
+from .client import Client, Operation
+from .entry import OFFSETS_TOPIC, entries_of, offsets_partition
 from .layout import nodes_of
 from .network import Network, address
 from .node import FAST_START, Node, kafka_jars, now, uuid, wait_until
@@ -40,11 +42,12 @@ def _date(at: float) -> str:
 
 
 class Trial:
-    def __init__(self, scenario: Json, directory: Path, options: Sequence[str] = FAST_START) -> None:
+    def __init__(
+        self, scenario: Json, directory: Path, options: Sequence[str] = FAST_START, share_classes: bool = False
+    ) -> None:
         """Enters the sandbox, unless the trial is refused."""
         self.scenario, self.directory = scenario, directory.resolve()
         self.nodes = nodes_of(scenario, self.directory)
-        faults.refuse_split_nodes(scenario, self.nodes)
         if directory.exists() and any(directory.iterdir()):
             raise Refused(f"expected a new or empty directory, found files in {directory}")
         self.brokers = [node for node in self.nodes if "brokers" in node.targets]
@@ -53,51 +56,88 @@ class Trial:
         for kind, group in enumerate(scenario["cluster"].get("topics", [])):
             names = group.get("names") or [f"t{kind}-{number}" for number in range(group.get("count", 1))]
             self.topics |= dict.fromkeys(names, group)
-        self.partitions = [
-            f"{name}:{i}" for name, group in self.topics.items() for i in range(group.get("partitions", 1))
-        ]
-        self.streams: dict[str, float] = {}  # the interval of each client's operations, in ms
+        self.entries = entries_of(scenario, len(self.nodes) + 1, self._partitions(), self.directory)
+        groups = self._place_groups()
+        self.partitions = self._partitions()
+        hosts = [entry.host for entry in self.entries]
+        faults.refuse_split_nodes(scenario, self.nodes, hosts)
+        faults.refuse_power_loss_of_clients(scenario, hosts)
+        self.streams: dict[str, float] = {}  # the interval of each series of admin calls, in ms
+        self.placements: list[Json] = []
         self.host = Node("clients", 0, self.directory, address=address(0))
         jars = kafka_jars(scenario["kafka"])
+        classes = cache.java_classes(jars)
+        self._packages = None if all(entry.is_java for entry in self.entries) else cache.librdkafka_packages()
+        self._archive = cache.ClassArchive(jars, self.directory / "data") if share_classes else None
         enter_sandbox()
         latency = seconds(scenario.get("network", {}).get("latency", "0s"))
-        self.network = Network(len(self.nodes) + 1, bool(latency) or any("bad_link" in f for f in scenario["faults"]))
+        delays = bool(latency) or any("bad_link" in fault for fault in scenario["faults"])
+        self.network = Network(1 + len(self.nodes) + len(hosts), delays)
         self._lasting = ExitStack()
         if latency:
             self._lasting.enter_context(
                 self.network.impair(list(itertools.permutations(self.network.enter, 2)), latency)
             )
-        for node in (self.host, *self.nodes):
-            node.jars, node.enter, node.options = jars, self.network.enter[node.address], options
-        self.observer = Observer(self.nodes, list(self.topics))
-        self.injector = faults.Injector(self.nodes, self.network, self.observer, self._passes)
+        for node in (self.host, *self.nodes, *hosts):
+            node.jars, node.classes, node.enter = jars, classes, self.network.enter[node.address]
+            node.options = [*options, *(self._archive.options(node.address) if self._archive else [])]
+        self.observer = Observer(self.nodes, self.partitions, groups)
+        self.injector = faults.Injector(self.nodes, self.network, self.observer, self._passes, hosts)
+
+    def _partitions(self) -> list[str]:
+        return [f"{name}:{i}" for name, group in self.topics.items() for i in range(group.get("partitions", 1))]
+
+    def _place_groups(self) -> dict[str, str]:
+        """Adds the offsets topic if a group needs it. Returns the offsets partition of each entry with a group."""
+        replication = self.brokers[0].settings.get("offsets.topic.replication.factor", 3)
+        offsets = self.topics.get(OFFSETS_TOPIC, {"partitions": len(self.brokers), "replication": replication})
+        count = offsets.get("partitions", 1)
+        for broker in self.brokers:
+            broker.settings["offsets.topic.num.partitions"] = count
+        if groups := {entry.name: entry.group for entry in self.entries if entry.group}:
+            self.topics[OFFSETS_TOPIC] = offsets
+        return {name: f"{OFFSETS_TOPIC}:{offsets_partition(group, count)}" for name, group in groups.items()}
+
+    def _format(self) -> None:
+        cluster_id = uuid()
+        voters = ",".join(f"{n.id}@{n.address}:{CONTROLLER_PORT}:{uuid()}" for n in self.coordinators)
+        dynamic = "controller.quorum.voters" not in self.nodes[0].settings
+        quorum = dict.fromkeys(self.coordinators if dynamic else [], ["--initial-controllers", voters])
+        runs = "\n".join("\t".join(node.prepare_format(cluster_id, *quorum.get(node, []))) for node in self.nodes)
+        if (done := subprocess.run(self.host.java("Format"), input=runs, capture_output=True, text=True)).returncode:
+            raise RuntimeError(f"cannot format the nodes: {done.stderr.strip()[:500]}")
 
     def start(self) -> None:
         """Returns at the scenario's time 0."""
         if self.scenario["coordination"] == "kraft":
-            cluster_id, voters = (
-                uuid(),
-                ",".join(f"{n.id}@{n.address}:{CONTROLLER_PORT}:{uuid()}" for n in self.coordinators),
-            )
-            dynamic = "controller.quorum.voters" not in self.nodes[0].settings
-            quorum = dict.fromkeys(self.coordinators if dynamic else [], ["--initial-controllers", voters])
-            with ThreadPoolExecutor(os.cpu_count()) as pool:
-                list(pool.map(lambda node: node.format(cluster_id, *quorum.get(node, [])), self.nodes))
+            self._format()
         self._start(self.coordinators, self.observer.leader, "a leader")
-        self.client = Client.on(self.host, ",".join(f"{node.address}:{BROKER_PORT}" for node in self.brokers))
+        servers = ",".join(f"{node.address}:{BROKER_PORT}" for node in self.brokers)
+        self.client = Client.on(self.host, servers)
+        for entry in self.entries:
+            entry.launch(servers, self._packages)
         self._start(self.brokers, lambda: self._in_sync(self.brokers), "the brokers")
         for name, group in self.topics.items():
             config = [f"min.insync.replicas={count}" for count in [group.get("min_insync_replicas")] if count]
+            config += ["cleanup.policy=compact"] if name == OFFSETS_TOPIC else []
             self.client.ask("create", name, group.get("partitions", 1), group.get("replication", 1), *config)
         states = self.observer.latest["metadata_responses"].values()
         wait_until(lambda: all(len(s.get("leaders", ())) == len(self.partitions) for s in states), "the topics")
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda entry: entry.begin(), self.entries))
         for load in self.scenario["workload"]:
-            self._load(*next(iter(load.items())))
-        active = {stream for stream, every in self.streams.items() if every}
-        wait_until(lambda: active <= {each.stream for each in self.client.succeeded("")}, "the workload", every=0.2)
+            if "clients" not in load:
+                self._administer(*next(iter(load.items())))
+        wait_until(
+            lambda: set(self.streams) <= {each.stream for each in self.client.succeeded("")},
+            "the admin client",
+            every=0.2,
+        )
+        wait_until(lambda: all(entry.is_ready() for entry in self.entries), "the clients", every=0.2)
         wait_until(lambda: self._in_sync(self.brokers), "all replicas to be in sync")
         time.sleep(seconds(self.scenario.get("warm_up", "5s")))
         self.began = now()
+        self.placements.append(self.observer.placement())
 
     def _start(self, nodes: list[Node], ready: Callable[[], object], description: str) -> None:
         for node in nodes:
@@ -106,21 +146,10 @@ class Trial:
         for node in itertools.filterfalse(Node.is_running, nodes):
             raise RuntimeError(f"{node.name} exited during start-up; see {self.directory / node.name}")
 
-    def _stream(self, kind: str, every: float) -> str:
-        self.streams[name := f"{kind}-{len(self.streams)}"] = every
-        return name
-
-    def _load(self, kind: str, load: Json) -> None:
+    def _administer(self, kind: str, load: Json) -> None:
         every = max(1, round(1000 * seconds(load.get("every", "250ms"))))
-        if kind == "clients":
-            partitions, acks = ",".join(self.partitions[: load.get("partitions", 24)]), load.get("acks", "all")
-            config = [f"{key}={value}" for key, value in load.get("config", {}).items()]
-            for _ in range(load.get("producers", 0)):
-                self.client.ask("produce", self._stream("producer", every), every, partitions, f"acks={acks}", *config)
-            for _ in range(load.get("consumers", 0)):
-                self.client.ask("consume", self._stream("consumer", 0), partitions, *config)
-            return
-        stream, pace = self._stream("admin", every), (every, UNLIMITED, UNLIMITED)
+        stream, pace = f"admin-{len(self.streams)}", (every, UNLIMITED, UNLIMITED)
+        self.streams[stream] = every
         if kind == "administration":
             self.client.ask("call", stream, "incrementalAlterConfigs", *pace, next(iter(self.topics)))
             return
@@ -164,65 +193,88 @@ class Trial:
             else bool(self.observer.active_controller())
         )
 
+    def _inject(self, index: int, longest: float) -> None:
+        self.placements.append(self.observer.placement() | {"fault": index})
+        self.injector.inject(*faults.action_of(self.scenario["faults"][index]), longest)
+
     def run_faults(self) -> None:
         duration = seconds(self.scenario["duration"])
-        for fault in self.scenario["faults"]:
+        for index, fault in enumerate(self.scenario["faults"]):
             for start, longest in faults.occurrences(fault, duration):
-                self._later(start, self.injector.inject, *faults.action_of(fault), longest)
+                self._later(start, self._inject, index, longest)
         time.sleep(duration)
+
+    def _acknowledged(self, end: float) -> list[Operation]:
+        return [each for entry in self.entries for each in entry.client.succeeded("producer") if each.completed < end]
 
     def _lost(self, end: float) -> list[Any] | None:
         """Repairs the cluster and reads its topics. None if it does not recover."""
 
         def recovered() -> bool:
             for node in self.nodes:
-                node.start()  # a ZooKeeper-mode broker exits until its previous session has expired
+                self.injector.start(node)  # a ZooKeeper-mode broker exits until its previous session has expired
             return self._in_sync(self.brokers)
 
-        if not (acknowledged := [each for each in self.client.succeeded("producer") if each.completed < end]):
+        if not (acknowledged := self._acknowledged(end)):
             return []
+        written = max((entry.partitions for entry in self.entries), key=len)
         try:
             wait_until(recovered, "the cluster to recover", every=1)
-            stored = set(self.client.ask("stored", ",".join(self.partitions)).split())
+            stored = set(self.client.ask("stored", ",".join(written)).split())
         except (TimeoutError, RuntimeError):
             return None
         return [each for each in acknowledged if f"{each.stream}:{each.partition}:{each.number}" not in stored]
 
-    def finish(self) -> Json:
+    def _gaps(self, end: float) -> dict[str, list[Json]]:
+        streams: list[tuple[Client, str, float, Json]] = [(self.client, *each, {}) for each in self.streams.items()]
+        streams += [(e.client, *each, {"entry": e.name}) for e in self.entries for each in e.streams()]
+        tables: dict[str, list[Json]] = {f"{kind}_gaps": [] for kind in SHORTEST_GAP_MS}
+        for client, stream, every, owner in streams:
+            kind = stream.partition("-")[0]
+            for partition, at, until in client.waits(stream, every, end):
+                if until - max(at, self.began) >= SHORTEST_GAP_MS[kind]:
+                    gap = {"client": stream, "partition": partition, "at": at, "until": until, "open": until >= end}
+                    tables[f"{kind}_gaps"].append(owner | gap)
+        return tables
+
+    def finish(self, repair: bool = True) -> Json:
         """Stops all processes. The logs end with the trial, before the repair that the count of lost records needs."""
         end, sizes = now(), {file: file.stat().st_size for file in self.directory.glob("*-*/*")}
         if self.client.process.poll() is not None:
             raise RuntimeError("the client process exited during the trial")
+        for entry in self.entries:
+            entry.check_running()
+        load = os.getloadavg()
         self.injector.ended.set()
-        self.lost = self._lost(end)
+        self.lost = self._lost(end) if repair else None
         self.client.process.kill()
+        for entry in self.entries:
+            entry.stop()
         for node in self.nodes:
             node.stop(signal.SIGKILL)
         for file, size in sizes.items():
             os.truncate(file, size) if size else file.unlink()
+        if self._archive:
+            self._archive.save()
         shutil.rmtree(self.directory / "data", ignore_errors=True)
-        tables = self.observer.tables(end)
-        tables |= {f"{kind}_gaps": [] for kind in SHORTEST_GAP_MS}
-        for stream, every in self.streams.items():
-            kind = stream.partition("-")[0]
-            for partition, at, until in self.client.waits(stream, every, end):
-                if until - max(at, self.began) >= SHORTEST_GAP_MS[kind]:
-                    tables[f"{kind}_gaps"].append({"client": stream, "partition": partition, "at": at, "until": until})
-        failed = [each.stream for each in self.client.operations if not each.succeeded and each.completed < end]
+        tables = self.observer.tables(end) | self._gaps(end) | {"placements": self.placements}
+        operations = [each for owner in (self.client, *(e.client for e in self.entries)) for each in owner.operations]
+        failed = [each.stream for each in operations if not each.succeeded and each.completed < end]
         truth = {
             "release": self.scenario["kafka"],
             "mode": self.scenario["coordination"],
             "nodes": {node.name: node.id for node in self.nodes},
-            "addresses": {node.name: node.address for node in (self.host, *self.nodes)},
+            "addresses": {node.name: node.address for node in (self.host, *self.nodes, *self.injector.clients)},
             "partitions": self.partitions,
             "log_time_zone": "UTC",
             "logs": {"from_cluster_start": True, "observed_from": _date(self.began), "until": _date(end)},
-            "load_average": [round(load, 2) for load in os.getloadavg()[:2]],
+            "load_average": [round(average, 2) for average in load[:2]],
             "faults": [_with_dates(record, end) for record in self.injector.records if record["at"] < end],
             "observed": {name: [_with_dates(row, end) for row in rows] for name, rows in tables.items()}
             | {f"{kind}_errors": sum(name.startswith(kind) for name in failed) for kind in ("producer", "admin")}
             | {"admin_latencies_ms": self.client.latencies("admin", self.began, end)}
-            | {"acknowledged_records": sum(each.completed < end for each in self.client.succeeded("producer"))}
+            | {"acknowledged_records": len(self._acknowledged(end))}
+            | {"clients": {entry.name: entry.totals(self.began, end) for entry in self.entries}}
             | {"acknowledged_records_lost": None if self.lost is None else len(self.lost)},
             "scenario": self.scenario,
         }

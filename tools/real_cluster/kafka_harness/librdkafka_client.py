@@ -1,0 +1,140 @@
+"""Producers and consumers on librdkafka, with the arguments, commands and output of Client.java."""
+
+import itertools
+import math
+import os
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from typing import Any
+
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
+
+Partitions = list[tuple[str, int]]
+Settings = dict[str, Any]
+MAX_POLL_RECORDS = 500  # as in the Java client
+LOCK = threading.RLock()
+
+
+def now() -> float:
+    return time.time() * 1000
+
+
+def write(*words: object) -> None:
+    with LOCK:
+        sys.stdout.write(" ".join(map(str, words)) + "\n")
+        sys.stdout.flush()
+
+
+def report(stream: str, partition: int, number: int, sent: float, error: object = None, _message: Any = None) -> None:
+    write(stream, partition, number, sent, now(), "false" if error else "true")
+
+
+def background(function: Callable[..., None], *arguments: object) -> None:
+    threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def produce(stream: str, every: float, records: float, size: int, partitions: Partitions, producer: Any) -> None:
+    due, number = now(), 0
+    for tick in itertools.count(1):
+        while number < math.floor(tick * records):
+            for index, (topic, partition) in enumerate(partitions):
+                value = f"{stream}:{index}:{number}".ljust(size)
+                delivered = partial(report, stream, index, number, now())
+                while True:
+                    try:
+                        producer.produce(topic, value, partition=partition, on_delivery=delivered)
+                        break
+                    except BufferError:
+                        producer.poll(0.1)
+            number += 1
+        due = max(due + every, now())
+        producer.poll(0)
+        while (left := due - now()) > 0:
+            producer.poll(max(left, 1) / 1000)
+
+
+def poll(consumer: Any) -> list[Any]:
+    """Waits up to 100 ms for a record, and adds those that have already been fetched."""
+    messages: list[Any] = []
+    while len(messages) < MAX_POLL_RECORDS and (message := consumer.poll(0 if messages else 0.1)) is not None:
+        if message.error():
+            print(f"{now() / 1000:.3f} poll: {message.error()}", file=sys.stderr)
+        else:
+            messages.append(message)
+    return messages
+
+
+def read(stream: str, partitions: Partitions, consumer: Any, sync: bool, unread: dict[tuple[str, int], int]) -> None:
+    """`unread` has the first offset of each partition that no member of the group has read."""
+    while True:
+        messages, again = poll(consumer), 0
+        with LOCK:
+            for message in messages:
+                source = message.topic(), message.partition()
+                again += message.offset() < unread.get(source, 0)
+                unread[source] = max(unread.get(source, 0), message.offset() + 1)
+        for source in {(message.topic(), message.partition()) for message in messages} & set(partitions):
+            report(stream, partitions.index(source), 0, now())
+        if again:
+            report(f"reread-{stream}", 0, again, now())
+        if sync and messages:
+            with suppress(KafkaException):
+                consumer.commit(asynchronous=False)
+
+
+def join(stream: str, members: int, sync: bool, partitions: Partitions, settings: Settings) -> None:
+    def assigned(member: int, _consumer: Any, assignment: list[Any]) -> None:
+        report(f"assigned-{stream}", member, len(assignment), now())
+
+    unread: dict[tuple[str, int], int] = {}
+    for member in range(members):
+        own = {"group.protocol": "classic", "enable.auto.commit": not sync, "client.id": f"{stream}-{member}"}
+        consumer = Consumer(settings | own)
+        consumer.subscribe(sorted({topic for topic, _ in partitions}), on_assign=partial(assigned, member))
+        background(read, stream, partitions, consumer, sync, unread)
+
+
+def execute(command: str, stream: str, words: list[str]) -> None:
+    *operands, names = (word for word in words if "=" not in word)
+    partitions = [(name.split(":")[0], int(name.split(":")[1])) for name in names.split(",")]
+    settings: Settings = dict(word.split("=", 1) for word in [sys.argv[1], *words] if "=" in word)
+    settings |= {"client.id": stream, "debug": "broker,metadata,cgrp"}
+    if command == "produce-at-rate":
+        every, records, size = map(float, operands)
+        background(produce, stream, every, records, int(size), partitions, Producer(settings))
+        return
+    settings["auto.offset.reset"] = "earliest"
+    if command == "join":
+        join(stream, int(operands[0]), operands[1] == "sync", partitions, settings)
+    elif command == "consume":
+        consumer = Consumer(settings | {"group.id": stream, "enable.auto.commit": False})  # the binding requires an id
+        consumer.assign([TopicPartition(*partition, OFFSET_BEGINNING) for partition in partitions])
+        background(read, stream, partitions, consumer, False, {})
+    else:
+        raise ValueError("unknown command")
+
+
+def abort(failure: threading.ExceptHookArgs) -> None:
+    traceback.print_exception(failure.exc_value)
+    os._exit(1)
+
+
+def main() -> None:
+    threading.excepthook = abort
+    for line in sys.stdin:
+        command, stream, *words = line.split()
+        try:
+            execute(command, stream, words)
+            write("done", "")
+        except (KafkaException, ValueError) as error:
+            write("error", error)
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main()

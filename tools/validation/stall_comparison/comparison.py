@@ -1,0 +1,88 @@
+"""Compares real stalls with predicted ones. Placement differs between runs, so partitions are matched by rank."""
+
+import statistics
+from typing import NamedTuple
+
+from .outcome import Json, entries
+
+SHORTEST_S = 2
+WIDENING = 0.1
+LEAST_HITS = 0.9
+LEAST_SEEDS = 0.05  # the fraction of seeds that must have the real set of stalled partitions
+
+
+class Rank(NamedTuple):
+    real: float
+    is_open: bool
+    p5: float
+    p95: float
+
+    @property
+    def is_hit(self) -> bool:
+        return self.p5 * (1 - WIDENING) <= self.real <= self.p95 * (1 + WIDENING)
+
+    def __str__(self) -> str:
+        return f"{'' if self.is_hit else '!'}{self.real:.1f}{'+' * self.is_open} ({self.p5:.1f}-{self.p95:.1f})"
+
+
+def ranks(trial: Json, seeds: list[Json], key: str) -> list[Rank]:
+    """The ranks whose real or median predicted stall is long enough to compare, longest first."""
+    real = sorted(
+        ((length, i in trial["open"].get(key, ())) for i, length in enumerate(trial["stalls"][key])), reverse=True
+    )
+    predicted = zip(*(sorted(seed["stalls"][key], reverse=True) for seed in seeds), strict=True)
+    found = []
+    for (length, is_open), lengths in zip(real, predicted, strict=True):
+        if max(length, statistics.median(lengths)) >= SHORTEST_S:
+            cuts = statistics.quantiles(lengths, n=20, method="inclusive")
+            found.append(Rank(length, is_open, cuts[0], cuts[-1]))
+    return found
+
+
+def stalled_set(run: Json, key: str) -> tuple[int, int]:
+    """The numbers of stalled partitions that a failed broker led at time 0, and that another broker led."""
+    leaders = [
+        leader for leader, length in zip(run["leaders"], run["stalls"][key], strict=True) if length >= SHORTEST_S
+    ]
+    of_failed = sum(leader in run["failed"] for leader in leaders)
+    return of_failed, len(leaders) - of_failed
+
+
+def _label(scenario: Json, trial: Json, key: str) -> str:
+    name, _, role = key.rpartition("/")
+    entry = entries(scenario)[name]
+    words = [key, f"rack {entry.get('rack', '-')}"]
+    if role == "consumers" and name in trial["coordinator_hit"]:
+        words += [entry["commit"], *["coordinator hit"] * trial["coordinator_hit"][name]]
+    return ", ".join(words)
+
+
+def report(measured: dict[str, Json], predictions: dict[str, Json]) -> bool:
+    """Prints the comparison. Returns whether there are trials and they meet both criteria."""
+    hits: list[bool] = []
+    sets: list[bool] = []
+    print("Stalls in seconds, longest first: real (predicted 5th-95th percentile). ! is a miss, + is open at the end.")
+    print("A set is the stalled partitions of failed + other brokers, with the fraction of seeds that have it.")
+    for name, study in measured.items():
+        seeds = predictions[name]["seeds"] if study["trials"] else []
+        print(f"\n{name}" + ("" if study["trials"] else ": no trials"))
+        for number, trial in enumerate(study["trials"], 1):
+            print(f"  trial {number}, load average {trial['load']}")
+            for key in trial["stalls"]:
+                compared, real_set = ranks(trial, seeds, key), stalled_set(trial, key)
+                fraction = sum(stalled_set(seed, key) == real_set for seed in seeds) / len(seeds)
+                hits += [rank.is_hit for rank in compared]
+                sets.append(fraction >= LEAST_SEEDS)
+                verdict = f"{' ' if sets[-1] else '!'}set {real_set[0]}+{real_set[1]} {fraction:4.0%}"
+                print(f"    {_label(study['scenario'], trial, key):52}{verdict} ", "  ".join(map(str, compared)))
+    loads = [trial["load"] for study in measured.values() for trial in study["trials"]]
+    print(
+        f"\nStalls within the widened range: {sum(hits)} of {len(hits)}"
+        + (f" ({sum(hits) / len(hits):.1%})" if hits else "")
+    )
+    print(f"Right sets of stalled partitions: {sum(sets)} of {len(sets)}")
+    if loads:
+        print(
+            f"Load averages of {len(loads)} trials: {min(loads)} to {max(loads)}, median {statistics.median(loads):.2f}"
+        )
+    return bool(sets) and all(sets) and sum(hits) >= LEAST_HITS * len(hits)
