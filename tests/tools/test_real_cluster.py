@@ -184,9 +184,12 @@ def test_a_power_loss_drops_packets_from_before_the_kill_until_the_restart(tmp_p
     action = {"node": "broker:1", "machine": True, "restart_after": "0s"}
     faults.Injector(nodes, network, None, None, clients).inject("crash", action)
     assert steps == ["drop 8", "SIGKILL", "restore", "start"]
-    faults.refuse_power_loss_of_clients(fault(crash={"node": "rack:a", "machine": True}), clients)
+    faults.refuse_wide_power_loss(fault(crash={"node": "rack:a", "machine": True}), clients)
     with pytest.raises(scenario.Refused, match="expected a rack without clients, got rack:b"):
-        faults.refuse_power_loss_of_clients(fault(crash={"node": "rack:b", "machine": True}), clients)
+        faults.refuse_wide_power_loss(fault(crash={"node": "rack:b", "machine": True}), clients)
+    shared = {"cluster": {"machines": [{"nodes": ["*"]}]}}
+    with pytest.raises(scenario.Refused, match="expected a scenario without /cluster/machines"):
+        faults.refuse_wide_power_loss(shared | fault(crash={"node": "broker:1", "machine": True}), clients)
 
 
 def test_a_group_id_maps_to_kafkas_offsets_partition():
@@ -299,10 +302,11 @@ def test_cuts_are_one_way_and_overlap_and_delays_add_up(namespaces):
 @pytest.mark.long
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM, signal.SIGINT], ids=lambda number: number.name)
 def test_no_process_outlives_the_harness(namespaces, tmp_path, number):
+    # The node itself reports that it runs: its command line is still empty when Popen returns.
     program = """
 import signal, subprocess, sys, time
-node = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(90)", sys.argv[1]], start_new_session=True)
-print(flush=True)
+sleep = "import time; print(flush=True); time.sleep(90)"
+node = subprocess.Popen([sys.executable, "-c", sleep, sys.argv[1]], start_new_session=True)
 time.sleep(90)
 """
     interruptible = "import signal\nsignal.signal(signal.SIGINT, signal.default_int_handler)\n"

@@ -178,7 +178,7 @@ public class Client {
         int again = countReread(records, unread);
         if (again > 0) report("reread-" + stream, 0, again, now(), null);
         try {
-          if (sync && !records.isEmpty()) consumer.commitSync();
+          if (sync) consumer.commitSync();
         } catch (KafkaException error) {
           org.slf4j.LoggerFactory.getLogger(Client.class).warn("commitSync failed: {}", error.toString());
         }

@@ -14,6 +14,7 @@ from .probes import Json
 from .scenario import Refused, seconds
 
 OFFSETS_TOPIC = "__consumer_offsets"
+BACKLOG_MS = 500  # requests that are queued when a fault begins time out early
 PREFIXES = {"": 1, "k": 10**3, "m": 10**6, "g": 10**9, "t": 10**12, "ki": 2**10, "mi": 2**20, "gi": 2**30, "ti": 2**40}
 MOST_ENTRIES = 200  # each needs a subnet
 
@@ -89,10 +90,12 @@ class Entry:
             raise RuntimeError(f"the process of clients:{self.name} exited; see {self._log}")
 
     def is_ready(self) -> bool:
-        """Whether each producer has written to each partition, and the group has assigned each partition once."""
+        """Whether each producer writes to each partition without a backlog, and the group has assigned each once."""
         self.check_running()
-        written = {(each.stream, each.partition) for each in self.client.succeeded("producer")}
-        if len(written) < len(self.producers) * len(self.partitions):
+        latest = {(each.stream, each.partition): each for each in self.client.succeeded("producer")}
+        if len(latest) < len(self.producers) * len(self.partitions):
+            return False
+        if any(each.completed - each.sent > BACKLOG_MS for each in latest.values()):
             return False
         held = {each.partition: each.number for each in self.client.succeeded("assigned")}
         return not self.group or (len(held), sum(held.values())) == (self.load["consumers"], self._subscribed)

@@ -50,9 +50,12 @@ def refuse_split_nodes(scenario: Json, nodes: list[Node], clients: list[Node]) -
                 raise Refused(f"/faults/{index}/{kind}: expected {both}, got {', '.join(side)}")
 
 
-def refuse_power_loss_of_clients(scenario: Json, clients: list[Node]) -> None:
+def refuse_wide_power_loss(scenario: Json, clients: list[Node]) -> None:
+    """A simulated power loss also stops the clients in the rack and the other nodes on the machine."""
     for index, (_, action) in enumerate(map(action_of, scenario["faults"])):
         for target in listed(action["node"]) if action.get("machine") else []:
+            if scenario.get("cluster", {}).get("machines"):
+                raise Refused(f"/faults/{index}/crash/machine: expected a scenario without /cluster/machines")
             if any(target in host.targets for host in clients):
                 raise Refused(f"/faults/{index}/crash/machine: expected a rack without clients, got {target}")
 

@@ -61,7 +61,7 @@ class Trial:
         self.partitions = self._partitions()
         hosts = [entry.host for entry in self.entries]
         faults.refuse_split_nodes(scenario, self.nodes, hosts)
-        faults.refuse_power_loss_of_clients(scenario, hosts)
+        faults.refuse_wide_power_loss(scenario, hosts)
         self.streams: dict[str, float] = {}  # the interval of each series of admin calls, in ms
         self.placements: list[Json] = []
         self.host = Node("clients", 0, self.directory, address=address(0))

@@ -7,6 +7,17 @@ from .outcome import Json
 FAULT_AT_S = 3
 RATE = "600kB/s"  # a third of it goes to one broker, and fills a small buffer in about 3 s
 
+# A real consumer's stall is a gap between records, so one producer must follow every change of leader at once.
+FEEDER = {
+    "name": "feeder",
+    "rack": "a",
+    "library": "librdkafka",
+    "producers": 1,
+    "partitions": 6,
+    "every": "100ms",
+    "config": {"socket.timeout.ms": 3000, "topic.metadata.refresh.interval.ms": 300},
+}
+
 
 class Timeouts(NamedTuple):
     """In milliseconds."""
@@ -66,13 +77,13 @@ def _fault(case: Case) -> tuple[Json, int]:
     target, lasting = case.target, {"for": "30s" if case.timeouts else "75s"}
     restart = {} if case.timeouts else {"restart_after": "75s"}
     faults: dict[str, tuple[Json, int]] = {
-        "kill": ({"crash": {"node": target}}, 45),
-        "pause": ({"pause": {"node": target, **lasting}}, 50),
-        "power_loss": ({"crash": {"node": target, "machine": True, **restart}}, 50),
-        "cut_all_to": ({"cut": {"from": "*", "to": target, **lasting}}, 50),
-        "cut_clients_to": ({"cut": {"from": "clients", "to": target, **lasting}}, 55),
-        "cut_to_clients": ({"cut": {"from": target, "to": "clients", **lasting}}, 55),
-        "site_partition": ({"partition": {"groups": [[target], ["rack:a", "rack:b"]], "for": "25s"}}, 55),
+        "kill": ({"crash": {"node": target}}, 30),
+        "pause": ({"pause": {"node": target, **lasting}}, 45),
+        "power_loss": ({"crash": {"node": target, "machine": True, **restart}}, 45),
+        "cut_all_to": ({"cut": {"from": "*", "to": target, **lasting}}, 45),
+        "cut_clients_to": ({"cut": {"from": "clients", "to": target, **lasting}}, 52),
+        "cut_to_clients": ({"cut": {"from": target, "to": "clients", **lasting}}, 52),
+        "site_partition": ({"partition": {"groups": [[target], ["rack:a", "rack:b"]], "for": "25s"}}, 52),
     }
     fault, duration = faults[case.fault]
     return {"at": f"{FAULT_AT_S}s", **fault}, duration if case.timeouts else 105
@@ -106,11 +117,11 @@ def _scenario(case: Case) -> Json:
         "description": f"Java and librdkafka clients during the fault {case.fault} with the target {case.target}.",
         "duration": f"{duration}s",
         "warm_up": "3s",
+        "timer_phase": "random",
         "kafka": "4.4.0",
         "profile": "loopback-cold",
         "cluster": {
             "uptime": "0s",
-            "machines": [{"nodes": ["*"], "cores": 2}],
             "controllers": {"count": 1, "racks": ["a"], **config},
             "brokers": {"count": 3, "racks": ["a", "b", "c"], **config},
             "topics": [{"names": ["orders"], "partitions": 6, "replication": 3, "min_insync_replicas": 2}],
@@ -118,6 +129,7 @@ def _scenario(case: Case) -> Json:
         "workload": [
             {"clients": _entry("java", case.java, case.timeouts)},
             {"clients": _entry("librdkafka", case.librdkafka, case.timeouts)},
+            {"clients": FEEDER},
         ],
         "faults": [fault],
     }
