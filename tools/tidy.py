@@ -324,9 +324,11 @@ def declared_keys(root: Path) -> dict[str, str]:
     return {name: constant for constant, name in re.findall(r'Declaration (k\w+)\{\s*\.name = ("[^"]+")', text)}
 
 
-def check_keys(file: str, text: str, keys: dict[str, str]) -> Iterator[Finding]:
+def check_keys(root: Path, file: str, text: str, keys: dict[str, str]) -> Iterator[Finding]:
     if file == f"{KEY_FOLDER}/catalog.cpp":
-        for constant in set(keys.values()) - set(re.findall(r"&(k\w+)", text)):
+        clients = root / KEY_FOLDER / "client_libraries.cpp"
+        listed = text + (clients.read_text(encoding="utf-8") if clients.exists() else "")
+        for constant in set(keys.values()) - set(re.findall(r"&(?:keys::)?(k\w+)", listed)):
             yield Finding(file, 1, "config-key", f"{constant} is declared but not listed")
     if file.startswith("sim/") and not file.startswith((f"{KEY_FOLDER}/", KAFKA_KEY_TABLE)):
         for token in _TOKEN.finditer(text):
@@ -374,7 +376,7 @@ def check_tree(root: Path) -> list[Finding]:
                 continue
             name, text = path.relative_to(root).as_posix(), path.read_text(encoding="utf-8")
             found = [finding for check in checks for finding in check(name, text)]
-            found += check_keys(name, text, keys)
+            found += check_keys(root, name, text, keys)
             findings += Excuses(name, text.splitlines()).filter(found)
     for path in sorted((root / "python" / "kraftsim").rglob("*.py")):
         findings += check_file_access(path.relative_to(root).as_posix(), path.read_text(encoding="utf-8"))

@@ -52,7 +52,7 @@ void Controller::step(Time now, Input&& input, metadata::ApplyCache& cache, Effe
   visit(overloaded{[&](Receive&& in) { receive(step, std::move(in)); },
                         [&](RaftNews&& in) { hear(step, std::move(in)); },
                         [&](Migrate&& in) { migrate(step, std::move(in)); },
-                        [](Tick&&) {},
+                        [&](Tick&& in) { fence_after_pause(step, in.resumed); },
                         [](Disconnected&&) {},  // what a controller asks for, it asks for again
                         [](Returned&&) { ENSURE(false, "a controller leads no partitions"); },
                         [](IsrsWanted&&) { ENSURE(false, "a controller leads no partitions"); },
@@ -431,9 +431,20 @@ void Controller::run_election(const Step& step, Election elect, Duration interva
   if ((config_.periodic_tasks || needed) && next == kNever && interval > Duration::zero()) next = step.now + interval;
 }
 
+/// A check that became due during a pause runs before the heartbeats that wait in the sockets are noted. From Kafka 4.0
+/// it fences one broker, because the next check is 10 ms later. Before, each check scheduled the next in the past.
+void Controller::fence_after_pause(const Step& step, Time resumed) {
+  if (!active_ || active_->next_fence_check >= resumed) return;
+  do {
+    active_->next_fence_check = resumed;
+    fence_one_stale_broker(step);
+  } while (active_ && !config_.periodic_tasks && !waits_for_zookeeper(*active_->ahead) &&
+           active_->heartbeats.expired(resumed));
+}
+
 /// One broker per event, each in a batch of its own (ReplicationControlManager.maybeFenceStaleBroker). Judged as of
-/// when the check was due: whoever was heard of by then has been noted. A controller that was busy or paused would take
-/// its own absence for the brokers' silence otherwise. (Kafka notes contacts before requests wait for the controller.)
+/// when the check was due: whoever was heard of by then has been noted. A controller that was busy would take its own
+/// backlog for the brokers' silence otherwise. (Kafka notes contacts before requests wait for the controller.)
 void Controller::fence_one_stale_broker(const Step& step) {
   if (waits_for_zookeeper(*active_->ahead)) {
     active_->next_fence_check = step.now + fence_check_period(config_);

@@ -113,6 +113,7 @@ class Controller {
 
   void write(const Step& step, records::MetadataRecords&& records);
   void run_timers(const Step& step);
+  void fence_after_pause(const Step& step, Time resumed);
   void fence_one_stale_broker(const Step& step);
   using Election = records::MetadataRecords (*)(const metadata::Image&, const metadata::ElectionRules&);
   void run_election(const Step& step, Election elect, Duration interval, Time& next, bool needed);

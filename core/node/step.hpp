@@ -45,7 +45,9 @@ struct Receive {
   Rpc rpc;
   Time came{};  // when it reached the process, where it may have waited
 };
-struct Tick {};
+struct Tick {
+  Time resumed = Time::min();  // when the process last resumed from a pause, during which it noted no contact
+};
 /// The node's own connection to `peer` was lost or could not be made.
 struct Disconnected {
   NodeId peer;

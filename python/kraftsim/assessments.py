@@ -33,6 +33,8 @@ class FailureImpact:
     client_outage_ns: int  #: the longest time that a sampling client could not write or read
     recovery_ns: int | None  #: from the end of the failure to full ISRs and voters; None if not within the run
     lost_acks_1_records: int = 0  #: acknowledged records of the scenario's acks=1 producers
+    java_outage_ns: int = 0  #: client_outage_ns for the Java client; 0 if no client uses it
+    librdkafka_outage_ns: int = 0  #: the same for librdkafka
 
 
 @dataclasses.dataclass(frozen=True)

@@ -156,6 +156,8 @@ BrokerConfig = TypedDict("BrokerConfig", {
     "replica.socket.timeout.ms": int,
     "request.timeout.ms": int,
     "replica.strict.min.isr": int | bool,
+    "offsets.topic.replication.factor": int,
+    "group.initial.rebalance.delay.ms": int,
     "num.recovery.threads.per.data.dir": int,
     "num.replica.fetchers": int,
     "log.segment.bytes": int,
@@ -201,7 +203,22 @@ ClientConfig = TypedDict("ClientConfig", {
     "retry.backoff.max.ms": int,
     "retries": int,
     "metadata.recovery.strategy": Literal["none", "rebootstrap"],
+    "metadata.recovery.rebootstrap.trigger.ms": int,
     "client.leader.discovery": int | bool,
+    "socket.connection.setup.timeout.ms": int,
+    "buffer.memory": int,
+    "max.block.ms": int,
+    "session.timeout.ms": int,
+    "heartbeat.interval.ms": int,
+    "auto.commit.interval.ms": int,
+    "default.api.timeout.ms": int,
+    "socket.timeout.ms": int,
+    "message.timeout.ms": int,
+    "topic.metadata.refresh.interval.ms": int,
+    "fetch.wait.max.ms": int,
+    "fetch.error.backoff.ms": int,
+    "queue.buffering.max.messages": int,
+    "queue.buffering.max.kbytes": int,
 }, total=False)
 
 
@@ -302,6 +319,8 @@ AnyConfig = TypedDict("AnyConfig", {
     "replica.socket.timeout.ms": int,
     "request.timeout.ms": int,
     "replica.strict.min.isr": int | bool,
+    "offsets.topic.replication.factor": int,
+    "group.initial.rebalance.delay.ms": int,
     "num.recovery.threads.per.data.dir": int,
     "num.replica.fetchers": int,
     "log.segment.bytes": int,
@@ -545,7 +564,7 @@ class Network(SpecObject):
 class Link(SpecObject):
     """Overrides for the links from one set of nodes to another.
 
-    - from_: Nodes by number, or "brokers", "coordinators", "*".
+    - from_: Nodes by number, or "brokers", "coordinators", "rack:a", "clients", "clients:1", "*".
     - to: The destination nodes.
     - both: Also applies to the opposite direction. Default: false.
     - latency: One-way latency per message.
@@ -793,7 +812,7 @@ class Expectation(SpecObject):
     - after: The event from which `within` is measured. Default: "last_fault".
     """
 
-    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "zookeeper_behind", "topics_lost", "unavailable_commits"] | None = None
+    metric: Literal["controller_failover", "detected", "pre_vote", "candidate", "session_expired", "ephemeral_deleted", "elected", "established", "writable", "state_loaded", "active", "last_broker_told", "brokers_served", "election_latency", "epochs", "split_votes", "failovers", "commit_latency", "commit_lingered", "commit_leader_durable", "commit_replicated", "metadata_propagation", "operation_latency", "operations_ok", "operations_failed", "admin_changes_failed", "commit_latency_before", "commit_latency_during", "commit_latency_after", "unavailable_controller", "unavailable_controller_longest", "unavailable_changes", "unavailable_changes_longest", "write_gap", "unavailable_partitions_longest", "unavailable_partitions_most", "unavailable_acks_all_longest", "partitions_with_loss", "unavailable_writing_longest", "unavailable_reading_longest", "records_lost", "records_failed", "group_rebalances", "records_reread", "unavailable_offset_commits_longest", "reassignment", "brokers_fenced", "heartbeats_found", "forwarding_found", "fenced_after", "back_after", "shutdown", "voters_behind", "sessions_expired", "connects_per_second", "zookeeper_writes", "zookeeper_write_latency", "zookeeper_write_gap", "ensemble_failover", "metadata_lost", "log_recovery", "catch_up", "supervisor_restarts", "probe_kills", "metadata_disk_peak_bytes", "metadata_disk_time_to_full", "rolling_restart_duration", "rolling_restarts_incomplete", "zookeeper_behind", "topics_lost", "unavailable_commits"] | None = None
     coordination: Literal["kraft", "zookeeper", "migration"] | None = None
     over: Literal["run", "sweep"] | None = None
     min: Bound | None = None
@@ -1029,19 +1048,32 @@ class Workload(SpecObject):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Clients(Workload):
-    """A group of clients.
+    """Clients with the same location, library and settings.
 
+    - name: The entry's name in reports and in the targets "clients:NAME" and "group_coordinator:NAME". Defaults to
+      its number among the clients entries, from 1.
+    - rack: The rack or site of the producers and consumers. Links and network faults of that rack, or of "*", then
+      include them, and they lose power with it.
+    - library: The client library, which determines the configuration keys and the timeouts. java has the release of
+      the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET clients. Default: "java".
     - producers: Number of producers. Each repeatedly writes a record to every partition in use. Default: 0.
     - acks: The acknowledgements that producers wait for: none, the leader's, or those of all in-sync replicas. As
       in Kafka, -1 means all. Default: "all".
     - every: Interval between a producer's records. This is also the resolution of outage measurements. Default:
       "250ms".
     - rate: Total rate at which these producers write, such as "10MB/s", spread evenly over all partitions of the
-      initial topics. The rates of several groups add up. Turns the recovery model on.
-    - consumers: Number of consumers. Each reads every partition in use. Default: 0.
+      initial topics. The rates of several groups add up. It fills the producers' buffers during an outage, and
+      turns the recovery model on.
+    - record_size: Size of the records that make up `rate`; 1kB by default. Only librdkafka's
+      queue.buffering.max.messages depends on it.
+    - consumers: Number of consumers. Together they read every partition in use. Default: 0.
+    - commit: Makes the consumers a consumer group, which commits its offsets periodically (auto) or after every
+      poll, before the next (sync). By default they assign their partitions themselves, and need no group
+      coordinator.
     - partitions: Number of partitions that these producers and consumers use, starting with the first partition of
       the initial topics. Default: 24.
-    - config: Kafka producer and consumer configuration keys, such as request.timeout.ms (`kraftsim list config`).
+    - config: Producer and consumer configuration keys of the library, such as request.timeout.ms for java or
+      socket.timeout.ms for librdkafka (`kraftsim list config`).
     - zookeeper_sessions: Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode.
       Default: 0.
     - zookeeper_writes_every: Makes each ZooKeeper client write repeatedly, with this delay after each response, as
@@ -1049,11 +1081,16 @@ class Clients(Workload):
       alive.
     """
 
+    name: str | None = None
+    rack: str | None = None
+    library: Literal["java", "librdkafka"] | None = None
     producers: int | None = None
     acks: Literal["0", "1", "all", 0, 1, "-1", -1] | None = None
     every: Duration | None = None
     rate: str | None = None
+    record_size: str | None = None
     consumers: int | None = None
+    commit: Literal["auto", "sync"] | None = None
     partitions: int | None = None
     config: ClientConfig | None = None
     zookeeper_sessions: int | None = None
@@ -1167,6 +1204,41 @@ class Unregister(Workload):
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class Reassign(Workload):
+    """Moves replicas from one broker to another, as kafka-reassign-partitions.sh does. Partitions that already have a
+    replica on the destination stay as they are. Copying takes time only with the recovery model.
+
+    - at: Time of the request.
+    - topic: One of the initial topics. Defaults to all of them.
+    - from_: The number of the broker that gives up its replicas.
+    - to: The number of the broker that receives them.
+    - throttle: The highest rate at which the destination copies them (--throttle). Unlimited by default.
+    """
+
+    at: Duration
+    topic: str | None = None
+    from_: int
+    to: int
+    throttle: str | None = None
+    _kind = "reassign"
+    _keys = {"from_": "from"}
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class PreferredElection(Workload):
+    """Makes the first replica of each partition its leader, as kafka-leader-election.sh --election-type PREFERRED
+    does.
+
+    - at: Time of the request.
+    - topic: One of the initial topics. Defaults to all of them.
+    """
+
+    at: Duration
+    topic: str | None = None
+    _kind = "preferred_election"
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Fault(SpecObject):
     """A fault and its schedule.
 
@@ -1224,7 +1296,8 @@ class Crash(Fault):
 
     - node: The target nodes.
     - restart_after: Delay before the process is restarted. By default only a supervisor restarts it.
-    - machine: Fails the whole machine, so that peers receive no connection reset. Default: false.
+    - machine: Fails the whole machine, so that peers receive no connection reset. With a rack as the target, the
+      clients in that rack also lose power. Default: false.
     - wipe: Restarts the node with an empty disk (kraft only). Default: false.
     - unsynced: The outcome of unsynced writes, including one in progress: all are lost, all are kept, the last is
       torn, or a random subset is kept (kraft only). Default: "lost".
@@ -1395,10 +1468,10 @@ class Clock(Fault):
 class Partition(Fault):
     """Partitions the network.
 
-    - groups: Two or more groups that cannot reach each other. "*" matches every node that is in no other group. A
-      node in no group can reach all nodes.
+    - groups: Two or more groups that cannot reach each other. "*" matches every node that is in no other group,
+      including clients that have a rack. A node in no group can reach all nodes.
     - links: Pairs of nodes that cannot reach each other.
-    - isolate: Isolates these nodes, as a group, from all other nodes.
+    - isolate: Isolates these nodes, as a group, from all other nodes and from clients that have a rack.
     - bridge: Splits the coordinators into two random halves that are connected only through these nodes.
     - majorities_ring: Arranges these nodes in a random ring. Each reaches just enough neighbours for a majority,
       and no two reach the same majority. Requires at least four nodes.
@@ -1431,7 +1504,7 @@ class Partition(Fault):
 class Cut(Fault):
     """Drops messages from one set of nodes to another, in one or both directions.
 
-    - from_: The nodes whose messages are dropped.
+    - from_: The nodes whose messages are dropped. "*" drops all traffic to `to`, including that of all clients.
     - to: The destinations of the dropped messages.
     - both: Also applies to the opposite direction. Default: false.
     - for_: Duration of the fault. By default it lasts until the end of the run.
@@ -1459,7 +1532,7 @@ class Cut(Fault):
 class Flaky(Fault):
     """Repeatedly cuts and restores links.
 
-    - from_: The nodes whose messages are dropped.
+    - from_: The nodes whose messages are dropped. "*" drops all traffic to `to`, including that of all clients.
     - to: The destinations of the dropped messages.
     - both: Also applies to the opposite direction. Default: false.
     - down: Duration of each outage.

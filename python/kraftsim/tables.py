@@ -105,6 +105,8 @@ class Timeline(Mapping[str, Table]):
     brokers: Table
     fencings: Table
     unavailable: Table
+    clients: Table
+    client_stalls: Table
     commits: Table
     propagations: Table
     migration: Table

@@ -111,6 +111,8 @@ struct Figures {
   Duration client_outage{};               // the longest time that a sampling client could not write or read
   std::optional<Duration> recovery{};     // from the end of the fault to full ISRs and voters; none: not within the run
   std::int64_t lost_acks_1_records = 0;   // of the scenario's own producers
+  Duration java_outage{};                 // the part of client_outage for each library
+  Duration librdkafka_outage{};
   bool operator==(const Figures&) const = default;
 
   [[nodiscard]] bool loses_data() const {

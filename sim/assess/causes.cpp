@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "sim/assess/procedure.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
 #include "sim/narrative/narrative.hpp"
@@ -18,6 +20,19 @@
 
 namespace kraftsim::assess {
 namespace {
+
+/// " (request.timeout.ms: 30 s; socket.timeout.ms: 60 s)": the longest of each library that is in use.
+std::string client_timeouts(const cluster::ClusterSpec& spec) {
+  std::map<std::string, Duration> longest;
+  for (const cluster::DataClients& clients : spec.workload.data_clients) {
+    const keys::Declaration& key = cluster::response_timeout_key(clients.library);
+    longest[key.name] = std::max(longest[key.name], key.duration(clients.config));
+  }
+  std::string text;
+  for (const auto& [key, timeout] : longest)
+    text += (text.empty() ? " (" : "; ") + key + ": " + cluster::about(timeout);
+  return text + ")";
+}
 
 constexpr Duration kSlowRecovery = std::chrono::minutes(1);
 constexpr std::size_t kMostPlacementCauses = 3;
@@ -313,16 +328,16 @@ class CauseFinder {
     add_controller();
     explain_obstructions();
     const auto* const timeout = reason_of(measure::Kind::kWritingStood, [](const cluster::Reason& each) {
-      return each.client && each.key == keys::kRequestTimeout.name;
+      return each.client && (each.key == keys::kRequestTimeout.name || each.key == keys::kSocketTimeout.name);
     });
     const bool clients_wait_for_end = figures_.client_outage >= evidence_.timing.failure - evidence_.timing.detection;
     if (clients_wait_for_end && evidence_.of.representative.has(FailureKind::kIsolation)) {
       add(CauseKind::kOther,
           "clients that reach the isolated broker use it as the leader until the isolation ends or their metadata "
-          "expires (metadata.max.age.ms)");
+          "expires (metadata.max.age.ms; librdkafka: topic.metadata.refresh.interval.ms)");
     } else if (timeout != nullptr && figures_.client_outage > figures_.partition_outage) {
       add(CauseKind::kClientTimeout,
-          "clients wait for a response until they time out" + measure::setting_of({*timeout}));
+          "clients wait for a response until they time out" + client_timeouts(evidence_.subject.spec()));
     }
   }
 

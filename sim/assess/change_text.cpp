@@ -9,6 +9,8 @@
 #include <span>
 #include <string_view>
 
+#include "sim/cluster/keys/client_keys.hpp"
+
 namespace kraftsim::assess {
 namespace {
 
@@ -90,7 +92,9 @@ std::string action_text(const Change& change, const scenario::DeploymentFacts& d
   const std::string& value = change.value;
   switch (change.kind) {
     case Kind::kSetting: return setting_text(change, deployment);
-    case Kind::kClientSetting: return fmt::format("set {}={} in producers and consumers", change.key, value);
+    case Kind::kClientSetting:
+      return fmt::format("set {}={} in producers and consumers that use {}", change.key, value,
+                         change.key == keys::kSocketTimeout.name ? "librdkafka" : "the Java client");
     case Kind::kReplication: return fmt::format("give {} {} replicas", topics_text(change.topics), value);
     case Kind::kMinIsr: return fmt::format("set min.insync.replicas={} for {}", value, topics_text(change.topics));
     case Kind::kPlacement:

@@ -111,6 +111,8 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
   std::map<Placement, std::int64_t> counts;
   for (cluster::PartitionStatus& status : plane.partitions()) {
     const TopicPosition& topic = topics.at(status.topic);
+    const cluster::TopicSpec& group = spec.topics[topic.group];
+    if (!group.is_counted) continue;
     layout.min_isr_of_topics[topic.group] = std::max(layout.min_isr_of_topics[topic.group], status.min_isr);
     for (const Domain& rack : layout.racks) {
       const auto inside = std::ranges::count_if(status.replicas, [&](NodeId broker) { return rack.contains(broker); });
@@ -121,7 +123,7 @@ void read_placements(const cluster::ClusterSpec& spec, const cluster::ControlPla
     ++counts[{.replicas = std::move(status.replicas),
               .leader = status.leader,
               .min_isr = status.min_isr,
-              .bytes = spec.recovery->partition_sizes.at(topic.group).bytes,
+              .bytes = group.is_implicit ? 0 : spec.recovery->partition_sizes.at(topic.group).bytes,
               .is_sampled = topic.first_partition + status.index < sampled}];
   }
   for (const auto& [placement, count] : counts) {

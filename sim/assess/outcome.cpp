@@ -127,6 +127,24 @@ void measure_partitions(const Evidence& evidence, const std::vector<Window>& win
   outcome.has_more_topics = true;
 }
 
+/// Clients that fail with their rack are not stalled by the cluster.
+void measure_clients(const measure::Measures& measures, Outcome& outcome) {
+  Figures& figures = outcome.trial.figures;
+  for (std::size_t i = 0; i < measures.data.impacts.size(); ++i) {
+    const cluster::DataClients& clients = measures.data.clients[i];
+    const auto is_their_rack = [&](const Failure& failure) {
+      return clients.rack &&
+             std::ranges::count(failure.targets,
+                                line(cluster::Target{.kind = cluster::Target::Kind::kRack, .name = *clients.rack})) > 0;
+    };
+    if (std::ranges::any_of(outcome.failures, is_their_rack)) continue;
+    Duration& longest =
+        clients.library == cluster::ClientLibrary::kJava ? figures.java_outage : figures.librdkafka_outage;
+    longest = std::max(longest, measures.data.impacts[i].longest);
+  }
+  figures.client_outage = std::max(figures.java_outage, figures.librdkafka_outage);
+}
+
 /// The cluster has recovered when its replicas have, and the controller is back.
 std::optional<Duration> recovery_time(const Evidence& evidence, const Outcome& outcome) {
   std::optional<Time> recovered = evidence.run.witnessed.recovered_at;
@@ -237,7 +255,7 @@ Outcome evaluate(const Evidence& evidence) {
   figures.lost_records = evidence.run.witnessed.lost_records;
   figures.lost_acks_1_records = evidence.run.witnessed.lost_acks_1_records;
   figures.metadata_lost = measures.metadata_lost;
-  figures.client_outage = std::max(measures.data.writing_longest, measures.data.reading_longest);
+  measure_clients(measures, outcome);
   if (result.began) {
     const std::vector<Window> windows = absence_windows(evidence);
     measure_controller(evidence, windows, outcome);

@@ -27,7 +27,8 @@ Figures figures_at_rank(const std::vector<Figures>& all, std::size_t rank) {
         &Figures::partitions_lasting, &Figures::offline_lasting, &Figures::partitions_affected}) {
     pick(member);
   }
-  for (const auto member : {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage}) {
+  for (const auto member : {&Figures::controller_outage, &Figures::partition_outage, &Figures::client_outage,
+                            &Figures::java_outage, &Figures::librdkafka_outage}) {
     pick(member);
   }
   const auto without_loss_of_quorum = std::ranges::count(all, false, &Figures::quorum_lasting);

@@ -38,7 +38,16 @@ void add_faults(const Subject& subject, const Case::Part& part, Duration from, D
   switch (part.kind) {
     case FailureKind::kCrash: return add("crash", {{"node", nodes}, {"restart_after", length}});
     case FailureKind::kPause: return add("pause", {{"node", nodes}, {"for", length}});
-    case FailureKind::kIsolation: return add("partition", {{"isolate", nodes}, {"for", length}});
+    case FailureKind::kIsolation: {
+      // `isolate` would also cut off the clients that have a rack, but reaching a former leader is the worse case.
+      const auto has_rack = [](const cluster::DataClients& clients) { return clients.rack.has_value(); };
+      if (part.domain->role == Role::kRack || std::ranges::none_of(subject.spec().workload.data_clients, has_rack)) {
+        return add("partition", {{"isolate", nodes}, {"for", length}});
+      }
+      const Document isolated = nodes.is_array() ? nodes : Document::array({nodes});
+      const Document groups = Document::array({isolated, Document::array({"coordinators", "brokers"})});
+      return add("partition", {{"groups", groups}, {"for", length}});
+    }
     case FailureKind::kDiskStall: return add("stall_disk", {{"node", nodes}, {"for", length}});
     case FailureKind::kRollingRestart: return;
     case FailureKind::kPowerLoss:

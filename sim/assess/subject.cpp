@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/assess/assessment.hpp"
+#include "sim/assess/sampling_clients.hpp"
 #include "sim/cluster/recovery_spec.hpp"
 #include "sim/cluster/target.hpp"
 #include "sim/scenario/overrides.hpp"
@@ -21,8 +22,6 @@ namespace kraftsim::assess {
 namespace {
 
 using scenario::ObjectView;
-
-constexpr const char* kSamplingClients = R"({"clients":{"producers":1,"consumers":1}})";
 
 scenario::Value tree_with_overrides(const Input& input) {
   scenario::Problems problems;
@@ -36,12 +35,6 @@ scenario::Value tree_with_overrides(const Input& input) {
 bool sets_voter_count(const scenario::Override& override) {
   return std::ranges::any_of(std::array{"/cluster/controllers", "/cluster/zookeeper"}, [&](const std::string& section) {
     return override.pointer == section || override.pointer == section + "/count";
-  });
-}
-
-bool has_acks_all_producers(const cluster::ClusterSpec& spec) {
-  return std::ranges::any_of(spec.workload.data_clients, [](const cluster::DataClients& clients) {
-    return !clients.reads && clients.acks == cluster::Acks::kAll;
   });
 }
 
@@ -126,12 +119,15 @@ scenario::Override Subject::assumed_replication(std::int32_t factor) const {
 
 void Subject::choose_workload() {
   if (spec().topics.empty() || has_acks_all_producers(spec())) return;
-  const auto kept =
-      std::ranges::count_if(stated().objects("workload"), [](const ObjectView& item) { return item.has("clients"); });
-  setup_.push_back(append("/workload", static_cast<std::size_t>(kept), kSamplingClients));
+  auto size = static_cast<std::size_t>(
+      std::ranges::count_if(stated().objects("workload"), [](const ObjectView& item) { return item.has("clients"); }));
+  adds_clients_ = true;
+  for (const scenario::Document& entry : sampling_clients(spec())) {
+    setup_.push_back(append("/workload", size++, scenario::Document{{"clients", entry}}.dump()));
+  }
   assumptions_.emplace_back(
-      "The scenario has no acks=all producers, so a producer and a consumer with Kafka's default "
-      "settings sample the first partitions (workload[].clients).");
+      "The scenario has no acks=all producers, so producers and consumers sample the first partitions: those of the "
+      "Java client and of librdkafka, with their default settings, in each rack (workload[].clients).");
 }
 
 void Subject::read_ephemeral() {

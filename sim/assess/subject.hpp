@@ -59,6 +59,8 @@ class Subject {
   [[nodiscard]] bool is_imported() const { return deployment_.format != scenario::DeploymentFormat::kScenario; }
   /// The scenario has no topics, so the assessment adds one.
   [[nodiscard]] bool assumes_topic() const { return assumes_topic_; }
+  /// The scenario has no acks=all producers, so the assessment adds its sampling clients.
+  [[nodiscard]] bool adds_clients() const { return adds_clients_; }
   /// The change after which that topic has another replication factor.
   [[nodiscard]] scenario::Override assumed_replication(std::int32_t factor) const;
 
@@ -92,6 +94,7 @@ class Subject {
   std::set<NodeId> ephemeral_;
   scenario::DeploymentFacts deployment_;
   bool assumes_topic_ = false;
+  bool adds_clients_ = false;
   std::vector<std::string> assumptions_;
   std::vector<std::string> notes_;
 };

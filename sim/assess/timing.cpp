@@ -5,6 +5,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/recovery_spec.hpp"
+#include "sim/data/config.hpp"
 
 namespace kraftsim::assess {
 namespace {
@@ -38,6 +39,18 @@ Duration zookeeper_detection(const cluster::ClusterSpec& spec) {
          session;
 }
 
+/// The Java client may wait for a silent broker twice. A librdkafka group waits for its session twice instead.
+Duration client_retry(const cluster::ClusterSpec& spec) {
+  Duration longest{};
+  for (const cluster::DataClients& clients : spec.workload.data_clients) {
+    const data::ClientConfig config = data::client_config(clients);
+    longest = std::max(longest, config.response_timeout * (config.is_java() ? 2 : 1));
+    if (config.is_java() || !clients.is_group()) continue;
+    longest = std::max(longest, 2 * (config.group.session_timeout + config.group.heartbeat_interval));
+  }
+  return longest;
+}
+
 Duration round_up_to_ten_seconds(Duration length) {
   return (length + seconds(10) - Duration(1)) / seconds(10) * seconds(10);
 }
@@ -53,11 +66,10 @@ Timing derive_timing(const cluster::ClusterSpec& spec) {
   const Duration detection = round_up_to_ten_seconds(kraft ? kraft_detection(spec) : zookeeper_detection(spec));
   const Duration isr_shrink = largest_ms(spec, KeyRole::kBroker, keys::kReplicaLagTimeMax) * 3 / 2 +
                               largest_ms(spec, KeyRole::kBroker, keys::kControllerSocketTimeout);
-  const Duration client_retry = 2 * largest_ms(spec, KeyRole::kClient, keys::kRequestTimeout);
 
   Timing timing;
   timing.noise = 2 * std::min(longest_pause(spec), kLongestFailure / 4);
-  const Duration needed = round_up_to_ten_seconds(detection + std::max(isr_shrink, client_retry) + timing.noise);
+  const Duration needed = round_up_to_ten_seconds(detection + std::max(isr_shrink, client_retry(spec)) + timing.noise);
   timing.failure = std::min(needed, kLongestFailure);
   timing.is_capped = needed > kLongestFailure;
   timing.detection = std::min(detection, timing.failure);

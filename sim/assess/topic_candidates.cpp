@@ -10,6 +10,7 @@
 
 #include "sim/assess/candidates.hpp"
 #include "sim/cluster/keys/catalog.hpp"
+#include "sim/cluster/keys/client_keys.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/support/document.hpp"
 
@@ -88,7 +89,7 @@ class Topics {
                         .cost = kCostOfReassignment};
     std::map<std::size_t, Shape> uneven;
     for (std::size_t group = stated_.size(); group < spec_.topics.size(); ++group) {
-      if (is_uneven(group)) uneven[group] = shape_of(group);
+      if (!spec_.topics[group].is_implicit && is_uneven(group)) uneven[group] = shape_of(group);
     }
     restate(uneven, candidate);
     return candidate;
@@ -165,6 +166,7 @@ class Topics {
     std::map<std::size_t, Shape> restated;
     std::set<std::int32_t> inherited;
     for (std::size_t group = 0; group < spec_.topics.size(); ++group) {
+      if (!spec_.topics[group].is_counted) continue;
       const Shape before = shape_of(group);
       const Shape after = rule(before);
       if (after == before) continue;
@@ -172,6 +174,9 @@ class Topics {
       const std::string value = std::to_string(is_wider ? after.replication : after.min_isr);
       if (!is_wider && spec_.topics[group].min_insync == 0) {
         inherited.insert(after.min_isr);
+      } else if (spec_.topics[group].is_implicit) {  // the key applies only when Kafka creates the topic
+        note(ChangeKind::kReplication, value, group, candidate);
+        candidate.add(set_key(subject_, keys::kOffsetsTopicReplicationFactor.name, value));
       } else if (subject_.assumes_topic()) {
         candidate.changes.push_back(subject_.is_imported()
                                         ? Change{ChangeKind::kSetting, value, "default.replication.factor"}

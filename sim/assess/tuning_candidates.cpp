@@ -3,13 +3,18 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "sim/assess/candidates.hpp"
 #include "sim/assess/procedure.hpp"
+#include "sim/assess/sampling_clients.hpp"
 #include "sim/cluster/faults/fault_words.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/supervision_spec.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::assess {
@@ -63,27 +68,36 @@ Candidate enable_controlled_shutdown(const Subject& subject) {
                         "A broker takes longer to stop.");
 }
 
+/// Each library has its own key. A librdkafka group also waits for its session, which a timeout below it avoids.
 Candidate shorten_client_timeout(const Subject& subject) {
-  const keys::Declaration& key = keys::kRequestTimeout;
-  if (largest_setting(subject.spec(), KeyRole::kClient, key) <= kClientTimeoutMs) return {};
-  Candidate candidate{.title = fmt::format("set the clients' {}={}", key.name, kClientTimeoutMs),
-                      .changes = {{ChangeKind::kClientSetting, std::to_string(kClientTimeoutMs), key.name}},
-                      .trade_off = "Clients retry requests that a slow broker would still have served."};
-  const std::vector<scenario::ObjectView> workload = subject.stated().objects("workload");
-  bool has_acks_all_producers = false;
-  for (const scenario::ObjectView& item : workload) {
-    if (!item.has("clients")) continue;
-    const scenario::ObjectView clients = item.object("clients");
-    has_acks_all_producers =
-        has_acks_all_producers || (clients.count("producers") > 0 && clients.text("acks") == "all");
-    candidate.overrides.push_back(
-        {scenario::pointer_to(clients.pointer("config"), key.name), std::to_string(kClientTimeoutMs)});
+  Candidate candidate{.trade_off = "Clients retry requests that a slow broker would still have served."};
+  const std::string value = std::to_string(kClientTimeoutMs);
+  std::map<std::string, std::string> key_of_entry;
+  std::set<cluster::ClientLibrary> libraries;
+  for (const cluster::DataClients& clients : subject.spec().workload.data_clients) {
+    const keys::Declaration& key = cluster::response_timeout_key(clients.library);
+    if (key.number(clients.config) <= kClientTimeoutMs) continue;
+    key_of_entry[clients.name] = key.name;
+    libraries.insert(clients.library);
   }
-  if (!has_acks_all_producers) {
-    candidate.overrides.push_back(
-        Subject::append("/workload", workload.size(),
-                        fmt::format(R"({{"clients":{{"producers":1,"consumers":1,"config":{{"{}":{}}}}}}})", key.name,
-                                    kClientTimeoutMs)));
+  for (const cluster::ClientLibrary library : libraries) {
+    const char* const key = cluster::response_timeout_key(library).name;
+    candidate.title += candidate.title.empty() ? "set the clients' " : " and ";
+    candidate.title += fmt::format("{}={} ({})", key, value, title(library));
+    candidate.changes.push_back({ChangeKind::kClientSetting, value, key});
+  }
+  if (libraries.empty()) return {};
+  for (const auto& [view, name] : scenario::clients_entries(subject.stated())) {
+    if (!key_of_entry.contains(name)) continue;
+    candidate.overrides.push_back({scenario::pointer_to(view.pointer("config"), key_of_entry.at(name)), value});
+  }
+  if (!subject.adds_clients()) return candidate;
+  std::size_t size = subject.stated().objects("workload").size();
+  for (scenario::Document entry : sampling_clients(subject.spec())) {
+    const bool is_java = entry["library"] == line(cluster::ClientLibrary::kJava);
+    const auto library = is_java ? cluster::ClientLibrary::kJava : cluster::ClientLibrary::kLibrdkafka;
+    entry["config"][cluster::response_timeout_key(library).name] = kClientTimeoutMs;
+    candidate.overrides.push_back(Subject::append("/workload", size++, scenario::Document{{"clients", entry}}.dump()));
   }
   return candidate;
 }

@@ -19,7 +19,7 @@ AdminClient::AdminClient(const ClusterSpec& spec, world::Channel channel, const 
     : channel_(channel),
       settings_(settings),
       rng_(kraft::Rng::stream(seed, channel, "admin.client")),
-      brokers_(ids_of(spec.brokers), settings.rebootstraps) {}
+      brokers_(ids_of(spec.brokers), settings.rebootstraps, settings.rebootstrap_trigger) {}
 
 // ---- calls ----
 
@@ -89,7 +89,7 @@ void AdminClient::expire(world::World& world, Call call, State& state, Due& due)
   state.deadline = kraft::kNever;
   due.failed.emplace_back(call, state.failure.value_or(kraft::Error::kRequestTimedOut));
   if (state.failure) return;
-  const char* const key = settings_.api_timeout ? "default.api.timeout.ms" : keys::kRequestTimeout.name;
+  const char* const key = settings_.api_timeout ? keys::kDefaultApiTimeout.name : keys::kRequestTimeout.name;
   due.reasons.emplace_back(call, Reason{.key = key, .timeout = call_timeout()});
   // Without a longer limit for the call, no request ever reaches its own timeout, which would close the connection.
   if (!settings_.api_timeout && state.assigned) close(world, *state.assigned);

@@ -38,6 +38,7 @@ class AdminClient {
   struct Settings {
     world::Backoff retry_backoff{};
     bool rebootstraps = false;
+    Duration rebootstrap_trigger = std::chrono::minutes(5);
     Duration request_timeout = std::chrono::seconds(30);             // request.timeout.ms
     std::optional<Duration> api_timeout = std::chrono::seconds(60);  // default.api.timeout.ms; none: request_timeout
     std::uint32_t retries = UINT32_MAX;

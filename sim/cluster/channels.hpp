@@ -29,7 +29,11 @@ inline constexpr Channel kZookeeperAdmin = 14;
 
 // ---- the data plane ----
 inline constexpr Channel kReplicaFetch = 15;
-inline constexpr Channel kFirstClient = 16;  // this and all above: producers and consumers
+inline constexpr Channel kJavaClient = 16;
+inline constexpr Channel kJavaCoordinator = 17;  // a consumer has a second connection to its group coordinator
+inline constexpr Channel kLibrdkafkaClient = 18;
+inline constexpr Channel kLibrdkafkaCoordinator = 19;
+static_assert(kLibrdkafkaCoordinator + 1 == world::kChannels);
 
 [[nodiscard]] constexpr bool is_kraft(Channel channel) { return channel < kSession; }
 [[nodiscard]] constexpr bool is_data(Channel channel) { return channel >= kReplicaFetch; }

@@ -33,6 +33,9 @@ world::ChannelPolicy policy_of(world::Channel of) {
     case channel::kCatchUp:
     case channel::kReplicaFetch:  // NetworkClient.close after each failure forgets the earlier attempts
       return {.negotiates = false};
+    case channel::kLibrdkafkaClient:
+    case channel::kLibrdkafkaCoordinator:  // its defaults of reconnect.backoff.ms and reconnect.backoff.max.ms
+      return {.reconnect = {100ms, 10s}};
     default: return {.reconnect = kClientReconnectBackoff, .setup_timeout_grows = true, .max_idle = 9min};
   }
 }

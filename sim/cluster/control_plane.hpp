@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,10 +28,24 @@ struct DamageFault;
 struct NodeChange;
 class TimerPhases;
 
+/// A partition, and the replicas that it is to have.
+struct ReplicaAssignment {
+  std::string topic;
+  std::int32_t index = 0;
+  std::vector<NodeId> replicas{};
+};
+
 /// What a client asks of the cluster.
 struct Operation {
   std::uint64_t id = 0;
-  enum class Kind : std::uint8_t { kCreateTopic, kDeleteTopic, kChangeQuorum, kAdminister } kind = Kind::kCreateTopic;
+  enum class Kind : std::uint8_t {
+    kCreateTopic,
+    kDeleteTopic,
+    kChangeQuorum,
+    kAdminister,
+    kReassign,
+    kElectPreferredLeaders,
+  } kind = Kind::kCreateTopic;
   std::string topic;
   std::int32_t partitions = 1;
   std::int32_t replication = 1;
@@ -38,6 +53,8 @@ struct Operation {
   std::uint64_t draw = 0;  // of kAdminister: a random number that says what is asked for
   AdministrationLoad load{};  // of kAdminister
   std::uint32_t client = 0;   // the admin client that makes the call
+  std::vector<ReplicaAssignment> assignments{};  // of kReassign and kElectPreferredLeaders, grouped by topic
+  std::int64_t throttle = 0;                     // of kReassign, in bytes per second; 0: none
 };
 
 /// Of a disk; `path` is relative to what the node calls its log directory.
@@ -76,6 +93,8 @@ class ControlPlane {
 
   /// The nodes that a target means at this moment, in ascending order.
   [[nodiscard]] virtual std::vector<NodeId> resolve(const Target& target, kraft::Rng& rng) const = 0;
+  /// The producers and consumers. `resolve` never returns their hosts; see client_hosts.
+  [[nodiscard]] virtual std::span<const DataClients> data_clients() const { return {}; }
   /// Asks a node's process to stop cleanly (SIGTERM); it stops when its protocol lets it.
   virtual void stop_cleanly(NodeId node) = 0;
 

@@ -2,18 +2,17 @@
 #include "sim/cluster/known_brokers.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 namespace kraftsim::cluster {
 
 bool KnownBrokers::contains(kraft::NodeId broker) const { return std::ranges::binary_search(listed_, broker); }
 
-void KnownBrokers::before_request(kraft::Time now) {
-  constexpr kraft::Duration kRebootstrapTrigger = std::chrono::minutes(5);  // metadata.recovery.rebootstrap.trigger.ms
+bool KnownBrokers::before_request(kraft::Time now) {
   if (!unanswered_since_) unanswered_since_ = now;
-  if (!rebootstraps_ || now - *unanswered_since_ < kRebootstrapTrigger) return;
+  if (!rebootstraps_ || now - *unanswered_since_ < trigger_) return false;
   listed_ = bootstrap_;
   unanswered_since_ = now;
+  return true;
 }
 
 void KnownBrokers::update(const std::vector<kraft::NodeId>& live) {

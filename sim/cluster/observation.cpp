@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 #include "core/base/overloaded.hpp"
 #include "core/base/time.hpp"
 
@@ -83,6 +85,11 @@ std::string line(const Fact& fact) {
             return fmt::format("client {} partition {} flows, stood since {}", f.client, f.partition, line(f.since));
           },
           [](const ClientError& f) { return "client got " + f.error; },
+          [](const GroupChanged& f) {
+            constexpr std::array kChanges{"lost its assignment", "assigned", "cannot commit", "commits again"};
+            return fmt::format("group of client {} {}", f.client, kChanges.at(static_cast<std::size_t>(f.kind)));
+          },
+          [](const RecordsReread& f) { return fmt::format("client {} reads {} records again", f.client, f.records); },
           [](const RecordsFailed& f) { return fmt::format("records failed {}", f.records); },
           [](const RecordsLost& f) {
             return fmt::format("records lost {} of partition {} {}", f.records, f.partition,

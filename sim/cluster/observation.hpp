@@ -240,6 +240,21 @@ struct ClientError {
 /// Producers have given up on so many records (delivery.timeout.ms).
 struct RecordsFailed {
   std::int64_t records = 0;
+  std::int32_t client = 0;
+};
+/// A consumer group has lost or regained its partitions, or its ability to commit offsets.
+struct GroupChanged {
+  enum class Kind : std::uint8_t { kAssignmentLost, kAssigned, kCommitsStalled, kCommitsResumed } kind{};
+  std::int32_t client = 0;
+  std::int32_t partition = 0;  // its partition of the offsets topic, among those that clients use
+  Time since{};                // of a loss: the last response to a heartbeat; of a stall: the first attempt
+  NodeId coordinator{-1};      // of an assignment, or of stalled commits
+  Duration awaited_former{};   // of an assignment: how long the coordinator waited for former members
+};
+/// A consumer group has read records again, because it resumed from its committed offsets.
+struct RecordsReread {
+  std::int32_t client = 0;
+  std::int64_t records = 0;
 };
 /// Records that a producer was told are written, or that a consumer has read, are gone.
 struct RecordsLost {
@@ -296,7 +311,8 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             PartitionsChanged, LeadershipsChanged,
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
-                            UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits>;
+                            UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
+                            GroupChanged, RecordsReread>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

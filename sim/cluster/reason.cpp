@@ -11,6 +11,7 @@ std::string line(Reason::Kind kind) {
     case Reason::Kind::kRejection: return "rejection";
     case Reason::Kind::kUnreachable: return "unreachable";
     case Reason::Kind::kExit: return "exit";
+    case Reason::Kind::kBlocked: return "blocked";
   }
   return {};
 }

@@ -20,6 +20,7 @@ struct Reason {
     kRejection,    // the peer responded with an error
     kUnreachable,  // no connection to the peer could be established, or no controller is known
     kExit,         // the process exits
+    kBlocked,      // a producer's buffer is full
   };
   Kind kind = Kind::kTimeout;
   std::string request{};  // the API concerned, such as "Produce" or "BrokerRegistration"; empty if there is none

@@ -44,6 +44,7 @@ struct Bottleneck {
     kLeaderNetwork,
     kFollowerDisk,
     kLeaderDisk,
+    kThrottle,  // of a reassignment
     // ---- nothing is copied ----
     kNoLeader,
     kLeaderUnreachable,

@@ -23,7 +23,7 @@ struct AverageBroker {
 
 AverageBroker average_broker(const ClusterSpec& spec) {
   AverageBroker total;
-  for (std::size_t i = 0; i < spec.topics.size(); ++i) {
+  for (std::size_t i = 0; i < spec.recovery->partition_sizes.size(); ++i) {
     const std::int64_t replicas = partitions_in(spec.topics[i]) * spec.topics[i].replication;
     total.replicas += replicas;
     total.bytes = std::min(total.bytes + scaled(spec.recovery->partition_sizes[i].bytes, replicas), kSaturated);
@@ -99,7 +99,7 @@ Duration log_recovery_allowance(const ClusterSpec& spec) {
   for (const NodeSpec& broker : spec.brokers) {
     const RecoveryConfig config = recovery_config(broker.config);
     LogLoading work{.unclean = true, .logs = recovery.partitions};  // no broker has more
-    for (std::size_t i = 0; i < spec.topics.size(); ++i) {
+    for (std::size_t i = 0; i < recovery.partition_sizes.size(); ++i) {
       const std::int64_t each = bytes_to_recover(recovery, config, recovery.partition_sizes[i].bytes);
       work.bytes = std::min(work.bytes + scaled(each, partitions_in(spec.topics[i])), kSaturated);
     }

@@ -29,7 +29,7 @@ struct PartitionSize {
 /// Sizes are in bytes, and rates in bytes per second. All rates except `produce_rate` are positive.
 struct RecoverySpec {
   // ---- data ----
-  std::vector<PartitionSize> partition_sizes{};  // by index in ClusterSpec::topics
+  std::vector<PartitionSize> partition_sizes{};  // by index in ClusterSpec::topics; none for an implicit topic
   std::int64_t partitions = 0;                   // of all initial topics
   std::int64_t produce_rate = 0;                 // in total, spread evenly over those partitions
   bool produce_rate_stated = false;

@@ -34,6 +34,17 @@ std::string line(Acks acks) {
   return {};
 }
 
+std::string line(ClientLibrary library) { return library == ClientLibrary::kJava ? "java" : "librdkafka"; }
+
+std::string line(OffsetCommit commit) {
+  switch (commit) {
+    case OffsetCommit::kNone: return "none";
+    case OffsetCommit::kAuto: return "auto";
+    case OffsetCommit::kSync: return "sync";
+  }
+  return {};
+}
+
 bool VoterAddress::is_local() const {
   return address.starts_with("localhost") || address.starts_with("127.") || address.starts_with("[::1]");
 }
@@ -82,13 +93,14 @@ std::int32_t shown_id(NodeId node, Naming naming) {
 }
 
 std::string name(NodeId node, Naming naming) {
-  if (node == kClientNode) return "the clients";
+  if (is_client(node)) return "the clients";
   return std::string(kind_name(node, naming.coordination)) + " " + std::to_string(shown_id(node, naming));
 }
 
 std::string names(std::vector<NodeId> nodes, Naming naming) {
   const Coordination coordination = naming.coordination;
   const auto id = [&](NodeId node) { return std::int64_t{shown_id(node, naming)}; };
+  if (std::erase_if(nodes, is_client) > 0) nodes.push_back(kClientNode);
   std::ranges::sort(nodes);
   std::vector<std::string> kinds;
   for (auto from = nodes.begin(); from != nodes.end();) {
@@ -117,7 +129,7 @@ std::string names(std::vector<NodeId> nodes, Naming naming) {
 }
 
 std::optional<NodeId> partner_of(const ClusterSpec& spec, NodeId node) {
-  if (!spec.combined) return std::nullopt;
+  if (!spec.combined || is_client(node)) return std::nullopt;
   const std::int32_t number = is_broker(node) ? node.value() - kFirstBroker : node.value() - kFirstCoordinator;
   const auto& others = is_broker(node) ? spec.coordinators : spec.brokers;
   if (static_cast<std::size_t>(number) >= others.size()) return std::nullopt;
@@ -128,6 +140,12 @@ std::vector<NodeId> ids_of(const std::vector<NodeSpec>& nodes) {
   std::vector<NodeId> result;
   for (const auto& node : nodes) result.push_back(node.id);
   return result;
+}
+
+std::optional<std::int32_t> TopicSpec::find(std::string_view topic) const {
+  if (name == topic) return 0;
+  const auto found = std::ranges::find(names, topic);
+  return found == names.end() ? std::nullopt : std::optional(static_cast<std::int32_t>(found - names.begin()));
 }
 
 std::string initial_topic_name(const ClusterSpec& spec, std::size_t kind, std::int32_t number) {

@@ -2,8 +2,8 @@
 //
 // A scenario is read into this; sim/kraft and sim/zookeeper each build their cluster from it. Config values stay under
 // Kafka's and ZooKeeper's own keys, already checked and in the key's own unit; each room turns those it knows into its
-// typed configuration. Node ids: coordinators (controllers or ZooKeeper servers) from 1, brokers from 101, and one node
-// for all clients.
+// typed configuration. Node ids: coordinators (controllers or ZooKeeper servers) from 1, brokers from 101, one node
+// for admin and ZooKeeper clients, and one for each group of producers or consumers, after all possible brokers.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +36,8 @@ inline constexpr std::int32_t kFirstCoordinator = 1;
 inline constexpr std::int32_t kFirstOfEnsemble = 51;  // ZooKeeper servers of a cluster that has controllers, too
 inline constexpr NodeId kClientNode{100};
 inline constexpr std::int32_t kFirstBroker = 101;
+inline constexpr std::int32_t kMostBrokers = 10'000;
+inline constexpr std::int32_t kFirstDataClient = kFirstBroker + kMostBrokers;
 
 [[nodiscard]] constexpr NodeId coordinator_id(std::int32_t number) { return NodeId(kFirstCoordinator + number - 1); }
 [[nodiscard]] constexpr NodeId broker_id(std::int32_t number) { return NodeId(kFirstBroker + number - 1); }
@@ -44,7 +46,11 @@ inline constexpr std::int32_t kFirstBroker = 101;
 [[nodiscard]] constexpr bool is_of_ensemble(NodeId node) {
   return node.value() >= kFirstOfEnsemble && node.value() < kClientNode.value();
 }
-[[nodiscard]] constexpr bool is_broker(NodeId node) { return node.value() >= kFirstBroker; }
+/// The host of the producers or consumers with this index in Workload::data_clients.
+[[nodiscard]] constexpr NodeId data_client_id(std::int32_t index) { return NodeId(kFirstDataClient + index); }
+[[nodiscard]] constexpr bool is_data_client(NodeId node) { return node.value() >= kFirstDataClient; }
+[[nodiscard]] constexpr bool is_client(NodeId node) { return node == kClientNode || is_data_client(node); }
+[[nodiscard]] constexpr bool is_broker(NodeId node) { return node.value() >= kFirstBroker && !is_data_client(node); }
 [[nodiscard]] constexpr bool is_coordinator(NodeId node) { return node.value() < kClientNode.value(); }
 
 /// The ids that the nodes of a real cluster have, in the scenario's order. An empty list means ids from 1.
@@ -126,6 +132,8 @@ struct NodeSpec {
 
 [[nodiscard]] std::vector<NodeId> ids_of(const std::vector<NodeSpec>& nodes);
 
+inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
+
 struct TopicSpec {
   std::int32_t count = 1;
   std::int32_t partitions = 1;
@@ -134,6 +142,12 @@ struct TopicSpec {
   std::string name{};                           // of a single one that exists somewhere; empty: any will do
   std::vector<std::vector<NodeId>> replicas{};  // by partition; empty: the controller chooses
   std::vector<std::string> names{};             // one for each topic of a group, or none
+  bool is_implicit = false;                     // the offsets topic, if the scenario does not list it; always last
+  /// False: the results on partitions leave it out, as they do an implicit topic that has a replica to spare.
+  bool is_counted = true;
+
+  /// The number within the group of the topic that the scenario or its checkpoint gives this name.
+  [[nodiscard]] std::optional<std::int32_t> find(std::string_view topic) const;
   friend bool operator==(const TopicSpec&, const TopicSpec&) = default;
 };
 
@@ -202,6 +216,12 @@ struct QuorumChange {
 enum class Acks : std::uint8_t { kNone, kLeader, kAll };
 [[nodiscard]] std::string line(Acks acks);  // "0", "1", "all"
 
+enum class ClientLibrary : std::uint8_t { kJava, kLibrdkafka };
+[[nodiscard]] std::string line(ClientLibrary library);  // "java", "librdkafka"
+/// How consumers commit their offsets. kNone: they assign their partitions themselves, and are not in a group.
+enum class OffsetCommit : std::uint8_t { kNone, kAuto, kSync };
+[[nodiscard]] std::string line(OffsetCommit commit);  // "none", "auto", "sync"
+
 /// Alike clients that write to topics, or read them: the first `partitions` of the initial ones.
 struct DataClients {
   bool reads = false;
@@ -210,6 +230,14 @@ struct DataClients {
   Acks acks = Acks::kAll;  // of producers
   Duration every{};        // of producers: each writes a record to each partition
   ConfigValues config{};   // Kafka's client keys
+  std::string name{};      // of their `clients` entry: as stated, or else its number
+  std::optional<std::string> rack{};
+  ClientLibrary library = ClientLibrary::kJava;
+  OffsetCommit commit = OffsetCommit::kNone;  // of consumers
+  std::int64_t rate = 0;                      // of all these producers, in bytes per second; 0: not stated
+  std::int64_t record_size = 0;               // of the records that make up `rate`
+
+  [[nodiscard]] bool is_group() const { return commit != OffsetCommit::kNone; }
   friend bool operator==(const DataClients&, const DataClients&) = default;
 };
 /// Clients of ZooKeeper that are no brokers; there are none under KRaft.
@@ -218,12 +246,24 @@ struct ZookeeperClients {
   std::optional<Duration> writes_every{};  // after the answer to the last write; none: they never write
   friend bool operator==(const ZookeeperClients&, const ZookeeperClients&) = default;
 };
+/// A request to move replicas (kafka-reassign-partitions.sh) or leaders (kafka-leader-election.sh).
+struct PartitionChange {
+  enum class Kind : std::uint8_t { kReassign, kPreferredElection } kind = Kind::kReassign;
+  Duration at{};
+  std::string topic{};  // empty: all topics
+  // ---- of a reassignment ----
+  NodeId from{};
+  NodeId to{};
+  std::int64_t throttle = 0;  // in bytes per second; 0: none
+  friend bool operator==(const PartitionChange&, const PartitionChange&) = default;
+};
 struct Workload {
   std::vector<DataClients> data_clients;
   std::vector<ZookeeperClients> zookeeper_clients;
   std::vector<CreateTopicsLoad> create_topics;
   std::vector<QuorumChange> quorum_changes;        // KRaft only
   std::vector<AdministrationLoad> administration;
+  std::vector<PartitionChange> partition_changes;
   friend bool operator==(const Workload&, const Workload&) = default;
 };
 

@@ -19,7 +19,7 @@ struct Form {
   bool fixed;             // it means the same nodes at any time
   enum class Rest : std::uint8_t { kNone, kNumber, kName, kPartition } rest = Rest::kNone;  // what follows
 };
-constexpr std::array<Form, 18> kForms{{
+constexpr std::array<Form, 21> kForms{{
     {Target::Kind::kController, "controller:", true, Form::Rest::kNumber},
     {Target::Kind::kZookeeper, "zookeeper:", true, Form::Rest::kNumber},
     {Target::Kind::kCoordinator, "coordinator:", true, Form::Rest::kNumber},
@@ -28,6 +28,7 @@ constexpr std::array<Form, 18> kForms{{
     {Target::Kind::kEnsembleLeader, "zookeeper:leader", false},
     {Target::Kind::kActiveController, "active_controller", false},
     {Target::Kind::kPartitionLeader, "partition_leader:", false, Form::Rest::kPartition},
+    {Target::Kind::kGroupCoordinator, "group_coordinator:", false, Form::Rest::kName},
     {Target::Kind::kAnyFollower, "follower:any", false},
     {Target::Kind::kAnyBroker, "broker:any", false},
     {Target::Kind::kAnyController, "controller:any", false},
@@ -37,6 +38,8 @@ constexpr std::array<Form, 18> kForms{{
     {Target::Kind::kAllBrokers, "brokers", true},
     {Target::Kind::kAllCoordinators, "coordinators", true},
     {Target::Kind::kRack, "rack:", true, Form::Rest::kName},
+    {Target::Kind::kAllClients, "clients", true},
+    {Target::Kind::kClients, "clients:", true, Form::Rest::kName},
     {Target::Kind::kEverything, "*", true},
 }};
 
@@ -138,7 +141,7 @@ std::optional<std::vector<NodeId>> fixed_nodes(const Target& target, const Clust
       case Kind::kAllCoordinators: return is_coordinator(node.id);
       case Kind::kAllBrokers: return is_broker(node.id);
       case Kind::kRack: return node.rack == target.name;
-      default: return true;
+      default: return !names_clients(target);
     }
   };
   std::vector<NodeId> nodes;
@@ -150,8 +153,34 @@ std::optional<std::vector<NodeId>> fixed_nodes(const Target& target, const Clust
   return nodes;
 }
 
+bool names_clients(const Target& target) {
+  return target.kind == Target::Kind::kClients || target.kind == Target::Kind::kAllClients;
+}
+
+std::vector<NodeId> client_hosts(const Target& target, std::span<const DataClients> clients) {
+  const auto is_meant = [&](const DataClients& these) {
+    switch (target.kind) {
+      case Target::Kind::kAllClients: return true;
+      case Target::Kind::kClients: return these.name == target.name;
+      case Target::Kind::kRack: return these.rack == target.name;
+      case Target::Kind::kEverything: return these.rack.has_value();
+      default: return false;
+    }
+  };
+  std::vector<NodeId> hosts;
+  if (target.kind == Target::Kind::kAllClients) hosts.push_back(kClientNode);
+  for (std::int32_t index = 0; const DataClients& these : clients) {
+    if (is_meant(these)) hosts.push_back(data_client_id(index));
+    ++index;
+  }
+  return hosts;
+}
+
+bool can_be_linked(NodeId a, NodeId b) { return is_client(a) ? is_broker(b) : !is_client(b) || is_broker(a); }
+
 bool selects_one_broker(const Target& target) {
-  return target.kind == Target::Kind::kAnyBroker || target.kind == Target::Kind::kPartitionLeader;
+  return target.kind == Target::Kind::kAnyBroker || target.kind == Target::Kind::kPartitionLeader ||
+         target.kind == Target::Kind::kGroupCoordinator;
 }
 
 std::vector<NodeId> partition_leader(const Target& target, const std::vector<PartitionStatus>& partitions) {

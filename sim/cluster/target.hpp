@@ -8,7 +8,9 @@
 //   "follower:any"                                            one coordinator that does not lead (stream "faults")
 //   "controller:any" "coordinator:any" "broker:any"           one that runs, drawn
 //   "majority" "minority"                                     so many of the coordinators, drawn
+//   "group_coordinator:1"                                     the broker that coordinates that clients entry's group
 //   "brokers" "coordinators" "rack:a" "*"
+//   "clients" "clients:1" "clients:checkout"                  only as an end of a link
 //
 // `coordinator` is a controller under KRaft and a ZooKeeper server under ZooKeeper, so that one file runs on both. A
 // role that nobody holds resolves to nothing, and the fault does nothing (and says so in the trace).
@@ -16,6 +18,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +31,7 @@ namespace kraftsim::cluster {
 using kraft::NodeId;
 
 struct ClusterSpec;
+struct DataClients;
 struct NodeIds;
 struct PartitionStatus;
 
@@ -51,10 +55,13 @@ struct Target {
     kAllBrokers,
     kAllCoordinators,
     kEverything,
+    kGroupCoordinator,
+    kClients,         // of one entry
+    kAllClients,      // including the admin client
   };
   Kind kind = Kind::kEverything;
   std::int32_t number = 0;
-  std::string name{};  // of a rack, or of a partition as "TOPIC-INDEX"
+  std::string name{};  // of a rack or a clients entry, or of a partition as "TOPIC-INDEX"
   bool is_id = false;  // `number` is the node's id in NodeIds, not its position
   friend bool operator==(const Target&, const Target&) = default;
 };
@@ -67,6 +74,11 @@ struct Target {
 [[nodiscard]] bool is_fixed(const Target& target);
 /// These, in ascending order, as far as there are such nodes; none for a role, which only a cluster that runs can tell.
 [[nodiscard]] std::optional<std::vector<NodeId>> fixed_nodes(const Target& target, const ClusterSpec& spec);
+[[nodiscard]] bool names_clients(const Target& target);
+/// The hosts of the clients that a target means, in ascending order. "*" means those that have a rack.
+[[nodiscard]] std::vector<NodeId> client_hosts(const Target& target, std::span<const DataClients> clients);
+/// Clients connect only to brokers, as far as links and faults are concerned.
+[[nodiscard]] bool can_be_linked(NodeId a, NodeId b);
 /// Whether the target is a role, or a random choice, that only a broker can fill.
 [[nodiscard]] bool selects_one_broker(const Target& target);
 /// The broker that a kPartitionLeader target means; none while the partition has no leader.

@@ -29,6 +29,11 @@ namespace kraftsim::cluster {
 inline constexpr std::string_view kFirstReleaseToUpgradeQuorum = "4.1";
 /// The first series whose admin client retries until default.api.timeout.ms (KIP-533).
 inline constexpr std::string_view kFirstReleaseWithAdminApiTimeout = "2.5";
+/// Before, a consumer's request.timeout.ms was 305 s (KIP-266).
+inline constexpr std::string_view kFirstReleaseWithShortConsumerTimeout = "2.0";
+/// Its group coordinator responds to a heartbeat only when its earlier writes are committed (CoordinatorRuntime),
+/// and extends the initial rebalance delay for new members of any empty group, not only of a new one.
+inline constexpr std::string_view kFirstReleaseWithCoordinatorRuntime = "4.0";
 
 /// The last series in which a node compares controller.quorum.voters with its quorum-state file (removed by
 /// KAFKA-16526), and in which only voters can exchange election requests (INCONSISTENT_VOTER_SET).

@@ -19,10 +19,11 @@ inline constexpr std::int64_t kMillibytesPerByte = 1000;
 
 struct ReplicaState {
   kraft::NodeId broker{};
-  kraft::NodeId leader{};   // the broker itself, another one, or kNobody
-  std::int64_t size = 0;    // of the partition, in bytes
-  bool is_bounded = false;  // retention keeps the backlog within that size
-  std::int64_t lag = 0;     // in millibytes
+  kraft::NodeId leader{};     // the broker itself, another one, or kNobody
+  std::int64_t size = 0;      // of the partition, in bytes
+  bool is_bounded = false;    // retention keeps the backlog within that size
+  std::int64_t lag = 0;       // in millibytes
+  std::int64_t throttle = 0;  // of a replica that a reassignment adds, in bytes per second for its broker; 0: none
   bool in_isr = false;
   bool under_min_isr = false;  // the leader rejects acks=all writes before it appends them
   bool is_stale = false;       // since it was last caught up, it has restarted or exceeded replica.lag.time.max.ms

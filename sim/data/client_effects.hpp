@@ -1,14 +1,17 @@
-// ClientEffects: what a group of producers or consumers asks of the world in one step, and what it observed.
-// It is plain data: the data plane applies it to the world.
+// ClientEffects: what a group of producers or consumers observed in one step. It is plain data for the data plane.
+// It also has the thresholds at which clients report a stall.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "sim/cluster/observation.hpp"
 #include "sim/data/message.hpp"
+
+namespace kraftsim::world {
+class World;
+}
 
 namespace kraftsim::data {
 
@@ -23,11 +26,16 @@ struct ClientEffects {
     std::int64_t records = 0;
     Acks acks{};
   };
-  std::vector<std::pair<NodeId, Message>> requests{};
-  std::vector<std::pair<NodeId, Disconnect>> hang_ups{};  // connections to close
   std::vector<Acknowledged> acknowledged{};
   std::vector<Acknowledged> read{};  // by consumers
   std::vector<cluster::Fact> facts{};
+};
+
+/// One step of a client. Only ClientConnections uses the world.
+struct ClientStep {
+  world::World& world;
+  kraft::Time now;
+  ClientEffects fx{};
 };
 
 /// A partition counts as unavailable once progress is overdue by this much.

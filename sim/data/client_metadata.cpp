@@ -6,6 +6,12 @@
 #include "sim/cluster/keys/keys.hpp"
 
 namespace kraftsim::data {
+namespace {
+
+/// rd_kafka_topic_scan_all runs at this interval, and does not wait for an earlier Metadata response.
+constexpr Duration kTopicScanInterval = std::chrono::seconds(1);
+
+}  // namespace
 
 bool ClientMetadata::hear(PartitionIndex partition, const Leadership& leadership) {
   Leadership& known = partitions_.at(static_cast<std::size_t>(partition.value()));
@@ -21,29 +27,35 @@ bool ClientMetadata::take_hint(PartitionIndex partition, Error error, const Lead
   return true;
 }
 
-std::optional<NodeId> ClientMetadata::ask(Time now, const std::map<NodeId, int>& busy) {
-  if (!is_due(now)) return std::nullopt;
-  brokers_.before_request(now);
-  const std::vector<NodeId>& known = brokers_.all();
-  const auto load = [&](std::size_t i) {
-    const auto found = busy.find(known[i]);
-    return std::pair(gone_.contains(known[i]), found == busy.end() ? 0 : found->second);
-  };
-  std::size_t best = ++turn_ % known.size();
-  for (std::size_t i = 0; i < known.size(); ++i) {
-    const std::size_t next = (turn_ + i) % known.size();
-    if (load(next) < load(best)) best = next;
-  }
-  asked_ = known[best];
-  due_ = now + config_.request_timeout;
-  return asked_;
+void ClientMetadata::leader_unreachable(Time now) {
+  if (!config_.is_java()) scan_at_ = std::min(scan_at_, now + kTopicScanInterval);
 }
 
-void ClientMetadata::answered(Time now, const MetadataResponse& response, ClientEffects& fx) {
-  if (!asked_) return;
+void ClientMetadata::refresh(ClientStep& step, ClientConnections& connections) {
+  if (step.now >= scan_at_) {
+    scan_at_ = kraft::kNever;
+    wanted_ = true;
+    due_ = step.now;
+  }
+  if (step.now < next_request()) return;
+  if (brokers_.before_request(step.now) && config_.is_java()) {  // NetworkClient.handleRebootstrap
+    for (Leadership& known : partitions_) known.leader = kNobody;
+    connections.abandon_attempts(step);
+  }
+  const std::optional<NodeId> broker = connections.any_broker(step, brokers_.all());
+  awaits_connection_ = !broker;
+  if (!broker) return;
+  asked_ = broker;
+  due_ = config_.is_java() ? kraft::kNever : step.now + kTopicScanInterval;
+  if (!config_.is_java() && step.now >= expires_at_) expires_at_ = step.now + config_.metadata_max_age;
+  connections.send(step, {*broker}, MetadataRequest{}, step.now + config_.response_timeout);
+}
+
+void ClientMetadata::answered(ClientStep& step, NodeId broker, const MetadataResponse& response) {
   const bool periodic = !wanted_;
   if (response.brokers.empty()) {  // a broker that is starting would have refused the connection
-    return failed(now, *asked_, Disconnect::kRefused, fx);
+    wanted_ = true;
+    return failed(step, broker, Disconnect::kRefused);
   }
   brokers_.update(response.brokers);
   bool news = false;
@@ -53,42 +65,51 @@ void ClientMetadata::answered(Time now, const MetadataResponse& response, Client
     if (!hear(index, response.partitions[i])) continue;
     news = true;
     if (!periodic || partitions_[i].leader == previous) continue;
-    fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
-                                          .key = keys::kMetadataMaxAge.name,
-                                          .timeout = config_.metadata_max_age,
-                                          .client = client_,
-                                          .partition = index.value()});
+    step.fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
+                                               .key = config_.metadata_max_age_key,
+                                               .timeout = config_.metadata_max_age,
+                                               .client = client_,
+                                               .partition = index.value()});
   }
   fruitless_ = news || periodic ? 0 : fruitless_ + 1;
   asked_.reset();
-  due_ = now + config_.backoff(fruitless_);
-  expires_at_ = now + config_.metadata_max_age;
+  due_ = step.now + config_.backoff(fruitless_);
+  if (config_.is_java()) expires_at_ = step.now + config_.metadata_max_age;
   wanted_ = std::ranges::any_of(partitions_, [](const Leadership& known) { return known.leader == kNobody; });
 }
 
-void ClientMetadata::failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
-  gone_.insert(broker);
+/// Any disconnect makes the Java client refresh, but librdkafka only the end of an established connection.
+void ClientMetadata::failed(ClientStep& step, NodeId broker, Disconnect why) {
   if (brokers_.failed(broker, why == Disconnect::kRequestTimeout || why == Disconnect::kSetupTimeout)) {
-    fx.facts.emplace_back(cluster::Reason{.kind = cluster::Reason::Kind::kUnreachable,
-                                          .request = "Metadata",
-                                          .key = keys::kMetadataRecoveryStrategy.name,
-                                          .peer = broker,
-                                          .client = client_});
+    step.fx.facts.emplace_back(cluster::Reason{.kind = cluster::Reason::Kind::kUnreachable,
+                                               .request = "Metadata",
+                                               .key = keys::kMetadataRecoveryStrategy.name,
+                                               .peer = broker,
+                                               .client = client_});
   }
-  wanted_ = true;
+  if (config_.is_java() || why == Disconnect::kReset || why == Disconnect::kRequestTimeout) wanted_ = true;
   if (asked_ != broker) return;
   if (why == Disconnect::kRequestTimeout) {
-    fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
-                                          .key = keys::kRequestTimeout.name,
-                                          .error = line(Error::kRequestTimedOut),
-                                          .timeout = config_.request_timeout,
-                                          .peer = broker,
-                                          .client = client_});
+    step.fx.facts.emplace_back(cluster::Reason{.request = "Metadata",
+                                               .key = config_.response_timeout_key,
+                                               .error = line(Error::kRequestTimedOut),
+                                               .timeout = config_.response_timeout,
+                                               .peer = broker,
+                                               .client = client_});
   }
   asked_.reset();
-  due_ = now + config_.backoff(fruitless_++);
+  due_ = step.now + config_.backoff(fruitless_++);
 }
 
-Time ClientMetadata::wake_at() const { return wanted_ || asked_ ? due_ : std::max(due_, expires_at_); }
+void ClientMetadata::restart() {
+  brokers_.forget();
+  for (Leadership& known : partitions_) known.leader = kNobody;
+  wanted_ = true;
+  asked_.reset();
+  awaits_connection_ = false;
+  due_ = {};
+}
+
+Time ClientMetadata::wake_at() const { return std::min(scan_at_, awaits_connection_ ? kraft::kNever : next_request()); }
 
 }  // namespace kraftsim::data

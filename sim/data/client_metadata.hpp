@@ -1,30 +1,27 @@
 // ClientMetadata: what a producer or a consumer knows of who leads the partitions, and when it asks anew (Kafka's
-// client class Metadata, with NetworkClient.leastLoadedNode).
+// client class Metadata; librdkafka's rdkafka_metadata.c).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
 #include "sim/cluster/known_brokers.hpp"
-#include "sim/data/client_effects.hpp"
-#include "sim/data/config.hpp"
-#include "sim/data/message.hpp"
+#include "sim/data/client_connections.hpp"
 
 namespace kraftsim::data {
-
-using kraft::Duration;
-using kraft::Time;
 
 class ClientMetadata {
  public:
   ClientMetadata(std::int32_t client, const ClientConfig& config, const std::vector<NodeId>& bootstrap,
                  std::size_t partitions)
-      : client_(client), config_(config), brokers_(bootstrap, config.rebootstraps), partitions_(partitions) {}
+      : client_(client),
+        config_(config),
+        brokers_(bootstrap, config.rebootstraps, config.rebootstrap_trigger),
+        partitions_(partitions) {}
 
   [[nodiscard]] const Leadership& leadership(PartitionIndex partition) const {
     return partitions_.at(static_cast<std::size_t>(partition.value()));
@@ -34,20 +31,17 @@ class ClientMetadata {
 
   /// Something is wrong with what it knows: it asks as soon as it may.
   void want() { wanted_ = true; }
-  /// A Metadata request may be sent now.
-  [[nodiscard]] bool is_due(Time now) const { return !asked_ && now >= wake_at() && !brokers_.all().empty(); }
-  /// Whom to ask now, if anybody: of the brokers that it is connected to, the one with the fewest requests under way
-  /// (`busy`).
-  [[nodiscard]] std::optional<NodeId> ask(Time now, const std::map<NodeId, int>& busy);
-  void answered(Time now, const MetadataResponse& response, ClientEffects& fx);
-  /// The broker that was asked and has not answered in time (request.timeout.ms): its connection is to be closed.
-  [[nodiscard]] std::optional<NodeId> silent(Time now) const { return now < due_ ? std::nullopt : asked_; }
-  /// The connection to that broker is gone, and with it whatever was asked there. Any disconnect triggers a refresh.
-  void failed(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
-  void heard_from(NodeId broker) {
-    gone_.erase(broker);
-    brokers_.heard_from(broker);
-  }
+  /// The client has no connection to a leader that it needs. librdkafka then refreshes its metadata every second.
+  void leader_unreachable(Time now);
+  /// Sends a Metadata request if one is due.
+  void refresh(ClientStep& step, ClientConnections& connections);
+  void answered(ClientStep& step, NodeId broker, const MetadataResponse& response);
+  /// The connection to that broker is gone, and with it whatever was asked there.
+  void failed(ClientStep& step, NodeId broker, Disconnect why);
+  void heard_from(NodeId broker) { brokers_.heard_from(broker); }
+  [[nodiscard]] const std::vector<NodeId>& brokers() const { return brokers_.all(); }
+  /// The process has restarted, and asks before it relies on its metadata.
+  void restart();
   [[nodiscard]] Time wake_at() const;
   void reschedule(Time now, const kraft::NextRun& next_run) {
     kraft::reschedule(expires_at_, "metadata refresh", config_.metadata_max_age, now, next_run);
@@ -55,18 +49,19 @@ class ClientMetadata {
 
  private:
   bool hear(PartitionIndex partition, const Leadership& leadership);
+  [[nodiscard]] Time next_request() const { return wanted_ ? due_ : std::max(due_, expires_at_); }
 
   std::int32_t client_;
   ClientConfig config_;
   cluster::KnownBrokers brokers_;
-  std::set<NodeId> gone_;               // whose connection was lost, and who has said nothing since
   std::vector<Leadership> partitions_;  // by index
   bool wanted_ = true;
   std::optional<NodeId> asked_;
-  Time due_{};            // not asked before; of a request under way: until then an answer is waited for
-  Time expires_at_{};     // by metadata.max.age.ms
-  int fruitless_ = 0;     // answers in a row that said nothing new, and requests that failed
-  std::size_t turn_ = 0;  // of the brokers, to go round among those that are alike
+  bool awaits_connection_ = false;  // a request is due, and is sent when any connection is ready
+  Time due_{};                      // not asked before
+  Time expires_at_{};               // the next periodic refresh
+  Time scan_at_ = kraft::kNever;    // see leader_unreachable
+  int fruitless_ = 0;               // answers in a row that said nothing new, and requests that failed
 };
 
 }  // namespace kraftsim::data

@@ -12,7 +12,7 @@ using cluster::Reason;
 ClientReasons::ClientReasons(std::int32_t client, const cluster::DataClients& clients)
     : client_(client),
       request_(clients.reads ? "Fetch" : "Produce"),
-      config_(client_config(clients.config)),
+      config_(client_config(clients)),
       reported_(static_cast<std::size_t>(clients.partitions)) {}
 
 bool ClientReasons::is_new(PartitionIndex partition, const Cause& cause) {
@@ -38,8 +38,8 @@ void ClientReasons::disconnected(const std::vector<PartitionIndex>& partitions, 
   for (const PartitionIndex partition : partitions) {
     if (timed_out) {
       Reason& reason = report(partition, cause, fx);
-      reason.key = keys::kRequestTimeout.name;
-      reason.timeout = config_.request_timeout;
+      reason.key = config_.response_timeout_key;
+      reason.timeout = config_.response_timeout;
     } else if (is_new(partition, cause)) {
       report(partition, cause, fx);
     }
@@ -55,7 +55,7 @@ void ClientReasons::rejected(PartitionIndex partition, NodeId broker, Error erro
     reason.key = keys::kMinInsyncReplicas.name;
   } else if (error == Error::kRequestTimedOut) {  // the broker's timer for the same limit expired first
     reason.key = keys::kRequestTimeout.name;
-    reason.timeout = config_.request_timeout;
+    reason.timeout = config_.ack_timeout;
   }
 }
 
@@ -74,11 +74,16 @@ void ClientReasons::retries_exhausted(PartitionIndex partition, ClientEffects& f
   if (is_new(partition, cause)) report(partition, cause, fx).key = keys::kRetries.name;
 }
 
+void ClientReasons::buffer_full(PartitionIndex partition, const char* key, ClientEffects& fx) {
+  const Cause cause{.kind = Reason::Kind::kBlocked};
+  if (is_new(partition, cause)) report(partition, cause, fx).key = key;
+}
+
 void ClientReasons::delivery_timed_out(PartitionIndex partition, ClientEffects& fx) {
   const Cause cause{.kind = Reason::Kind::kTimeout};
   if (!is_new(partition, cause)) return;
   Reason& reason = report(partition, cause, fx);
-  reason.key = keys::kDeliveryTimeout.name;
+  reason.key = config_.delivery_timeout_key;
   reason.timeout = config_.delivery_timeout;
 }
 

@@ -21,6 +21,7 @@ class ClientReasons {
   void leaderless(PartitionIndex partition, ClientEffects& fx);
   /// The high watermark has stopped because the ISR is too small.
   void under_min_isr(PartitionIndex partition, NodeId broker, ClientEffects& fx);
+  void buffer_full(PartitionIndex partition, const char* key, ClientEffects& fx);
   void delivery_timed_out(PartitionIndex partition, ClientEffects& fx);
   void retries_exhausted(PartitionIndex partition, ClientEffects& fx);
   void recovered(PartitionIndex partition) { reported(partition).clear(); }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "sim/cluster/connections.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/versions.hpp"
 
@@ -21,23 +23,80 @@ ReplicaConfig replica_config(const cluster::ConfigValues& values) {
           .strict_min_isr = keys::kReplicaStrictMinIsr.enabled(values)};
 }
 
-ClientConfig client_config(const cluster::ConfigValues& values) {
-  const auto request = keys::kRequestTimeout.duration(values);
-  const auto delivery = keys::kDeliveryTimeout.duration(values);
-  return {.request_timeout = request,
-          .delivery_timeout = values.contains(keys::kDeliveryTimeout.name) ? delivery : std::max(delivery, request),
-          .metadata_max_age = keys::kMetadataMaxAge.duration(values),
-          .fetch_max_wait = keys::kFetchMaxWait.duration(values),
-          .retry_backoff = {.initial = std::chrono::milliseconds(100), .max = keys::kRetryBackoffMax.duration(values)},
-          .retries = keys::kRetries.number(values),
-          .leader_discovery = keys::kClientLeaderDiscovery.enabled(values),
-          .rebootstraps = keys::kMetadataRecoveryStrategy.number(values) != 0};
+namespace {
+
+constexpr kraft::Duration kRetryBackoff = std::chrono::milliseconds(100);  // retry.backoff.ms of both libraries
+
+void read_java_keys(const cluster::ConfigValues& values, ClientConfig& config) {
+  config.delivery_timeout = keys::kDeliveryTimeout.duration(values);
+  if (!values.contains(keys::kDeliveryTimeout.name)) {
+    config.delivery_timeout = std::max(config.delivery_timeout, config.response_timeout);
+  }
+  config.delivery_timeout_key = keys::kDeliveryTimeout.name;
+  config.metadata_max_age = keys::kMetadataMaxAge.duration(values);
+  config.metadata_max_age_key = keys::kMetadataMaxAge.name;
+  config.fetch_max_wait = keys::kFetchMaxWait.duration(values);
+  config.fetch_error_backoff = config.backoff(0);
+  config.buffer = {.bytes = keys::kBufferMemory.number(values),
+                   .bytes_key = keys::kBufferMemory.name,
+                   .max_block = keys::kMaxBlock.duration(values)};
+}
+
+void read_librdkafka_keys(const cluster::ConfigValues& values, ClientConfig& config) {
+  constexpr kraft::Duration kUnlimited = std::chrono::hours(24 * 365);
+  const bool uses_alias = values.contains(keys::kDeliveryTimeout.name) && !values.contains(keys::kMessageTimeout.name);
+  const keys::Declaration& delivery = uses_alias ? keys::kDeliveryTimeout : keys::kMessageTimeout;
+  config.delivery_timeout = delivery.number(values) == 0 ? kUnlimited : delivery.duration(values);
+  config.delivery_timeout_key = delivery.name;
+  config.metadata_max_age = keys::kTopicMetadataRefreshInterval.duration(values);
+  config.metadata_max_age_key = keys::kTopicMetadataRefreshInterval.name;
+  config.fetch_max_wait = keys::kFetchWaitMax.duration(values);
+  config.fetch_error_backoff = keys::kFetchErrorBackoff.duration(values);
+  config.buffer = {.bytes = keys::kQueueBufferingMaxKbytes.number(values) * 1024,
+                   .records = keys::kQueueBufferingMaxMessages.number(values),
+                   .bytes_key = keys::kQueueBufferingMaxKbytes.name};
+}
+
+}  // namespace
+
+ClientConfig client_config(const cluster::DataClients& clients) {
+  const cluster::ConfigValues& values = clients.config;
+  const keys::Declaration& response_timeout = cluster::response_timeout_key(clients.library);
+  ClientConfig config{.library = clients.library,
+                      .response_timeout = response_timeout.duration(values),
+                      .ack_timeout = keys::kRequestTimeout.duration(values),
+                      .retry_backoff = {.initial = kRetryBackoff, .max = keys::kRetryBackoffMax.duration(values)},
+                      .retries = keys::kRetries.number(values),
+                      .leader_discovery = keys::kClientLeaderDiscovery.enabled(values),
+                      .rebootstraps = keys::kMetadataRecoveryStrategy.number(values) != 0,
+                      .rebootstrap_trigger = keys::kRebootstrapTrigger.duration(values),
+                      .group = {.commit = clients.commit,
+                                .session_timeout = keys::kGroupSessionTimeout.duration(values),
+                                .heartbeat_interval = keys::kGroupHeartbeatInterval.duration(values),
+                                .auto_commit_interval = keys::kAutoCommitInterval.duration(values),
+                                .api_timeout = keys::kDefaultApiTimeout.duration(values)},
+                      .response_timeout_key = response_timeout.name};
+  config.is_java() ? read_java_keys(values, config) : read_librdkafka_keys(values, config);
+  return config;
+}
+
+world::ConnectionLimits connection_limits(const cluster::ClusterSpec& spec, const cluster::DataClients& clients) {
+  world::ConnectionLimits limits = cluster::connection_limits(spec, clients.config);
+  world::Backoff& setup = limits.setup_timeout;
+  if (clients.library == cluster::ClientLibrary::kLibrdkafka) {
+    if (!clients.config.contains(keys::kSocketConnectionSetupTimeout.name)) setup.initial = std::chrono::seconds(30);
+    setup.max = setup.initial;
+  }
+  setup.max = std::max(setup.max, setup.initial);
+  return limits;
 }
 
 cluster::AdminClient::Settings admin_settings(const cluster::ClusterSpec& spec) {
   const ClientConfig config =
-      client_config(cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kClient));
-  cluster::AdminClient::Settings settings{.retry_backoff = config.retry_backoff, .rebootstraps = config.rebootstraps};
+      client_config({.config = cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kClient)});
+  cluster::AdminClient::Settings settings{.retry_backoff = config.retry_backoff,
+                                          .rebootstraps = config.rebootstraps,
+                                          .rebootstrap_trigger = config.rebootstrap_trigger};
   if (!spec.release.empty() &&
       cluster::version_number(spec.release) < cluster::version_number(cluster::kFirstReleaseWithAdminApiTimeout)) {
     settings.request_timeout = std::chrono::seconds(120);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/cluster/admin_client.hpp"
@@ -32,16 +33,43 @@ struct ReplicaConfig {
   }
 };
 
+/// What a producer's unacknowledged records may take together. A limit of 0 is none.
+struct BufferConfig {
+  std::int64_t bytes = 0;
+  std::int64_t records = 0;
+  const char* bytes_key = "";
+  std::optional<kraft::Duration> max_block{};  // none: the application waits without a limit
+};
+
+struct GroupConfig {
+  cluster::OffsetCommit commit{};
+  kraft::Duration session_timeout{};
+  kraft::Duration heartbeat_interval{};
+  kraft::Duration auto_commit_interval{};
+  kraft::Duration api_timeout{};  // of the Java client's commitSync
+};
+
+/// The settings of either library by their effect. Members that end in `_key` name the setting in reports.
 struct ClientConfig {
-  kraft::Duration request_timeout{};
+  cluster::ClientLibrary library{};
+  kraft::Duration response_timeout{};
+  kraft::Duration ack_timeout{};  // how long the leader waits for its followers
   kraft::Duration delivery_timeout{};
   kraft::Duration metadata_max_age{};
   kraft::Duration fetch_max_wait{};
+  kraft::Duration fetch_error_backoff{};
   world::Backoff retry_backoff{};
   std::int64_t retries = 0;
   bool leader_discovery = false;
   bool rebootstraps = false;
+  kraft::Duration rebootstrap_trigger{};
+  BufferConfig buffer{};
+  GroupConfig group{};
+  const char* response_timeout_key = "";
+  const char* delivery_timeout_key = "";
+  const char* metadata_max_age_key = "";
 
+  [[nodiscard]] bool is_java() const { return library == cluster::ClientLibrary::kJava; }
   /// The delay before a retry that follows this many earlier failures (KIP-580, without jitter).
   [[nodiscard]] kraft::Duration backoff(int failures) const {
     return retry_backoff.nominal(static_cast<std::uint32_t>(failures));
@@ -49,7 +77,9 @@ struct ClientConfig {
 };
 
 [[nodiscard]] ReplicaConfig replica_config(const cluster::ConfigValues& values);
-[[nodiscard]] ClientConfig client_config(const cluster::ConfigValues& values);
+[[nodiscard]] ClientConfig client_config(const cluster::DataClients& clients);
+[[nodiscard]] world::ConnectionLimits connection_limits(const cluster::ClusterSpec& spec,
+                                                        const cluster::DataClients& clients);
 /// The admin client has the defaults of the scenario's release.
 [[nodiscard]] cluster::AdminClient::Settings admin_settings(const cluster::ClusterSpec& spec);
 

@@ -10,139 +10,199 @@ namespace {
 /// The leader of an available partition responds at least this often, with interim responses if the fetch waits longer.
 constexpr Duration kResponseInterval = std::chrono::milliseconds(500);
 constexpr Duration kLook = std::chrono::milliseconds(100);  // how often it is seen whether a partition stands
+/// The least time between two fetches from one broker. It keeps a consumer's cost independent of the number of writers.
+constexpr Duration kFetchInterval = std::chrono::milliseconds(100);
 
 }  // namespace
 
-Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers)
+Consumers::Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers,
+                     std::uint64_t seed, std::optional<PartitionIndex> offsets_partition, bool sends_epochs)
     : client_(client),
-      config_(client_config(these.config)),
+      config_(client_config(these)),
+      sends_epochs_(sends_epochs),
+      connections_(client, config_, seed),
       metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
-      partitions_(static_cast<std::size_t>(these.partitions)) {}
+      partitions_(static_cast<std::size_t>(these.partitions)),
+      positions_(partitions_.size(), Offset(0)) {
+  if (offsets_partition) group_.emplace(client, config_, *offsets_partition);
+}
 
 void Consumers::created(Time now, PartitionIndex index) {
   const auto i = static_cast<std::size_t>(index.value());
   if (i < partitions_.size()) partitions_[i].expected_at = now + kDiscoveryAllowance;
 }
 
-void Consumers::tick(Time now, ClientEffects& fx) {
-  while (const auto broker = silent(now)) {
-    fx.hang_ups.emplace_back(*broker, Disconnect::kRequestTimeout);
-    fail(now, *broker, Disconnect::kRequestTimeout, fx);
+void Consumers::tick(ClientStep& step) {
+  while (const auto endpoint = connections_.overdue(step)) {
+    connections_.close(step, *endpoint);
+    fail(step, *endpoint, Disconnect::kRequestTimeout);
   }
-  if (now >= next_look_) {
-    next_look_ = now + kLook;
-    detect_stalls(now, fx);
+  if (step.now >= next_look_) {
+    next_look_ = step.now + kLook;
+    detect_stalls(step);
+    if (group_ && config_.is_java() && can_read()) {  // commitSync also sends a request after an empty poll
+      GroupMember::Context context = group_context(step);
+      group_->consumed(context);
+    }
   }
-  fetch(now, fx);
+  advance(step);
 }
 
-void Consumers::detect_stalls(Time now, ClientEffects& fx) {
+void Consumers::detect_stalls(ClientStep& step) {
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     Partition& partition = partitions_[i];
-    if (!partition.known && partition.expected_at <= now) {
+    if (!partition.known && partition.expected_at <= step.now) {
       partition.known = true;
-      partition.fine_at = now;
+      partition.fine_at = step.now;
     }
-    if (!partition.known || partition.stands || partition.fine_at + kResponseInterval + kStallThreshold > now) continue;
-    partition.stands = true;
-    fx.facts.emplace_back(cluster::PartitionStands{
-        .client = client_, .partition = static_cast<std::int32_t>(i), .since = partition.fine_at + partition.pace});
+    if (partition.fine_at + kResponseInterval + kStallThreshold <= step.now) report_stall(step, i);
   }
 }
 
-/// A broker that has not answered in time.
-std::optional<NodeId> Consumers::silent(Time now) const {
-  for (const auto& [broker, request] : requests_) {
-    if (request.deadline <= now) return broker;
-  }
-  return metadata_.silent(now);
+void Consumers::report_stall(ClientStep& step, std::size_t index) {
+  Partition& partition = partitions_[index];
+  if (!partition.known || std::exchange(partition.stands, true)) return;
+  partition.pace = std::min(partition.pace, step.now - partition.fine_at);
+  step.fx.facts.emplace_back(cluster::PartitionStands{
+      .client = client_, .partition = static_cast<std::int32_t>(index), .since = partition.fine_at + partition.pace});
 }
 
-void Consumers::fetch(Time now, ClientEffects& fx) {
+void Consumers::advance(ClientStep& step) {
+  if (group_) {
+    GroupMember::Context context = group_context(step);
+    group_->advance(context);
+  }
+  poll(step);
+  fetch(step);
+  metadata_.refresh(step, connections_);
+}
+
+/// The application gets all responses that have arrived, and then commits.
+void Consumers::poll(ClientStep& step) {
+  if (!can_read()) return;
+  bool has_records = false;
+  std::erase_if(requests_, [&](const auto& entry) {
+    const auto& [broker, request] = entry;
+    if (request.unread && read(step, broker, request, *request.unread)) has_records = true;
+    return request.unread.has_value();
+  });
+  if (!group_ || !has_records) return;
+  GroupMember::Context context = group_context(step);
+  group_->consumed(context);
+  group_->advance(context);
+}
+
+void Consumers::fetch(ClientStep& step) {
+  fetch_due_ = kraft::kNever;
+  if (group_ && !group_->is_assigned()) return;
   std::map<NodeId, FetchRequest> wanted;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
-    const Leadership& leadership = metadata_.leadership(index);
-    if (leadership.leader == kNobody) {
+    const auto& [leader, epoch] = metadata_.leadership(index);
+    if (leader == kNobody) {
       metadata_.want();
-      if (partitions_[i].known) reasons_.leaderless(index, fx);
-    } else if (!requests_.contains(leadership.leader) && partitions_[i].retry_at <= now) {
-      wanted[leadership.leader].partitions.push_back(
-          {.partition = index, .leader_epoch = leadership.epoch, .offset = partitions_[i].position});
+      if (partitions_[i].known) reasons_.leaderless(index, step.fx);
+      continue;
+    }
+    if (requests_.contains(leader) || partitions_[i].retry_at > step.now) continue;
+    if (const Time next = next_fetch_[leader]; next > step.now) {
+      fetch_due_ = std::min(fetch_due_, next);
+    } else if (connections_.connect(step, {leader})) {
+      const LeaderEpoch sent = sends_epochs_ ? epoch : LeaderEpoch(-1);
+      wanted[leader].partitions.push_back({.partition = index, .leader_epoch = sent, .offset = positions_[i]});
+    } else {
+      metadata_.leader_unreachable(step.now);
     }
   }
-  for (auto& [leader, request] : wanted) {
-    const std::int64_t id = ++last_id_;
-    Request& sent = requests_[leader];
-    sent = {.id = id, .deadline = now + config_.request_timeout};
-    sent.partitions.reserve(request.partitions.size());
-    sent.offsets.reserve(request.partitions.size());
-    for (const FetchFrom& from : request.partitions) {
-      sent.partitions.push_back(from.partition);
-      sent.offsets.push_back(from.offset);
-    }
-    request.max_wait = config_.fetch_max_wait;
-    if (request.max_wait > kStartupFetchWait && !std::ranges::all_of(partitions_, &Partition::known)) {
-      request.max_wait = kStartupFetchWait;
-    }
-    if (request.max_wait > std::min(kResponseInterval, config_.request_timeout / 2)) {
-      request.interim_every = kResponseInterval / 2;
-    }
-    fx.requests.emplace_back(leader, Message{.id = id, .client = client_, .body = std::move(request)});
-  }
-  if (!metadata_.is_due(now)) return;
-  std::map<NodeId, int> busy;
-  for (const auto& [broker, request] : requests_) busy[broker] = 1;
-  if (const auto broker = metadata_.ask(now, busy)) {
-    fx.requests.emplace_back(*broker, Message{.id = ++last_id_, .client = client_, .body = MetadataRequest{}});
-  }
+  for (auto& [leader, request] : wanted) send_fetch(step, leader, std::move(request));
 }
 
-void Consumers::receive(Time now, NodeId broker, const Message& answer, ClientEffects& fx) {
-  metadata_.heard_from(broker);
+void Consumers::send_fetch(ClientStep& step, NodeId leader, FetchRequest request) {
+  Request& sent = requests_[leader];
+  sent.partitions.reserve(request.partitions.size());
+  sent.offsets.reserve(request.partitions.size());
+  for (const FetchFrom& from : request.partitions) {
+    sent.partitions.push_back(from.partition);
+    sent.offsets.push_back(from.offset);
+  }
+  request.max_wait = config_.fetch_max_wait;
+  if (request.max_wait > kStartupFetchWait && !std::ranges::all_of(partitions_, &Partition::known)) {
+    request.max_wait = kStartupFetchWait;
+  }
+  const Duration timeout = config_.response_timeout + (config_.is_java() ? Duration{} : request.max_wait);
+  if (request.max_wait > std::min(kResponseInterval, timeout / 2)) request.interim_every = kResponseInterval / 2;
+  next_fetch_[leader] = step.now + kFetchInterval;
+  sent.id = connections_.send(step, {leader}, std::move(request), step.now + timeout);
+}
+
+void Consumers::receive(ClientStep& step, Endpoint from, const Message& answer) {
+  metadata_.heard_from(from.broker);
+  connections_.received(from, answer);
+  const auto asked = requests_.find(from.broker);
   if (const auto* metadata = get_if<MetadataResponse>(&answer.body)) {
-    metadata_.answered(now, *metadata, fx);
-  } else if (const auto asked = requests_.find(broker); asked != requests_.end() && asked->second.id == answer.id) {
-    const auto& response = get<FetchResponse>(answer.body);
-    for (std::size_t i = 0; i < response.partitions.size(); ++i) {
-      const Fetched& result = response.partitions[i];
-      // FetchCollector discards a stale fetch: the consumer has read on from a later leader meanwhile.
-      const Offset position = partitions_[static_cast<std::size_t>(result.partition.value())].position;
-      if (result.error != Error::kNone || position == asked->second.offsets[i]) fetched(now, broker, result, fx);
+    metadata_.answered(step, from.broker, *metadata);
+  } else if (holds_alternative<GroupResponse>(answer.body)) {
+    GroupMember::Context context = group_context(step);
+    if (auto committed = group_->receive(context, from.broker, answer)) {
+      positions_ = *std::move(committed);
+      positions_.resize(partitions_.size(), Offset(0));  // auto.offset.reset=earliest
     }
-    if (response.interim) return;
-    requests_.erase(asked);
+  } else if (asked != requests_.end() && asked->second.id == answer.id) {
+    const auto& response = get<FetchResponse>(answer.body);
+    if (!response.interim) {
+      asked->second.unread = response;
+    } else if (can_read()) {
+      read(step, from.broker, asked->second, response);
+    }
   }
-  fetch(now, fx);
+  advance(step);
 }
 
-void Consumers::fetched(Time now, NodeId broker, const Fetched& result, ClientEffects& fx) {
+bool Consumers::read(ClientStep& step, NodeId broker, const Request& request, const FetchResponse& response) {
+  const std::size_t before = step.fx.read.size();
+  for (std::size_t i = 0; i < response.partitions.size(); ++i) {
+    const Fetched& result = response.partitions[i];
+    // FetchCollector discards a stale fetch: the consumer has read on from a later leader meanwhile.
+    const Offset position = positions_[static_cast<std::size_t>(result.partition.value())];
+    if (result.error != Error::kNone || position == request.offsets[i]) fetched(step, broker, result);
+  }
+  return step.fx.read.size() > before;
+}
+
+void Consumers::fetched(ClientStep& step, NodeId broker, const Fetched& result) {
+  const Time now = step.now;
   Partition& partition = partitions_[static_cast<std::size_t>(result.partition.value())];
+  Offset& position = positions_[static_cast<std::size_t>(result.partition.value())];
   if (result.error != Error::kNone) {
-    reasons_.rejected(result.partition, broker, result.error, fx);
+    reasons_.rejected(result.partition, broker, result.error, step.fx);
     const bool news = metadata_.take_hint(result.partition, result.error, result.now);
-    partition.retry_at = news ? now : now + config_.backoff(0);
-    if (!news) metadata_.want();
+    partition.retry_at = news ? now : now + config_.fetch_error_backoff;
+    metadata_.want();
     return;
   }
+  const Offset first = position;
   for (const Run& run : result.records) {
-    fx.read.push_back({.partition = result.partition,
-                       .epoch = run.epoch,
-                       .from = partition.position,
-                       .records = run.records,
-                       .acks = Acks::kAll});
-    partition.position += run.records;
+    step.fx.read.push_back({.partition = result.partition,
+                            .epoch = run.epoch,
+                            .from = position,
+                            .records = run.records,
+                            .acks = Acks::kAll});
+    position += run.records;
   }
-  if (result.diverging) partition.position = result.diverging->end;
+  if (const std::int64_t again = std::min(position, partition.read_until) - first; again > 0) {
+    step.fx.facts.emplace_back(cluster::RecordsReread{.client = client_, .records = again});
+  }
+  partition.read_until = std::max(partition.read_until, position);
+  if (result.diverging) partition.read_until = position = result.diverging->end;
   if (result.records.empty() && result.holds_back) {
-    if (result.under_min_isr) reasons_.under_min_isr(result.partition, broker, fx);
+    if (result.under_min_isr) reasons_.under_min_isr(result.partition, broker, step.fx);
     return;
   }
   reasons_.recovered(result.partition);
   if (partition.stands) {
     partition.stands = false;
-    fx.facts.emplace_back(cluster::PartitionFlows{
+    step.fx.facts.emplace_back(cluster::PartitionFlows{
         .client = client_, .partition = result.partition.value(), .since = partition.fine_at + partition.pace});
   } else if (partition.known) {
     partition.pace = std::clamp(now - partition.fine_at, partition.pace * 7 / 8, kResponseInterval);
@@ -151,27 +211,43 @@ void Consumers::fetched(Time now, NodeId broker, const Fetched& result, ClientEf
   partition.fine_at = now;
 }
 
-void Consumers::connection_lost(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
-  fail(now, broker, why, fx);
-  fetch(now, fx);
+void Consumers::connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why) {
+  connections_.lost(endpoint);
+  fail(step, endpoint, why);
+  advance(step);
 }
 
-void Consumers::fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
-  metadata_.failed(now, broker, why, fx);
-  const auto request = requests_.extract(broker);
-  if (request.empty()) return;
-  reasons_.disconnected(request.mapped().partitions, broker, why, fx);
+void Consumers::fail(ClientStep& step, Endpoint endpoint, Disconnect why) {
+  const NodeId broker = endpoint.broker;
+  if (group_) {
+    GroupMember::Context context = group_context(step);
+    group_->disconnected(context, endpoint, why);
+  }
+  if (endpoint.is_coordinator) return metadata_.want();
+  metadata_.failed(step, broker, why);
+  requests_.erase(broker);
+  std::vector<PartitionIndex> affected;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
     if (metadata_.leadership(index).leader != broker) continue;
-    partitions_[i].retry_at = now + config_.backoff(0);
+    affected.push_back(index);
+    partitions_[i].retry_at = step.now + config_.fetch_error_backoff;
   }
+  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step.fx);
+}
+
+/// Consumers without a group are assumed to store their positions elsewhere.
+void Consumers::crashed(ClientStep& step) {
+  for (std::size_t i = 0; i < partitions_.size(); ++i) report_stall(step, i);
+  if (group_) group_->crashed(step);
+  requests_.clear();
+  connections_.clear();
+  metadata_.restart();
 }
 
 Time Consumers::wake_at() const {
-  Time wake = std::min(next_look_, metadata_.wake_at());
-  for (const auto& [broker, request] : requests_) wake = std::min(wake, request.deadline);
-  return wake;
+  const Time wake = std::min({next_look_, fetch_due_, metadata_.wake_at(), connections_.next_deadline()});
+  return group_ ? std::min(wake, group_->wake_at()) : wake;
 }
 
 }  // namespace kraftsim::data

@@ -1,6 +1,6 @@
 // Consumers: those of one load, each of which reads all the partitions that are its own; what one of them goes through
-// where a partition is led, all do, and so they are one to simulate (Kafka's KafkaConsumer with its Fetcher). There are
-// no groups and no rebalances.
+// where a partition is led, all do, and so they are one to simulate (Kafka's KafkaConsumer with its Fetcher, or
+// librdkafka's consumer). In a group they read only while its member can.
 //
 // A partition stands from when its next records were due.
 #pragma once
@@ -13,24 +13,30 @@
 #include "core/base/periodic.hpp"
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
+#include "sim/data/group_member.hpp"
 
 namespace kraftsim::data {
 
 class Consumers {
  public:
-  Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers);
+  /// `offsets_partition`: that of their group, if they are one. `sends_epochs`: see kFirstReleaseWithConsumerEpochs.
+  Consumers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers,
+            std::uint64_t seed, std::optional<PartitionIndex> offsets_partition, bool sends_epochs);
 
   /// The partition has its first leader.
   void created(Time now, PartitionIndex index);
-  void receive(Time now, NodeId broker, const Message& answer, ClientEffects& fx);
-  void connection_lost(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
-  void tick(Time now, ClientEffects& fx);
+  void receive(ClientStep& step, Endpoint from, const Message& answer);
+  void connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why);
+  void tick(ClientStep& step);
+  /// Their host has lost power. The next tick is that of a new process.
+  void crashed(ClientStep& step);
   [[nodiscard]] Time wake_at() const;
 
   void reschedule(Time now, const kraft::NextRun& next_run) { metadata_.reschedule(now, next_run); }
+
  private:
   struct Partition {
-    Offset position{0};
+    Offset read_until{0};  // above the position after a rebalance
     Time fine_at{};  // nothing was in the way of its records then
     Duration pace{};  // from one such time to the next, as of late
     bool known = false;  // it has been read before
@@ -40,24 +46,38 @@ class Consumers {
   };
   struct Request {  // one at a time to each broker
     std::int64_t id = 0;
-    Time deadline{};
     std::vector<PartitionIndex> partitions{};
     std::vector<Offset> offsets{};  // the position of each when the request was sent
+    std::optional<FetchResponse> unread{};  // it waits for the application's next poll
   };
 
-  void detect_stalls(Time now, ClientEffects& fx);
-  void fetch(Time now, ClientEffects& fx);
-  void fetched(Time now, NodeId broker, const Fetched& result, ClientEffects& fx);
-  [[nodiscard]] std::optional<NodeId> silent(Time now) const;
-  void fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
+  [[nodiscard]] bool can_read() const { return !group_ || group_->can_read(); }
+  [[nodiscard]] GroupMember::Context group_context(ClientStep& step) {
+    return {.step = step, .connections = connections_, .brokers = metadata_.brokers(), .positions = positions_};
+  }
+  void detect_stalls(ClientStep& step);
+  void report_stall(ClientStep& step, std::size_t index);
+  void advance(ClientStep& step);
+  void poll(ClientStep& step);
+  void fetch(ClientStep& step);
+  void send_fetch(ClientStep& step, NodeId leader, FetchRequest request);
+  /// Returns whether the response had records for the application.
+  bool read(ClientStep& step, NodeId broker, const Request& request, const FetchResponse& response);
+  void fetched(ClientStep& step, NodeId broker, const Fetched& result);
+  void fail(ClientStep& step, Endpoint endpoint, Disconnect why);
 
   std::int32_t client_;
   ClientConfig config_;
+  bool sends_epochs_;
+  ClientConnections connections_;
   ClientMetadata metadata_;
   ClientReasons reasons_;
+  std::optional<GroupMember> group_;
   std::vector<Partition> partitions_;  // by index
+  std::vector<Offset> positions_;      // by index
   std::map<NodeId, Request> requests_;
-  std::int64_t last_id_ = 0;
+  std::map<NodeId, Time> next_fetch_;  // see kFetchInterval
+  Time fetch_due_ = kraft::kNever;     // the earliest of these for which a partition waits
   Time next_look_{};
 };
 

@@ -2,12 +2,13 @@
 #include "sim/data/data_plane.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 #include "core/base/overloaded.hpp"
 #include "sim/cluster/channels.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/cluster/versions.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/page_cache.hpp"
 #include "sim/data/recovery_model.hpp"
@@ -15,36 +16,16 @@
 namespace kraftsim::data {
 namespace {
 
+/// From this release a consumer's fetch names the leader epoch (KIP-320), so a new epoch makes it refresh its metadata.
+constexpr std::string_view kFirstReleaseWithConsumerEpochs = "2.2";
+
 using kraft::overloaded;
 
-std::vector<DataPlane::Place> places(const cluster::ClusterSpec& spec) {
-  std::int32_t wanted = 0;
-  for (const cluster::DataClients& each : spec.workload.data_clients) wanted = std::max(wanted, each.partitions);
-  std::vector<DataPlane::Place> places;
-  std::int32_t topic = 0;
-  for (const cluster::TopicSpec& topics : spec.topics) {
-    for (std::int32_t i = 0; i < topics.count; ++i, ++topic) {
-      for (std::int32_t p = 0; p < topics.partitions; ++p) {
-        if (std::ssize(places) == wanted) return places;
-        places.push_back({.topic = topic, .partition = p});
-      }
-    }
-  }
-  return places;
-}
-
-/// A client that closes its connection must not interrupt clients with another timeout, so each kind of client has its
-/// own channel, as far as there are enough.
-std::vector<world::Channel> client_channels(const std::vector<cluster::DataClients>& clients) {
-  constexpr std::size_t kAvailable = world::kChannels - cluster::channel::kFirstClient;
-  std::map<std::tuple<bool, Acks, Duration>, std::size_t> kinds;
-  std::vector<world::Channel> channels;
-  for (const cluster::DataClients& each : clients) {
-    const std::tuple kind(each.reads, each.reads ? Acks::kAll : each.acks, client_config(each.config).request_timeout);
-    const std::size_t number = kinds.try_emplace(kind, kinds.size()).first->second % kAvailable;
-    channels.push_back(static_cast<world::Channel>(cluster::channel::kFirstClient + number));
-  }
-  return channels;
+GroupCoordinator group_coordinator(const cluster::NodeSpec& broker, const std::string& cluster_release) {
+  const std::string& release = broker.release.empty() ? cluster_release : broker.release;
+  const bool has_runtime = release.empty() || cluster::version_number(release) >=
+                                                  cluster::version_number(cluster::kFirstReleaseWithCoordinatorRuntime);
+  return {broker.id, keys::kGroupInitialRebalanceDelay.duration(broker.config), has_runtime};
 }
 
 }  // namespace
@@ -55,25 +36,47 @@ void DataPlane::route(world::WorldOptions& options) {
   }
 }
 
-DataPlane::DataPlane(const cluster::ClusterSpec& spec) : places_(places(spec)), latest_(places_.size()) {
+DataPlane::DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed) {
+  PlacesInUse in_use = places_in_use(spec, seed);
+  places_ = std::move(in_use.all);
+  latest_.resize(places_.size());
   if (spec.recovery) add_recovery_model(spec);
   if (places_.empty()) return;
-  channels_ = client_channels(spec.workload.data_clients);
-  std::vector<NodeId> brokers;
+  const bool has_kraft = spec.coordination == cluster::Coordination::kKraft;
   for (const cluster::NodeSpec& broker : spec.brokers) {
-    brokers.push_back(broker.id);
+    const std::string release = has_kraft || !spec.release.empty() ? spec.release : "3.9";
     brokers_.emplace(broker.id,
-                     Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size())});
+                     Broker{.replicas = ReplicaManager(broker.id, replica_config(broker.config), places_.size()),
+                            .coordinator = group_coordinator(broker, release)});
   }
+  const std::vector<NodeId> brokers = cluster::ids_of(spec.brokers);
+  const bool sends_epochs = spec.release.empty() || cluster::version_number(spec.release) >=
+                                                        cluster::version_number(kFirstReleaseWithConsumerEpochs);
   for (cluster::DataClients these : spec.workload.data_clients) {
     these.partitions = std::min(these.partitions, static_cast<std::int32_t>(places_.size()));
     const auto number = static_cast<std::int32_t>(clients_.size());
+    limits_.push_back(connection_limits(spec, these));
+    std::optional<PartitionIndex> offsets_partition;
+    if (these.is_group()) {
+      const Place place = in_use.offsets.at(number);
+      offsets_partition = find(place);
+      groups_[number] = {.partition = *offsets_partition,
+                         .session_timeout = client_config(these).group.session_timeout,
+                         .consumers = these.count};
+      offsets_partitions_[these.name] = std::string(cluster::kOffsetsTopic) + "-" + std::to_string(place.partition);
+    }
     if (these.reads) {
-      clients_.emplace_back(Consumers(number, these, brokers));
+      clients_.emplace_back(Consumers(number, these, brokers, seed, offsets_partition, sends_epochs));
     } else {
-      clients_.emplace_back(Producers(number, these, brokers));
+      clients_.emplace_back(Producers(number, these, brokers, seed));
     }
   }
+}
+
+cluster::Target DataPlane::coordinator_target(const cluster::Target& group) const {
+  const auto found = offsets_partitions_.find(group.name);
+  return {.kind = cluster::Target::Kind::kPartitionLeader,
+          .name = found == offsets_partitions_.end() ? std::string() : found->second};
 }
 
 std::optional<PartitionIndex> DataPlane::find(const Place& place) const {
@@ -90,15 +93,40 @@ void DataPlane::configure(NodeId broker, const cluster::ConfigValues& values) {
   }
 }
 
+void DataPlane::boot(world::World& world) {
+  if (recovery_) recovery_->wake(world);
+  for (std::int32_t client = 0; client < std::ssize(clients_); ++client) {
+    const NodeId host = cluster::data_client_id(client);
+    world.add_node(host, {});
+    world.set_limits(host, limits_[static_cast<std::size_t>(client)]);
+    world.start(host);
+  }
+}
+
 void DataPlane::started(world::World& world, NodeId node) {
   if (recovery_) world.set_listening(node, true);
-  if (node == cluster::kClientNode) {
-    for (std::size_t i = 0; i < clients_.size(); ++i) {
-      at_client(world, i, [&](auto& client, Time now, ClientEffects& fx) { client.tick(now, fx); });
-    }
-  } else if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
+  if (const auto broker = brokers_.find(node); broker != brokers_.end()) {
     broker->second.replicas.start(world.local_now(node));
   }
+}
+
+template <class Act> void DataPlane::at_client(world::World& world, NodeId host, Act act) {
+  ClientStep step{.world = world, .now = world.now()};
+  Time wake = kraft::kNever;
+  visit(
+      [&](auto& client) {
+        act(client, step);
+        wake = client.wake_at();
+      },
+      clients_.at(static_cast<std::size_t>(host.value() - cluster::kFirstDataClient)));
+  for (const ClientEffects::Acknowledged& records : step.fx.acknowledged) {
+    lost(acknowledged_.acknowledged(records), records.partition, /*read=*/false);
+  }
+  for (const ClientEffects::Acknowledged& records : step.fx.read) {
+    lost(read_.acknowledged(records), records.partition, /*read=*/true);
+  }
+  for (cluster::Fact& fact : step.fx.facts) facts_.push_back(std::move(fact));
+  if (have_clients_begun_ && world.process(host) != world::ProcessState::kDown) world.set_timer({host, kThread}, wake);
 }
 
 void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& phases) {
@@ -106,14 +134,13 @@ void DataPlane::apply_phases(world::World& world, const cluster::TimerPhases& ph
   for (auto& [id, broker] : brokers_) {
     if (world.process(id) == world::ProcessState::kDown) continue;
     broker.replicas.reschedule(world.local_now(id), phases.tasks(id));
-    world.set_timer({id, kThread}, broker.replicas.wake_at());
+    world.set_timer({id, kThread}, std::min(broker.replicas.wake_at(), broker.coordinator.wake_at()));
   }
-  if (clients_.empty()) return;
-  const Time now = world.local_now(cluster::kClientNode);
   for (std::size_t i = 0; i < clients_.size(); ++i) {
-    visit([&](auto& client) { client.reschedule(now, phases.tasks(cluster::kClientNode, i)); }, clients_[i]);
+    at_client(world, cluster::data_client_id(static_cast<std::int32_t>(i)), [&](auto& client, ClientStep& step) {
+      client.reschedule(step.now, phases.tasks(cluster::kClientNode, i));
+    });
   }
-  set_client_timer(world);
 }
 
 void DataPlane::before_crash(NodeId broker, const cluster::CrashFault& how) {
@@ -132,6 +159,7 @@ void DataPlane::ended(world::World& world, NodeId node) {
   broker.replicas.end(loses ? std::optional(world.local_now(node) - kWritebackDelay) : std::nullopt);
   if (how.wipe) broker.replicas.wipe();
   disks_forgot_ = disks_forgot_ || loses || how.wipe;
+  broker.coordinator.end();
   broker.inbox.clear();
 }
 
@@ -139,6 +167,8 @@ void DataPlane::lose(world::World& world, NodeId broker, const std::vector<Parti
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = brokers_.at(broker).replicas;
   for (const PartitionIndex partition : partitions) replicas.lose(world.local_now(broker), partition, fx);
+  GroupCoordinator::Context context = coordinator_context(world, broker, fx);
+  brokers_.at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
 }
 
@@ -154,92 +184,100 @@ void DataPlane::apply(world::World& world, NodeId broker, const News& news) {
   ReplicaManager::Effects fx;
   ReplicaManager& replicas = brokers_.at(broker).replicas;
   for (const auto& [partition, state] : news) replicas.learn(world.local_now(broker), partition, state, fx);
+  GroupCoordinator::Context context = coordinator_context(world, broker, fx);
+  brokers_.at(broker).coordinator.follow_leaderships(context);
   carry_out(world, broker, std::move(fx));
 }
 
 // ---- happenings ----
 
-template <class Act>
-void DataPlane::at_client(world::World& world, std::size_t client, Act act) {
-  ClientEffects fx;
-  visit([&](auto& each) { act(each, world.now(), fx); }, clients_.at(client));
-  carry_out(world, client, std::move(fx));
-}
-
-void DataPlane::lose_connection(world::World& world, NodeId broker, world::Channel channel, Disconnect why,
-                                std::optional<std::size_t> closer) {
-  for (std::size_t i = 0; i < clients_.size(); ++i) {
-    if (channels_[i] != channel || closer == i) continue;
-    at_client(world, i,
-              [&](auto& client, Time now, ClientEffects& fx) { client.connection_lost(now, broker, why, fx); });
-  }
+GroupCoordinator::Context DataPlane::coordinator_context(world::World& world, NodeId broker,
+                                                         ReplicaManager::Effects& fx) {
+  return {.now = world.local_now(broker),
+          .specs = groups_,
+          .store = group_store_,
+          .replicas = brokers_.at(broker).replicas,
+          .fx = fx};
 }
 
 void DataPlane::confirm_appends(world::World& world, const Message& request,
                                 const std::vector<PartitionIndex>& partitions) {
-  if (partitions.empty()) return;
-  const auto client = static_cast<std::size_t>(request.client);
-  ClientEffects fx;
-  for (const PartitionIndex partition : partitions) {
-    get<Producers>(clients_[client]).appended(world.now(), request.id, partition, fx);
+  const NodeId host = cluster::data_client_id(request.client);
+  if (partitions.empty() || world.process(host) == world::ProcessState::kDown) return;
+  const auto confirm = [&](Producers& producers, ClientStep& step) {
+    for (const PartitionIndex partition : partitions) producers.appended(step, request.id, partition);
+  };
+  at_client(world, host, overloaded{confirm, [](Consumers&, ClientStep&) {}});
+}
+
+void DataPlane::at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived, const Message& message) {
+  world::World& world = plane.world();
+  const Caller from{.node = arrived.from, .channel = arrived.channel, .generation = arrived.generation};
+  ReplicaManager::Effects fx;
+  GroupCoordinator::Context context = coordinator_context(world, arrived.node, fx);
+  if (holds_alternative<MetadataRequest>(message.body)) {
+    context.replicas.answer_metadata(from, message, plane.metadata_at(arrived.node).brokers, fx);
+  } else if (holds_alternative<GroupRequest>(message.body)) {
+    brokers_.at(arrived.node).coordinator.receive(context, from, message);
+  } else {
+    context.replicas.receive(context.now, from, message, fx);
+    if (!fx.appended.empty()) confirm_appends(world, message, fx.appended);
   }
-  carry_out(world, client, std::move(fx));
+  carry_out(world, arrived.node, std::move(fx));
 }
 
 bool DataPlane::handle(cluster::ControlPlane& plane, const world::Happening& happening) {
   if (!exists()) return false;
   world::World& world = plane.world();
-  const auto at_broker = [&](NodeId node, auto act) {
-    ReplicaManager::Effects fx;
-    act(brokers_.at(node).replicas, world.local_now(node), fx);
-    carry_out(world, node, std::move(fx));
-  };
   return visit(
       overloaded{
           [&](const world::Arrived& a) {
             if (!cluster::channel::is_data(a.channel)) return false;
             const Message& message = static_cast<const Payload&>(*a.payload).message();
-            if (a.node == cluster::kClientNode) {
-              at_client(world, static_cast<std::size_t>(message.client),
-                        [&](auto& client, Time now, ClientEffects& fx) { client.receive(now, a.from, message, fx); });
+            if (cluster::is_data_client(a.node)) {
+              const Endpoint from = ClientConnections::endpoint_of(a.from, a.channel);
+              at_client(world, a.node, [&](auto& client, ClientStep& step) { client.receive(step, from, message); });
             } else {
-              const Caller from{.node = a.from, .channel = a.channel, .generation = a.generation};
-              at_broker(a.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
-                if (holds_alternative<MetadataRequest>(message.body)) {
-                  return replicas.answer_metadata(from, message, plane.metadata_at(a.node).brokers, fx);
-                }
-                replicas.receive(now, from, message, fx);
-                confirm_appends(world, message, fx.appended);
-              });
+              at_broker(plane, a, message);
             }
             return true;
           },
           [&](const world::TimerFired& t) {
             if (t.thread != kThread) return false;
-            if (t.node == cluster::kClientNode) {
-              for (std::size_t i = 0; i < clients_.size(); ++i) {
-                at_client(world, i, [&](auto& client, Time now, ClientEffects& fx) {
-                  if (client.wake_at() <= now) client.tick(now, fx);
-                });
-              }
-            } else {
-              at_broker(t.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
-                replicas.tick(now, fx);
-              });
+            if (cluster::is_data_client(t.node)) {
+              at_client(world, t.node, [](auto& client, ClientStep& step) { client.tick(step); });
+              return true;
             }
+            ReplicaManager::Effects fx;
+            GroupCoordinator::Context context = coordinator_context(world, t.node, fx);
+            context.replicas.tick(context.now, fx);
+            brokers_.at(t.node).coordinator.tick(context);
+            carry_out(world, t.node, std::move(fx));
             return true;
           },
           [&](const world::ConnectionLost& c) {
             if (!cluster::channel::is_data(c.channel)) return false;
             if (!c.as_client) return true;
-            if (c.node == cluster::kClientNode) {
+            if (cluster::is_data_client(c.node)) {
               const Disconnect unsent = c.timed_out ? Disconnect::kSetupTimeout : Disconnect::kRefused;
-              lose_connection(world, c.peer, c.channel, c.was_established ? Disconnect::kReset : unsent);
-            } else {
-              at_broker(c.node, [&](ReplicaManager& replicas, Time now, ReplicaManager::Effects& fx) {
-                replicas.connection_lost(now, c.peer, fx);
+              at_client(world, c.node, [&](auto& client, ClientStep& step) {
+                client.connection_lost(step, ClientConnections::endpoint_of(c.peer, c.channel),
+                                       c.was_established ? Disconnect::kReset : unsent);
               });
+              return true;
             }
+            ReplicaManager::Effects fx;
+            brokers_.at(c.node).replicas.connection_lost(world.local_now(c.node), c.peer, fx);
+            carry_out(world, c.node, std::move(fx));
+            return true;
+          },
+          [&](const world::Started& s) {
+            if (cluster::is_data_client(s.node)) at_client(world, s.node, [](auto&, ClientStep&) {});  // sets its timer
+            return cluster::is_data_client(s.node);
+          },
+          [&](const world::Crashed& c) {
+            if (!cluster::is_data_client(c.node)) return false;
+            at_client(world, c.node, [](auto& client, ClientStep& step) { client.crashed(step); });
             return true;
           },
           [&](const world::HandedOver& h) {
@@ -271,7 +309,12 @@ void DataPlane::lost(const Ledger::Lost& lost, PartitionIndex partition, bool re
 
 void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effects&& fx) {
   if (fx.writes_records && world.refuses_write(node)) return world.die_of_disk(node);
-  const ReplicaManager& replicas = brokers_.at(node).replicas;
+  Broker& broker = brokers_.at(node);
+  const ReplicaManager& replicas = broker.replicas;
+  if (!groups_.empty()) {
+    GroupCoordinator::Context context = coordinator_context(world, node, fx);
+    broker.coordinator.complete_writes(context);
+  }
   for (const PartitionIndex partition : fx.begun) {
     Leadership& latest = latest_[static_cast<std::size_t>(partition.value())];
     const Leadership begun = replicas.leadership(partition);
@@ -280,9 +323,7 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
                                               .broker = node,
                                               .replicas = replicas.replicas(partition)});
     if (begun.epoch < latest.epoch) continue;  // it has slept, and does not know that others have led since
-    if (latest.leader == kNobody) {
-      for (Client& client : clients_) visit([&](auto& each) { each.created(world.now(), partition); }, client);
-    }
+    if (latest.leader == kNobody) partition_created(world, partition);
     const auto returned = std::exchange(latest, begun) == begun ? std::optional(node) : std::nullopt;
     lost(acknowledged_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/false, returned);
     lost(read_.begins(partition, begun.epoch, replicas.log(partition)), partition, /*read=*/true);
@@ -309,33 +350,15 @@ void DataPlane::carry_out(world::World& world, NodeId node, ReplicaManager::Effe
     wanted.left = lacking_in(present, wanted.isr);
     wanted.leader_epoch = replicas.leader_epoch(partition);
   }
-  world.set_timer({node, kThread}, replicas.wake_at());
+  world.set_timer({node, kThread}, std::min(replicas.wake_at(), broker.coordinator.wake_at()));
 }
 
-void DataPlane::carry_out(world::World& world, std::size_t client, ClientEffects&& fx) {
-  const auto note = [&](Ledger& ledger, const ClientEffects::Acknowledged& records, bool read) {
-    lost(ledger.acknowledged(records), records.partition, read);
-  };
-  for (const ClientEffects::Acknowledged& records : fx.acknowledged) note(acknowledged_, records, /*read=*/false);
-  for (const ClientEffects::Acknowledged& records : fx.read) note(read_, records, /*read=*/true);
-  const world::Channel channel = channels_[client];
-  for (const auto& [broker, why] : fx.hang_ups) {
-    world.disconnect(cluster::kClientNode, broker, channel);
-    lose_connection(world, broker, channel, why, client);
+void DataPlane::partition_created(world::World& world, PartitionIndex partition) {
+  have_clients_begun_ = true;
+  for (std::int32_t index = 0; index < std::ssize(clients_); ++index) {
+    at_client(world, cluster::data_client_id(index),
+              [&](auto& client, ClientStep& step) { client.created(step.now, partition); });
   }
-  for (auto& [to, message] : fx.requests) {
-    world.request(cluster::kClientNode, to, world::PayloadRef(new Payload(std::move(message))), channel);
-  }
-  for (cluster::Fact& fact : fx.facts) facts_.push_back(std::move(fact));
-  set_client_timer(world);
-}
-
-void DataPlane::set_client_timer(world::World& world) const {
-  Time wake = kraft::kNever;
-  for (const Client& other : clients_) {
-    wake = std::min(wake, visit([](const auto& each) { return each.wake_at(); }, other));
-  }
-  world.set_timer({cluster::kClientNode, kThread}, wake);
 }
 
 }  // namespace kraftsim::data

@@ -4,8 +4,8 @@
 // Who coordinates tells it what each broker learns about partitions, and gets from it which ISRs their leaders want.
 // Everything goes by messages through the world, on a thread of its own in each process: a paused broker answers no
 // producer, and a broken switch delays a follower. Clients use the first partitions of the initial topics, as many as
-// the scenario says, and alike clients are one to simulate: the cost grows with brokers and partitions, not with
-// records.
+// the scenario says, and alike clients are one to simulate, on a host of their own: the cost grows with brokers and
+// partitions, not with records.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,11 @@
 #include "sim/cluster/faults/fault_process.hpp"
 #include "sim/cluster/observation.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/cluster/target.hpp"
 #include "sim/data/consumers.hpp"
+#include "sim/data/group_coordinator.hpp"
 #include "sim/data/ledger.hpp"
+#include "sim/data/partitions_in_use.hpp"
 #include "sim/data/producers.hpp"
 #include "sim/data/replica_manager.hpp"
 #include "sim/world/world.hpp"
@@ -28,6 +31,7 @@
 namespace kraftsim::cluster {
 class ControlPlane;
 class TimerPhases;
+struct Operation;
 }
 
 namespace kraftsim::data {
@@ -43,21 +47,20 @@ class DataPlane {
   /// Says which thread its channels are for.
   static void route(world::WorldOptions& options);
 
-  explicit DataPlane(const cluster::ClusterSpec& spec);
+  explicit DataPlane(const cluster::ClusterSpec& spec, std::uint64_t seed = 0);
 
   [[nodiscard]] bool exists() const { return !brokers_.empty(); }
-  /// A partition of the initial topics, which are numbered in the scenario's order.
-  struct Place {
-    std::int32_t topic = 0;
-    std::int32_t partition = 0;
-    friend auto operator<=>(const Place&, const Place&) = default;
-  };
+  using Place = data::Place;
   /// Those that clients use, by index.
   [[nodiscard]] const std::vector<Place>& partitions() const { return places_; }
   [[nodiscard]] std::optional<PartitionIndex> find(const Place& place) const;
   [[nodiscard]] const ReplicaManager& replicas(NodeId broker) const { return brokers_.at(broker).replicas; }
+  /// The partition_leader target that a group_coordinator target stands for.
+  [[nodiscard]] cluster::Target coordinator_target(const cluster::Target& group) const;
 
   // ---- told by who coordinates ----
+  /// Adds the hosts of the clients to the world and starts them.
+  void boot(world::World& world);
   void configure(NodeId broker, const cluster::ConfigValues& values);
   void started(world::World& world, NodeId node);
   /// What the crash that is about to come does to the node's disk.
@@ -72,7 +75,8 @@ class DataPlane {
 
   // ---- the recovery model (data_plane_recovery.cpp), which also works without clients ----
   [[nodiscard]] bool has_recovery_model() const { return static_cast<bool>(recovery_); }
-  void boot(world::World& world);
+  /// The operation has been submitted; a reassignment may throttle its new replicas.
+  void submitted(const cluster::Operation& operation);
   /// To be called when a broker's process starts. If true, its listeners are closed, and `started` has to wait until
   /// `load_logs` was called and a RecoveryStep has named the broker.
   [[nodiscard]] bool must_load_logs(world::World& world, NodeId broker, const cluster::ConfigValues& config);
@@ -106,6 +110,7 @@ class DataPlane {
  private:
   struct Broker {
     ReplicaManager replicas;
+    GroupCoordinator coordinator;
     std::deque<News> inbox{};  // what the thread has not come to yet
     cluster::CrashFault next_crash{};
   };
@@ -114,27 +119,32 @@ class DataPlane {
   void add_recovery_model(const cluster::ClusterSpec& spec);
   void apply(world::World& world, NodeId broker, const News& news);
   void carry_out(world::World& world, NodeId broker, ReplicaManager::Effects&& fx);
-  void carry_out(world::World& world, std::size_t client, ClientEffects&& fx);
-  void set_client_timer(world::World& world) const;
-  template <class Act>
-  void at_client(world::World& world, std::size_t client, Act act);
-  /// Tells the clients on that channel, except the one that closed the connection.
-  void lose_connection(world::World& world, NodeId broker, world::Channel channel, Disconnect why,
-                       std::optional<std::size_t> closer = {});
+  [[nodiscard]] GroupCoordinator::Context coordinator_context(world::World& world, NodeId broker,
+                                                              ReplicaManager::Effects& fx);
+  void at_broker(cluster::ControlPlane& plane, const world::Arrived& arrived, const Message& message);
+  /// Runs one step of the clients on this host.
+  template <class Act> void at_client(world::World& world, NodeId host, Act act);
+  void partition_created(world::World& world, PartitionIndex partition);
+  void update_behind(world::World* world);
   void confirm_appends(world::World& world, const Message& request, const std::vector<PartitionIndex>& partitions);
   void lost(const Ledger::Lost& lost, PartitionIndex partition, bool read, std::optional<NodeId> returned_leader = {});
 
   std::vector<Place> places_;
   std::map<NodeId, Broker> brokers_;
   std::vector<Client> clients_;
-  std::vector<world::Channel> channels_;  // by client
+  std::vector<world::ConnectionLimits> limits_;  // by client
+  bool have_clients_begun_ = false;              // they wait for the first partition to exist
+  GroupSpecs groups_;
+  std::map<std::string, std::string> offsets_partitions_;  // "TOPIC-INDEX", by the name of the clients entry
+  GroupStore group_store_;
   Ledger acknowledged_;
   Ledger read_;
   bool disks_forgot_ = false;
   std::vector<Leadership> latest_;  // of each partition: the leader in its latest epoch
   std::vector<WantedIsr> isrs_;
   kraft::Boxed<RecoveryModel> recovery_;
-  std::vector<std::vector<NodeId>> behind_;  // by partition, as the brokers were last told
+  std::vector<std::int32_t> modelled_;       // by partition: its number in the recovery model, which may lack the last
+  std::vector<std::vector<NodeId>> behind_;  // for each of these, as the brokers were last told
   std::vector<cluster::Fact> facts_;
   std::vector<std::pair<NodeId, cluster::Reason>> reasons_;
 };

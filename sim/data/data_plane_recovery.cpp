@@ -1,17 +1,20 @@
 // Joins the recovery model to the data plane. A replica of a partition that clients use does not fetch until the model
 // has drained its backlog; from then on it joins the ISR through Fetch requests, like any other.
+#include <algorithm>
+
 #include "sim/data/data_plane.hpp"
 #include "sim/data/recovery_model.hpp"
 
 namespace kraftsim::data {
 
 void DataPlane::add_recovery_model(const cluster::ClusterSpec& spec) {
-  recovery_ = kraft::Boxed<RecoveryModel>(std::in_place, spec, places_.size());
-  behind_.resize(places_.size());
+  recovery_ = kraft::Boxed<RecoveryModel>(std::in_place, spec, places_);
+  modelled_ = recovery_->sampled();
+  behind_.resize(modelled_.size());
 }
 
-void DataPlane::boot(world::World& world) {
-  if (recovery_) recovery_->wake(world);
+void DataPlane::submitted(const cluster::Operation& operation) {
+  if (recovery_ && operation.kind == cluster::Operation::Kind::kReassign) recovery_->throttle(operation);
 }
 
 bool DataPlane::must_load_logs(world::World& world, NodeId broker, const cluster::ConfigValues& config) {
@@ -35,24 +38,36 @@ bool DataPlane::models_catch_up(const std::string& topic, std::int32_t partition
 }
 
 void DataPlane::observe(const std::vector<cluster::Observation>& observations) {
-  for (const cluster::Observation& observation : observations) recovery_->observe(observation);
+  for (const cluster::Observation& observation : observations) {
+    recovery_->observe(observation);
+    // A replica that a reassignment adds must not fetch before the model's next step.
+    if (holds_alternative<cluster::PartitionsChanged>(observation.fact)) update_behind(nullptr);
+  }
 }
 
 RecoveryStep DataPlane::advance_recovery(cluster::ControlPlane& plane) {
   RecoveryStep step = recovery_->advance(plane);
-  world::World& world = plane.world();
+  update_behind(&plane.world());
+  return step;
+}
+
+/// Without a world to wake them, no follower is released.
+void DataPlane::update_behind(world::World* world) {
   for (std::size_t i = 0; i < behind_.size(); ++i) {
-    const PartitionIndex partition(static_cast<std::int32_t>(i));
-    const std::vector<NodeId> behind = recovery_->behind_in(partition.value());
-    if (behind == behind_[i]) continue;
-    for (auto& [id, broker] : brokers_) broker.replicas.set_behind(partition, behind);
-    for (const NodeId released : std::exchange(behind_[i], behind)) {
-      if (world.process(released) != world::ProcessState::kDown) {
-        world.set_timer({released, kThread}, world.local_now(released));
+    std::vector<NodeId> behind = recovery_->behind_in(modelled_[i]);
+    for (const NodeId earlier : behind_[i]) {
+      if (std::ranges::count(behind, earlier) > 0) continue;
+      if (world == nullptr) {
+        behind.push_back(earlier);
+      } else if (world->process(earlier) != world::ProcessState::kDown) {
+        world->set_timer({earlier, kThread}, world->local_now(earlier));
       }
     }
+    if (behind == behind_[i]) continue;
+    for (auto& [id, broker] : brokers_)
+      broker.replicas.set_behind(PartitionIndex(static_cast<std::int32_t>(i)), behind);
+    behind_[i] = std::move(behind);
   }
-  return step;
 }
 
 }  // namespace kraftsim::data

@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::int64_t kHeaderBytes = 50;
 constexpr std::int64_t kPartitionBytes = 60;
-constexpr std::int64_t kRecordBytes = 100;
 
 std::int64_t records_in(const FetchResponse& response) {
   std::int64_t records = 0;
@@ -22,11 +21,25 @@ std::int64_t records_in(const FetchResponse& response) {
 
 }  // namespace
 
+std::string line(GroupRequest::Api api) {
+  switch (api) {
+    case GroupRequest::Api::kFindCoordinator: return "FindCoordinator";
+    case GroupRequest::Api::kJoinGroup: return "JoinGroup";
+    case GroupRequest::Api::kHeartbeat: return "Heartbeat";
+    case GroupRequest::Api::kOffsetCommit: return "OffsetCommit";
+  }
+  return {};
+}
+
 std::string line(const Message& message) {
   const std::string what = visit(
       kraft::overloaded{
           [](const ApiVersionsRequest&) { return std::string("ApiVersions"); },
           [](const ApiVersionsResponse&) { return std::string("ApiVersions ok"); },
+          [](const GroupRequest& m) {
+            return fmt::format("{} member={} generation={}", line(m.api), m.member, m.generation);
+          },
+          [](const GroupResponse& m) { return line(m.api) + " " + (m.error == Error::kNone ? "ok" : line(m.error)); },
           [](const MetadataRequest&) { return std::string("Metadata"); },
           [](const MetadataResponse& m) { return fmt::format("Metadata ok partitions={}", m.partitions.size()); },
           [](const ProduceRequest& m) {

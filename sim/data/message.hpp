@@ -29,6 +29,8 @@ using kraft::NodeId;
 /// A partition that clients use, by its place among them.
 using PartitionIndex = kraft::Strong<struct PartitionIndexTag, std::int32_t>;
 inline constexpr NodeId kNobody{-1};
+/// The size of a simulated record.
+inline constexpr std::int64_t kRecordBytes = 100;
 
 /// Who leads a partition, as far as whoever says so knows.
 struct Leadership {
@@ -37,7 +39,7 @@ struct Leadership {
   friend bool operator==(const Leadership&, const Leadership&) = default;
 };
 
-/// Sent after a disconnect by those that must know when the new connection is ready: followers and acks=0 producers.
+/// The first request of a client on a connection, and of a follower after a disconnect.
 struct ApiVersionsRequest {};
 struct ApiVersionsResponse {};
 
@@ -95,12 +97,30 @@ struct FetchResponse {
   bool interim = false;
 };
 
+/// A request of the classic group protocol. A group is identified by the `client` of its messages.
+struct GroupRequest {
+  /// kJoinGroup stands for JoinGroup, SyncGroup and OffsetFetch together.
+  enum class Api : std::uint8_t { kFindCoordinator, kJoinGroup, kHeartbeat, kOffsetCommit } api{};
+  std::int64_t member = 0;
+  std::int32_t generation = 0;    // 0 in the JoinGroup of a new member
+  std::vector<Offset> offsets{};  // to commit, by partition
+};
+[[nodiscard]] std::string line(GroupRequest::Api api);  // "FindCoordinator"
+struct GroupResponse {
+  GroupRequest::Api api{};
+  Error error{};
+  NodeId coordinator = kNobody;      // of FindCoordinator
+  std::int32_t generation = 0;       // of JoinGroup, as are the following
+  std::vector<Offset> offsets{};     // committed, by partition; empty if there are none
+  kraft::Duration awaited_former{};  // for measurement only: the wait for former members
+};
+
 using Body = kraft::Variant<MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse, FetchRequest,
-                            FetchResponse, ApiVersionsRequest, ApiVersionsResponse>;
+                            FetchResponse, ApiVersionsRequest, ApiVersionsResponse, GroupRequest, GroupResponse>;
 
 struct Message {
   std::int64_t id = 0;  // of the request; its answer has the same
-  std::int32_t client = 0;  // which of those on the node
+  std::int32_t client = 0;  // index into Workload::data_clients
   Body body{};
 };
 /// "Produce 5 acks=all 3 partitions".

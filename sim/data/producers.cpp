@@ -12,88 +12,128 @@ constexpr Duration kProbeInterval = std::chrono::milliseconds(500);
 
 }  // namespace
 
-Producers::Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers)
+Producers::Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers,
+                     std::uint64_t seed)
     : client_(client),
       these_(these),
-      config_(client_config(these.config)),
+      config_(client_config(these)),
+      connections_(client, config_, seed),
       metadata_(client, config_, brokers, static_cast<std::size_t>(these.partitions)),
       reasons_(client, these),
+      buffer_(config_.buffer, these),
       partitions_(static_cast<std::size_t>(these.partitions)) {}
 
 void Producers::created(Time now, PartitionIndex index) {
   if (index.value() < these_.partitions) at(index).expected_at = now + kDiscoveryAllowance;
 }
 
-void Producers::tick(Time now, ClientEffects& fx) {
-  if (now >= next_write_) write(now);
+void Producers::tick(ClientStep& step) {
+  const Time now = step.now;
+  bool wakes_sender = now >= next_write_ && write(step);
   const bool probes = now >= next_probe_;
   if (probes) next_probe_ = now + kProbeInterval;
   for (std::int32_t i = 0; i < these_.partitions; ++i) {
     const PartitionIndex index(i);
-    detect_stall(now, index, fx);
-    expire(now, index, fx);
-    if (probes && at(index).stands && at(index).queue.empty()) at(index).queue.push_back({now, 0});
+    detect_stall(step, index);
+    wakes_sender = expire(step, index) || wakes_sender;
+    if (probes && !blocked_since_ && at(index).stands && at(index).queue.empty()) at(index).queue.push_back({now, 0});
   }
-  while (const auto broker = silent(now)) {
-    fx.hang_ups.emplace_back(*broker, Disconnect::kRequestTimeout);
-    fail(now, *broker, Disconnect::kRequestTimeout, fx);  // with the connection go all its requests
-  }
-  send(now, fx);
+  if (wakes_sender || now >= timeouts_checked_at()) check_timeouts(step);
+  send(step);
 }
 
-/// A broker that has not answered in time.
-std::optional<NodeId> Producers::silent(Time now) const {
-  for (const auto& [id, request] : requests_) {
-    if (request.deadline <= now) return request.broker;
-  }
-  return metadata_.silent(now);
+/// The Java sender notices an overdue request only when it wakes up: for a record, a response, or after a whole
+/// request.timeout.ms (NetworkClient.poll). An application that is blocked no longer wakes it.
+Time Producers::timeouts_checked_at() const {
+  const Time deadline = connections_.next_deadline();
+  return config_.is_java() ? std::max(deadline, last_woken_ + config_.response_timeout) : deadline;
 }
 
-/// A record by each of them to each partition that has ever had a leader.
-void Producers::write(Time now) {
+void Producers::check_timeouts(ClientStep& step) {
+  last_woken_ = step.now;
+  while (const auto endpoint = connections_.overdue(step)) {
+    connections_.close(step, *endpoint);
+    fail(step, endpoint->broker, Disconnect::kRequestTimeout);  // with the connection go all its requests
+  }
+}
+
+/// A record by each of them to each partition that has ever had a leader. False if the buffer is full.
+bool Producers::write(ClientStep& step) {
+  const Time now = step.now;
   next_write_ = now + these_.every;
   next_probe_ = now + kProbeInterval;
+  if (buffer_.is_full()) {
+    block(step);
+    return false;
+  }
+  blocked_since_.reset();
   for (std::int32_t i = 0; i < these_.partitions; ++i) {
     const PartitionIndex index(i);
     Partition& partition = at(index);
     if (metadata_.leadership(index).epoch < LeaderEpoch(0) && now < partition.expected_at) continue;
     partition.queue.push_back({now, these_.count});
+    buffer_.add();
     if (!partition.waiting_since) partition.waiting_since = now;
   }
+  return true;
 }
 
-void Producers::expire(Time now, PartitionIndex index, ClientEffects& fx) {
+/// The application waits in send(), so it writes to no partition.
+void Producers::block(ClientStep& step) {
+  blocked_since_ = blocked_since_.value_or(step.now);
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    Partition& partition = at(PartitionIndex(i));
+    if (!partition.queue.empty() || (!partition.waiting_since && step.now < partition.expected_at)) continue;
+    partition.waiting_since = partition.waiting_since.value_or(step.now);
+    reasons_.buffer_full(PartitionIndex(i), buffer_.key(), step.fx);
+  }
+  if (!config_.buffer.max_block) return;
+  const std::int64_t timeouts = (step.now - *blocked_since_) / *config_.buffer.max_block;
+  *blocked_since_ += timeouts * *config_.buffer.max_block;
+  fail_records(step, timeouts * these_.count);
+}
+
+void Producers::fail_records(ClientStep& step, std::int64_t records) const {
+  if (records > 0) step.fx.facts.emplace_back(cluster::RecordsFailed{.records = records, .client = client_});
+}
+
+/// Returns whether any record has expired.
+bool Producers::expire(ClientStep& step, PartitionIndex index) {
   Partition& partition = at(index);
   std::int64_t expired = 0;
-  while (!partition.queue.empty() && partition.queue.front().at + config_.delivery_timeout <= now) {
-    expired += partition.queue.front().records;
-    partition.queue.pop_front();
-    if (partition.sent > 0) --partition.sent;
+  while (!partition.queue.empty() && partition.queue.front().at + config_.delivery_timeout <= step.now) {
+    expired += dequeue(partition);
   }
-  if (expired == 0) return;
-  reasons_.delivery_timed_out(index, fx);
-  fx.facts.emplace_back(cluster::RecordsFailed{expired});
+  if (expired == 0) return false;
+  reasons_.delivery_timed_out(index, step.fx);
+  fail_records(step, expired);
+  return true;
 }
 
-void Producers::detect_stall(Time now, PartitionIndex index, ClientEffects& fx) {
+void Producers::detect_stall(ClientStep& step, PartitionIndex index) {
   Partition& partition = at(index);
-  if (partition.stands || !partition.waiting_since || *partition.waiting_since + kStallThreshold > now) return;
+  if (partition.stands || !partition.waiting_since || *partition.waiting_since + kStallThreshold > step.now) return;
   partition.stands = true;
-  fx.facts.emplace_back(
+  step.fx.facts.emplace_back(
       cluster::PartitionStands{.client = client_, .partition = index.value(), .since = *partition.waiting_since});
 }
 
-void Producers::send(Time now, ClientEffects& fx) {
+void Producers::send(ClientStep& step) {
+  metadata_.refresh(step, connections_);  // before the requests below count as load, as in NetworkClient.poll
   std::map<NodeId, ProduceRequest> requests;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const PartitionIndex index(static_cast<std::int32_t>(i));
     Partition& partition = partitions_[i];
     if (partition.queue.empty() || partition.in_flight) continue;
     const auto& [leader, epoch] = metadata_.leadership(index);
-    if (sends_at(index) > now) {
+    if (sends_at(index) > step.now) {
       if (leader != kNobody) continue;
       metadata_.want();
-      reasons_.leaderless(index, fx);
+      reasons_.leaderless(index, step.fx);
+      continue;
+    }
+    if (!connections_.connect(step, {leader})) {
+      metadata_.leader_unreachable(step.now);
       continue;
     }
     std::int64_t records = 0;
@@ -101,79 +141,104 @@ void Producers::send(Time now, ClientEffects& fx) {
     partition.in_flight = true;
     partition.sent = partition.queue.size();
     partition.tried = epoch;
+    if (std::exchange(partition.sent_to, leader) != leader) partition.pipelined_since.reset();
     requests[leader].records.emplace_back(index, records);
   }
-  std::map<NodeId, int> busy;  // without the requests that are sent below
-  if (metadata_.is_due(now)) {
-    for (const auto& [id, request] : requests_) ++busy[request.broker];
-  }
-  for (auto& [leader, request] : requests) send_to(now, leader, std::move(request), fx);
-  if (const auto broker = metadata_.ask(now, busy)) {
-    fx.requests.emplace_back(*broker, Message{.id = ++last_id_, .client = client_, .body = MetadataRequest{}});
-  }
+  for (auto& [leader, request] : requests) send_to(step, leader, std::move(request));
 }
 
-void Producers::send_to(Time now, NodeId leader, ProduceRequest request, ClientEffects& fx) {
+void Producers::send_to(ClientStep& step, NodeId leader, ProduceRequest request) {
   request.acks = these_.acks;
-  request.timeout = config_.request_timeout;
-  const std::int64_t id = ++last_id_;
-  const bool reconnects = disconnected_.contains(leader);
-  if (these_.acks == Acks::kNone && !reconnects) {
-    for (const auto& [index, records] : request.records) {
-      at(index).last_sent = id;
-      dequeue_sent(at(index));
-    }
-  } else {
-    Request& sent = requests_[id];
-    sent = {.broker = leader, .deadline = now + config_.request_timeout, .partitions = {}};
-    sent.partitions.reserve(request.records.size());
-    for (const auto& [index, records] : request.records) sent.partitions.push_back(index);
+  request.timeout = config_.ack_timeout;
+  Request sent{.broker = leader};
+  sent.partitions.reserve(request.records.size());
+  Time deadline = step.now + config_.response_timeout;
+  for (const auto& [index, records] : request.records) {
+    sent.partitions.push_back(index);
+    if (config_.is_java()) continue;
+    Partition& partition = at(index);
+    partition.pipelined_since = partition.pipelined_since.value_or(step.now);
+    // rd_kafka_ProduceRequest also limits the wait to the remaining time of the first record.
+    deadline = std::min({deadline, *partition.pipelined_since + config_.response_timeout,
+                         partition.queue.front().at + config_.delivery_timeout});
   }
-  Body body = reconnects ? Body(ApiVersionsRequest{}) : Body(std::move(request));
-  fx.requests.emplace_back(leader, Message{.id = id, .client = client_, .body = std::move(body)});
+  if (these_.acks != Acks::kNone) {
+    requests_[connections_.send(step, {leader}, std::move(request), deadline)] = std::move(sent);
+    return;
+  }
+  const std::int64_t id = connections_.send(step, {leader}, std::move(request), std::nullopt);
+  for (const PartitionIndex index : sent.partitions) {
+    at(index).last_sent = id;
+    dequeue_sent(at(index));
+  }
 }
 
-void Producers::receive(Time now, NodeId broker, const Message& answer, ClientEffects& fx) {
+void Producers::receive(ClientStep& step, Endpoint from, const Message& answer) {
+  const NodeId broker = from.broker;
   metadata_.heard_from(broker);
-  disconnected_.erase(broker);
+  connections_.received(from, answer);
   const auto* response = get_if<ProduceResponse>(&answer.body);
   const auto request = requests_.extract(answer.id);
   if (const auto* metadata = get_if<MetadataResponse>(&answer.body)) {
-    metadata_.answered(now, *metadata, fx);
+    metadata_.answered(step, broker, *metadata);
+    if (!config_.is_java()) follow_leaders();
   } else if (response != nullptr && these_.acks == Acks::kNone) {
     for (const Produced& result : response->partitions) {
-      if (result.error != Error::kNone) reasons_.rejected(result.partition, broker, result.error, fx);
+      if (result.error != Error::kNone) reasons_.rejected(result.partition, broker, result.error, step.fx);
     }
-    fx.hang_ups.emplace_back(broker, Disconnect::kReset);
-    fail(now, broker, Disconnect::kReset, fx);
+    connections_.close(step, from);
+    fail(step, broker, Disconnect::kReset);
   } else if (response != nullptr && !request.empty()) {
-    for (const Produced& result : response->partitions) produced(now, broker, result, fx);
-  } else if (!request.empty()) {  // ApiVersions: the connection is ready
-    for (const PartitionIndex index : request.mapped().partitions) at(index).in_flight = false;
+    const std::vector<PartitionIndex>& awaited = request.mapped().partitions;
+    for (const Produced& result : response->partitions) {
+      if (std::ranges::binary_search(awaited, result.partition)) produced(step, broker, result);
+    }
   }
-  send(now, fx);
+  check_timeouts(step);
+  send(step);
 }
 
-void Producers::produced(Time now, NodeId broker, const Produced& result, ClientEffects& fx) {
+/// librdkafka is not idempotent by default, so it sends to a new leader without waiting for the previous one.
+void Producers::follow_leaders() {
+  for (auto& [id, request] : requests_) {
+    const NodeId broker = request.broker;
+    std::erase_if(request.partitions, [&](PartitionIndex index) {
+      const NodeId leader = metadata_.leadership(index).leader;
+      if (leader == broker || leader == kNobody) return false;
+      at(index).in_flight = false;
+      return true;
+    });
+  }
+}
+
+void Producers::produced(ClientStep& step, NodeId broker, const Produced& result) {
   Partition& partition = at(result.partition);
-  if (result.error != Error::kNone) {
-    reasons_.rejected(result.partition, broker, result.error, fx);
-    metadata_.take_hint(result.partition, result.error, result.now);
-    return retry(now, result.partition, /*was_sent=*/true, fx);
+  if (result.error != Error::kRequestTimedOut || partition.queue.size() == partition.sent) {
+    partition.pipelined_since.reset();
   }
-  fx.acknowledged.push_back({.partition = result.partition,
-                             .epoch = result.now.epoch,
-                             .from = result.from,
-                             .records = sent_records(partition),
-                             .acks = these_.acks});
+  if (result.error != Error::kNone) {
+    reasons_.rejected(result.partition, broker, result.error, step.fx);
+    metadata_.take_hint(result.partition, result.error, result.now);
+    // rd_kafka_handle_Produce_error retries these errors without a refresh.
+    const bool names_no_other_leader = result.error == Error::kRequestTimedOut ||
+                                       result.error == Error::kNotEnoughReplicas ||
+                                       result.error == Error::kNotEnoughReplicasAfterAppend;
+    if (config_.is_java() || !names_no_other_leader) metadata_.want();
+    return retry(step, result.partition);
+  }
+  step.fx.acknowledged.push_back({.partition = result.partition,
+                                  .epoch = result.now.epoch,
+                                  .from = result.from,
+                                  .records = sent_records(partition),
+                                  .acks = these_.acks});
   dequeue_sent(partition);
-  succeeded(now, result.partition, fx);
+  succeeded(step, result.partition);
 }
 
-void Producers::appended(Time now, std::int64_t request, PartitionIndex index, ClientEffects& fx) {
+void Producers::appended(ClientStep& step, std::int64_t request, PartitionIndex index) {
   if (request < at(index).last_appended) return;  // a later request overtook it
   at(index).last_appended = request;
-  succeeded(now, index, fx);
+  succeeded(step, index);
 }
 
 std::int64_t Producers::sent_records(const Partition& partition) {
@@ -182,39 +247,44 @@ std::int64_t Producers::sent_records(const Partition& partition) {
   return records;
 }
 
+std::int64_t Producers::dequeue(Partition& partition) {
+  const std::int64_t records = partition.queue.front().records;
+  partition.queue.pop_front();
+  if (partition.sent > 0) --partition.sent;
+  if (records > 0) buffer_.remove();  // a probe takes no space
+  return records;
+}
+
 void Producers::dequeue_sent(Partition& partition) {
-  partition.queue.erase(partition.queue.begin(), partition.queue.begin() + static_cast<std::ptrdiff_t>(partition.sent));
+  while (partition.sent > 0) dequeue(partition);
   partition.in_flight = false;
   partition.failures = 0;
   partition.retries = 0;
 }
 
-void Producers::succeeded(Time now, PartitionIndex index, ClientEffects& fx) {
+void Producers::succeeded(ClientStep& step, PartitionIndex index) {
+  const Time now = step.now;
   Partition& partition = at(index);
   reasons_.recovered(index);
   const Time since = partition.waiting_since.value_or(now);
   if (std::exchange(partition.stands, false) || now - since >= kStallThreshold) {
-    fx.facts.emplace_back(cluster::PartitionFlows{.client = client_, .partition = index.value(), .since = since});
+    step.fx.facts.emplace_back(cluster::PartitionFlows{.client = client_, .partition = index.value(), .since = since});
   }
-  if (partition.last_appended < partition.last_sent) {
-    partition.waiting_since = now;  // the backlog of one outage must not count as an outage per request
-  } else {
-    partition.waiting_since = partition.queue.empty() ? std::nullopt : std::optional(partition.queue.front().at);
-  }
+  // The backlog of one outage must not count as an outage per request.
+  const bool has_backlog = partition.last_appended < partition.last_sent || !partition.queue.empty();
+  partition.waiting_since = has_backlog ? std::optional(now) : std::nullopt;
 }
 
-void Producers::retry(Time now, PartitionIndex index, bool was_sent, ClientEffects& fx) {
+/// The request with the partition's records has failed.
+void Producers::retry(ClientStep& step, PartitionIndex index) {
   Partition& partition = at(index);
-  if (was_sent && these_.acks != Acks::kNone && partition.retries++ >= config_.retries) {
-    if (const std::int64_t records = sent_records(partition); records > 0) {
-      reasons_.retries_exhausted(index, fx);
-      fx.facts.emplace_back(cluster::RecordsFailed{records});
-    }
+  if (partition.retries++ >= config_.retries) {
+    if (sent_records(partition) > 0) reasons_.retries_exhausted(index, step.fx);
+    fail_records(step, sent_records(partition));
     dequeue_sent(partition);
   }
   partition.in_flight = false;
-  partition.retry_at = now + config_.backoff(partition.failures++);
-  if (sends_at(index) > now) metadata_.want();
+  partition.retry_at = step.now + config_.backoff(partition.failures++);
 }
 
 /// Never, as long as nobody leads the partition.
@@ -225,36 +295,59 @@ Time Producers::sends_at(PartitionIndex index) const {
   return config_.leader_discovery && epoch > partition.tried ? Time{} : partition.retry_at;
 }
 
-void Producers::connection_lost(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
-  fail(now, broker, why, fx);
-  send(now, fx);
+void Producers::connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why) {
+  connections_.lost(endpoint);
+  fail(step, endpoint.broker, why);
+  check_timeouts(step);
+  send(step);
 }
 
-void Producers::fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx) {
-  metadata_.failed(now, broker, why, fx);
-  if (these_.acks == Acks::kNone) disconnected_.insert(broker);
-  for (auto it = requests_.begin(); it != requests_.end();) {
-    if (it->second.broker != broker) {
-      ++it;
-      continue;
-    }
-    reasons_.disconnected(it->second.partitions, broker, why, fx);
-    const bool was_sent = why == Disconnect::kReset || why == Disconnect::kRequestTimeout;
-    for (const PartitionIndex partition : it->second.partitions) retry(now, partition, was_sent, fx);
-    it = requests_.erase(it);
+void Producers::fail(ClientStep& step, NodeId broker, Disconnect why) {
+  metadata_.failed(step, broker, why);
+  std::vector<PartitionIndex> affected;
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    const PartitionIndex index(i);
+    Partition& partition = at(index);
+    if (partition.sent_to == broker) partition.pipelined_since.reset();
+    const NodeId awaited = partition.in_flight ? partition.sent_to : metadata_.leadership(index).leader;
+    if (awaited == broker && (partition.in_flight || !partition.queue.empty())) affected.push_back(index);
   }
+  if (!affected.empty()) reasons_.disconnected(affected, broker, why, step.fx);
+  for (const PartitionIndex index : affected) {
+    if (at(index).in_flight) retry(step, index);
+  }
+  std::erase_if(requests_, [&](const auto& request) { return request.second.broker == broker; });
+}
+
+void Producers::crashed(ClientStep& step) {
+  for (std::int32_t i = 0; i < these_.partitions; ++i) {
+    Partition& partition = at(PartitionIndex(i));
+    partition.sent = partition.queue.size();
+    fail_records(step, sent_records(partition));
+    dequeue_sent(partition);
+    partition.pipelined_since.reset();
+    partition.waiting_since = partition.waiting_since.value_or(step.now);
+    if (std::exchange(partition.stands, true)) continue;
+    step.fx.facts.emplace_back(
+        cluster::PartitionStands{.client = client_, .partition = i, .since = *partition.waiting_since});
+  }
+  requests_.clear();
+  connections_.clear();
+  metadata_.restart();
+  blocked_since_.reset();
 }
 
 Time Producers::wake_at() const {
-  Time wake = std::min(next_write_, metadata_.wake_at());
-  for (const auto& [id, request] : requests_) wake = std::min(wake, request.deadline);
+  Time wake = std::min({next_write_, metadata_.wake_at(), timeouts_checked_at()});
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const Partition& partition = partitions_[i];
     if (!partition.waiting_since) continue;
     wake = std::min(wake, partition.stands ? next_probe_ : *partition.waiting_since + kStallThreshold);
     if (partition.queue.empty()) continue;
     wake = std::min(wake, partition.queue.front().at + config_.delivery_timeout);
-    if (!partition.in_flight) wake = std::min(wake, sends_at(PartitionIndex(static_cast<std::int32_t>(i))));
+    const PartitionIndex index(static_cast<std::int32_t>(i));
+    if (partition.in_flight || connections_.is_connecting({metadata_.leadership(index).leader})) continue;
+    wake = std::min(wake, sends_at(index));
   }
   return wake;
 }

@@ -1,5 +1,5 @@
 // Producers: those of one load, which write to the same partitions at the same pace, in step, and so are one to
-// simulate (Kafka's KafkaProducer with its RecordAccumulator and Sender).
+// simulate (Kafka's KafkaProducer with its RecordAccumulator and Sender, or librdkafka's producer).
 //
 // What they go through is told by partition: it stands from when the oldest record that nobody has acknowledged was
 // sent, until it is. With acks=0 the same is measured at the leader: until it appends a record again.
@@ -9,7 +9,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -17,20 +16,24 @@
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
 #include "sim/data/message.hpp"
+#include "sim/data/producer_buffer.hpp"
 
 namespace kraftsim::data {
 
 class Producers {
  public:
-  Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers);
+  Producers(std::int32_t client, const cluster::DataClients& these, const std::vector<NodeId>& brokers,
+            std::uint64_t seed);
 
   /// The partition has its first leader.
   void created(Time now, PartitionIndex index);
   /// A leader has appended the records of an acks=0 request. For measurement only: a real producer is not told.
-  void appended(Time now, std::int64_t request, PartitionIndex index, ClientEffects& fx);
-  void receive(Time now, NodeId broker, const Message& answer, ClientEffects& fx);
-  void connection_lost(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
-  void tick(Time now, ClientEffects& fx);
+  void appended(ClientStep& step, std::int64_t request, PartitionIndex index);
+  void receive(ClientStep& step, Endpoint from, const Message& answer);
+  void connection_lost(ClientStep& step, Endpoint endpoint, Disconnect why);
+  void tick(ClientStep& step);
+  /// Their host has lost power, and with it the records in their buffers. The next tick is that of a new process.
+  void crashed(ClientStep& step);
   [[nodiscard]] Time wake_at() const;
 
   void reschedule(Time now, const kraft::NextRun& next_run) {
@@ -46,6 +49,9 @@ class Producers {
     std::deque<Written> queue;
     bool in_flight = false;
     std::size_t sent = 0;  // so many of the queue are in the request under way
+    NodeId sent_to = kNobody;
+    /// librdkafka sends later records behind a request that waits, so its oldest request on the connection is this old.
+    std::optional<Time> pipelined_since{};
     Time retry_at{};
     LeaderEpoch tried{-1};  // with the leader of that epoch; a newer one is tried at once (KIP-951)
     int failures = 0;
@@ -59,34 +65,41 @@ class Producers {
   };
   struct Request {
     NodeId broker;
-    Time deadline{};
     std::vector<PartitionIndex> partitions{};
   };
 
   [[nodiscard]] Partition& at(PartitionIndex index) { return partitions_[static_cast<std::size_t>(index.value())]; }
-  void write(Time now);
-  void expire(Time now, PartitionIndex index, ClientEffects& fx);
-  void detect_stall(Time now, PartitionIndex index, ClientEffects& fx);
-  void send_to(Time now, NodeId leader, ProduceRequest request, ClientEffects& fx);
-  void send(Time now, ClientEffects& fx);
-  void produced(Time now, NodeId broker, const Produced& result, ClientEffects& fx);
-  void retry(Time now, PartitionIndex index, bool was_sent, ClientEffects& fx);
+  bool write(ClientStep& step);
+  void block(ClientStep& step);
+  bool expire(ClientStep& step, PartitionIndex index);
+  void detect_stall(ClientStep& step, PartitionIndex index);
+  void check_timeouts(ClientStep& step);
+  [[nodiscard]] Time timeouts_checked_at() const;
+  void send_to(ClientStep& step, NodeId leader, ProduceRequest request);
+  void send(ClientStep& step);
+  void follow_leaders();
+  void produced(ClientStep& step, NodeId broker, const Produced& result);
+  void retry(ClientStep& step, PartitionIndex index);
   [[nodiscard]] Time sends_at(PartitionIndex index) const;
-  [[nodiscard]] std::optional<NodeId> silent(Time now) const;
-  void fail(Time now, NodeId broker, Disconnect why, ClientEffects& fx);
+  void fail(ClientStep& step, NodeId broker, Disconnect why);
+  void fail_records(ClientStep& step, std::int64_t records) const;
   [[nodiscard]] static std::int64_t sent_records(const Partition& partition);
-  static void dequeue_sent(Partition& partition);
-  void succeeded(Time now, PartitionIndex index, ClientEffects& fx);
+  /// Removes the oldest write, and returns its number of records.
+  std::int64_t dequeue(Partition& partition);
+  void dequeue_sent(Partition& partition);
+  void succeeded(ClientStep& step, PartitionIndex index);
 
   std::int32_t client_;
   cluster::DataClients these_;
   ClientConfig config_;
+  ClientConnections connections_;
   ClientMetadata metadata_;
   ClientReasons reasons_;
+  ProducerBuffer buffer_;
   std::vector<Partition> partitions_;  // by index
   std::map<std::int64_t, Request> requests_;
-  std::set<NodeId> disconnected_;  // acks=0: records for these brokers stay queued until a connection is ready
-  std::int64_t last_id_ = 0;
+  std::optional<Time> blocked_since_;  // the application waits for space for its present record
+  Time last_woken_{};                  // the Java client's sender thread
   Time next_write_{};
   Time next_probe_{};
 };

@@ -21,11 +21,11 @@ void add_once(std::vector<NodeId>& nodes, NodeId node) {
 
 }  // namespace
 
-RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, std::size_t sampled)
-    : spec_(spec.recovery), sampled_(static_cast<std::int32_t>(sampled)), backlogs_(spec.recovery->partitions) {
+RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, const std::vector<Place>& sampled)
+    : spec_(spec.recovery), backlogs_(spec.recovery->partitions) {
   Layout layout;
   std::int32_t first = 0;
-  for (std::size_t group = 0; group < spec.topics.size(); ++group) {
+  for (std::size_t group = 0; group < spec.topics.size() && !spec.topics[group].is_implicit; ++group) {
     for (std::int32_t i = 0; i < spec.topics[group].count; ++i) {
       layout.topics.push_back({.name = cluster::initial_topic_name(spec, group, i),
                                .first = first,
@@ -34,6 +34,10 @@ RecoveryModel::RecoveryModel(const cluster::ClusterSpec& spec, std::size_t sampl
       layout.by_name.emplace(layout.topics.back().name, layout.topics.size() - 1);
       first += spec.topics[group].partitions;
     }
+  }
+  for (const Place& place : sampled) {
+    if (place.topic >= std::ssize(layout.topics)) continue;
+    sampled_.push_back(layout.topics[static_cast<std::size_t>(place.topic)].first + place.partition);
   }
   layout_ = std::make_shared<const Layout>(std::move(layout));
   for (const cluster::NodeSpec& node : spec.brokers) {
@@ -236,6 +240,12 @@ void RecoveryModel::observe(const cluster::Observation& observation) {
   }
 }
 
+void RecoveryModel::throttle(const cluster::Operation& reassignment) {
+  for (const cluster::ReplicaAssignment& assignment : reassignment.assignments) {
+    if (const auto partition = find(assignment.topic, assignment.index)) throttles_[*partition] = reassignment.throttle;
+  }
+}
+
 void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluster::PartitionStatus& status) {
   const std::vector<const Cohort*> before = backlogs_.cohorts_of(partition);
   const cluster::PartitionSize size = layout_->topics[topic_of(partition)].size;
@@ -243,13 +253,20 @@ void RecoveryModel::update(kraft::Time now, std::int32_t partition, const cluste
     const auto known = std::ranges::find(before, broker, [](const Cohort* cohort) { return cohort->state.broker; });
     if (known != before.end()) return (*known)->state;
     const std::int64_t lag = before.empty() ? 0 : cluster::scaled(size.bytes, kMillibytesPerByte);
-    return ReplicaState{.broker = broker, .leader = kNobody, .size = size.bytes, .is_bounded = size.stated, .lag = lag};
+    const auto throttle = throttles_.find(partition);
+    return ReplicaState{.broker = broker,
+                        .leader = kNobody,
+                        .size = size.bytes,
+                        .is_bounded = size.stated,
+                        .lag = lag,
+                        .throttle = throttle == throttles_.end() ? 0 : throttle->second};
   };
   const NodeId leader = status.leader.value_or(kNobody);
   std::vector<ReplicaState> states;
   for (const NodeId broker : status.replicas) {
     ReplicaState& state = states.emplace_back(state_of(broker));
     state.in_isr = std::ranges::count(status.isr, broker) > 0;
+    if (state.in_isr) state.throttle = 0;
     state.under_min_isr = std::ssize(status.isr) < status.min_isr;
     if (std::exchange(state.leader, leader) != leader && leader != kNobody) {
       // What the new leader lacks is truncated everywhere. One that is down is replaced before anyone fetches from it.
@@ -271,9 +288,10 @@ void RecoveryModel::note_departure(kraft::Time now, const std::vector<const Coho
   if (after.leader) {
     const auto in_isr = [](const Cohort* cohort) { return cohort->state.in_isr; };
     if (std::ssize(after.isr) >= after.min_isr || std::ranges::count_if(before, in_isr) < after.min_isr) return;
-    departed = (*std::ranges::find_if(before, [&](const Cohort* cohort) {
-                 return in_isr(cohort) && std::ranges::count(after.isr, cohort->state.broker) == 0;
-               }))->state.broker;
+    const auto left = std::ranges::find_if(before, [&](const Cohort* cohort) {
+      return in_isr(cohort) && std::ranges::count(after.isr, cohort->state.broker) == 0;
+    });
+    departed = (*left)->state.broker;
   }
   cluster::LeftDuringRecovery* departure = nullptr;
   for (const Cohort* cohort : before) {

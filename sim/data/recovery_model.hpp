@@ -16,14 +16,21 @@
 #include "sim/cluster/timer_phases.hpp"
 #include "sim/data/backlogs.hpp"
 #include "sim/data/message.hpp"
+#include "sim/data/partitions_in_use.hpp"
 #include "sim/data/recovery_step.hpp"
 
 namespace kraftsim::data {
 
 class RecoveryModel {
  public:
-  /// The first `sampled` partitions have real replicas, which request their own ISR changes.
-  RecoveryModel(const cluster::ClusterSpec& spec, std::size_t sampled);
+  /// The `sampled` partitions have real replicas, which request their own ISR changes. The model leaves out an implicit
+  /// offsets topic, which has no size.
+  RecoveryModel(const cluster::ClusterSpec& spec, const std::vector<Place>& sampled);
+
+  /// Their numbers in the model, in ascending order.
+  [[nodiscard]] const std::vector<std::int32_t>& sampled() const { return sampled_; }
+  /// Limits the rate at which the replicas that the reassignment adds are copied.
+  void throttle(const cluster::Operation& reassignment);
 
   /// Makes the model advance at the present time.
   void wake(world::World& world);
@@ -112,7 +119,8 @@ class RecoveryModel {
 
   std::shared_ptr<const cluster::RecoverySpec> spec_;
   std::shared_ptr<const Layout> layout_;
-  std::int32_t sampled_;
+  std::vector<std::int32_t> sampled_;
+  std::map<std::int32_t, std::int64_t> throttles_;  // of the latest reassignment of each partition
   std::vector<Broker> brokers_;
   Backlogs backlogs_;
   std::map<NodeId, cluster::LeftDuringRecovery> departures_;  // since the last step

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kIsrRetry = 500ms;      // between two requests to expand the same ISR
+constexpr Duration kIsrRetry = 500ms;      // after a request to expand an ISR that has had no effect
 constexpr Duration kLeastFetchWait = 1ms;  // simulated time must advance, even on a network without latency
 constexpr Duration kStartupBackoff = 1s;   // the longest fetch backoff of a partition that is being created
 
@@ -111,6 +111,11 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
   std::erase_if(partition.joining, [&](NodeId replica) {
     return new_epoch || contains(state.isr, replica) || !contains(state.active, replica);
   });
+  if (state.version > before.version && partition.joining.empty()) partition.asked_at = kLongAgo;
+  if (contains(before.replicas, self_) && !contains(state.replicas, self_)) {  // a reassignment has removed it
+    partition.log = {};
+    partition.written.clear();
+  }
   if (state.now.leader == self_) {
     if (new_epoch) {
       // A new leader knows no follower's offset: the high watermark stays until all of the ISR have fetched. A broker
@@ -127,6 +132,11 @@ void ReplicaManager::learn(Time now, PartitionIndex index, const PartitionState&
         if (continues && previous.contains(replica)) follower.end = previous.at(replica).end;
       }
       fx.begun.push_back(index);
+    }
+    // In KRaft mode a reassignment adds replicas within a leader epoch.
+    std::erase_if(partition.followers, [&](const auto& each) { return !contains(state.replicas, each.first); });
+    for (const NodeId replica : state.replicas) {
+      if (replica != self_) partition.followers.try_emplace(replica);
     }
     advance(now, partition);
   } else {
@@ -349,21 +359,23 @@ bool ReplicaManager::has_news(const FetchFrom& fetch, bool follower) const {
 
 /// DelayedFetch: until there is something to say, or it has waited for long enough.
 void ReplicaManager::serve_fetches(Time now, Effects& fx) {
-  std::erase_if(fetches_, [&](DelayedFetch& delayed) {
-    const auto& request = get<FetchRequest>(delayed.request.body);
-    const bool follower = request.follower != kNobody;
-    const auto is_news = [&](const FetchFrom& fetch) { return has_news(fetch, follower); };
-    const bool waits = now < delayed.deadline && std::ranges::none_of(request.partitions, is_news);
-    if (waits && now < delayed.interim_at) return false;
-    delayed.interim_at = now + request.interim_every;
-    FetchResponse response{.interim = waits};
-    response.partitions.reserve(request.partitions.size());
-    for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, follower));
-    fx.answers.emplace_back(delayed.from, Message{.id = delayed.request.id,
-                                                  .client = delayed.request.client,
-                                                  .body = std::move(response)});
-    return !waits;
-  });
+  std::erase_if(fetches_, [&](DelayedFetch& delayed) { return serve_fetch(now, delayed, fx); });
+}
+
+bool ReplicaManager::serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) const {
+  const auto& request = get<FetchRequest>(delayed.request.body);
+  const bool follower = request.follower != kNobody;
+  const auto is_news = [&](const FetchFrom& fetch) { return has_news(fetch, follower); };
+  const bool waits = now < delayed.deadline && std::ranges::none_of(request.partitions, is_news);
+  if (waits && now < delayed.interim_at) return false;
+  delayed.interim_at = now + request.interim_every;
+  FetchResponse response{.interim = waits};
+  response.partitions.reserve(request.partitions.size());
+  for (const FetchFrom& fetch : request.partitions) response.partitions.push_back(read(fetch, follower));
+  fx.answers.emplace_back(delayed.from, Message{.id = delayed.request.id,
+                                                .client = delayed.request.client,
+                                                .body = std::move(response)});
+  return !waits;
 }
 
 void ReplicaManager::answer_metadata(const Caller& from, const Message& request, std::vector<NodeId> live_brokers,
@@ -394,8 +406,15 @@ void ReplicaManager::receive(Time now, const Caller& from, const Message& messag
                  [](const MetadataRequest&) {},  // see answer_metadata
                  [](const MetadataResponse&) {},
                  [](const ProduceResponse&) {},
+                 [](const GroupRequest&) {},  // see GroupCoordinator
+                 [](const GroupResponse&) {},
              },
              message.body);
+  // A consumer's fetch changes no log, so the requests that already wait need no second look.
+  if (const auto* fetch = get_if<FetchRequest>(&message.body); fetch != nullptr && fetch->follower == kNobody) {
+    if (serve_fetch(now, fetches_.back(), fx)) fetches_.pop_back();
+    return;
+  }
   serve_produces(now, fx);
   serve_fetches(now, fx);
 }
@@ -447,7 +466,8 @@ void ReplicaManager::reconnected(Time now, NodeId leader, const Message& message
 
 /// An error that repeats is reported once.
 void ReplicaManager::report_backoff(PartitionIndex index, NodeId leader, Error error, Effects& fx) {
-  if (std::exchange(at(index).fetch_error, error) == error || error == Error::kNone) return;
+  if (std::exchange(at(index).fetch_error, error) == error) return;
+  if (error == Error::kNone || error == Error::kFencedLeaderEpoch) return;  // no backoff follows
   using Kind = cluster::Reason::Kind;
   fx.reasons.push_back({.kind = error == Error::kNetworkException ? Kind::kUnreachable : Kind::kRejection,
                         .request = "Fetch",
@@ -483,7 +503,9 @@ void ReplicaManager::fetched(Time now, NodeId leader, const Message& message, co
     if (result.error != Error::kNone) {
       // A long backoff must not carry the creation of the initial topics into the measured part of the run.
       const Duration most = partition.was_replicated ? config_.fetch_backoff : kStartupBackoff;
-      delayed_[result.partition] = now + std::min(config_.fetch_backoff, most);
+      // AbstractFetcherThread.onPartitionFenced waits for the new epoch.
+      const bool is_fenced = result.error == Error::kFencedLeaderEpoch;
+      delayed_[result.partition] = is_fenced ? kraft::kNever : now + std::min(config_.fetch_backoff, most);
     } else if (result.diverging) {
       const EpochEnd own = partition.log.end_of(result.diverging->epoch);
       partition.log.truncate(std::min(own.end, result.diverging->end));

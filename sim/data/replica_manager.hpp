@@ -168,6 +168,8 @@ class ReplicaManager {
   [[nodiscard]] Fetched read(const FetchFrom& fetch, bool follower) const;
   [[nodiscard]] bool has_news(const FetchFrom& fetch, bool follower) const;
   void serve_fetches(Time now, Effects& fx);
+  /// Returns whether the request is complete.
+  bool serve_fetch(Time now, DelayedFetch& delayed, Effects& fx) const;
 
   [[nodiscard]] Duration fetch_wait() const;
   void reconnected(Time now, NodeId leader, const Message& message, Effects& fx);

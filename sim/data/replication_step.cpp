@@ -51,7 +51,8 @@ class RecoveryModel::Replication {
     std::int64_t in_sync_rate = 0;  // that they receive together, if produced to
     std::int64_t behind = 0;
     std::int64_t behind_rate = 0;
-    std::int64_t deepest = 0;  // backlog of one replica, in bytes
+    std::int64_t deepest = 0;   // backlog of one replica, in bytes
+    std::int64_t throttle = 0;  // the highest among the replicas that are behind; 0: none has one
     std::vector<std::size_t> resources{};
   };
   struct Resource {
@@ -65,7 +66,7 @@ class RecoveryModel::Replication {
     bool is_blocked = false;    // in some of its partitions
     std::int64_t slowest = -1;  // nanoseconds that its slowest transfer needs
   };
-  enum BrokerResource : std::uint8_t { kInbound, kOutbound, kDisk, kPerBroker };
+  enum BrokerResource : std::uint8_t { kInbound, kOutbound, kDisk, kThrottle, kPerBroker };
 
   static std::size_t index_of(const Broker& broker) {
     return static_cast<std::size_t>(broker.id.value() - cluster::kFirstBroker);
@@ -120,6 +121,7 @@ class RecoveryModel::Replication {
       if (fetches) {
         transfer.behind += cohort.count();
         transfer.behind_rate += rate_of(cohort);
+        transfer.throttle = std::max(transfer.throttle, state.throttle);
         transfer.deepest = std::max(transfer.deepest, state.lag / kMillibytesPerByte);
       } else if (state.must_catch_up()) {
         Progress& progress = count_backlog(follower, cohort);
@@ -180,6 +182,7 @@ class RecoveryModel::Replication {
       resources_.push_back(
           {.broker = broker.id,
            .what = {.kind = Kind::kFollowerDisk, .bandwidth = is_stalled ? 0 : disk_bandwidth(world_, broker)}});
+      resources_.push_back({.broker = broker.id, .what = {.kind = Kind::kThrottle}});
     }
     for (Transfer& transfer : transfers_) {
       transfer.resources = {resource_of(*transfer.follower, kInbound), resource_of(*transfer.follower, kDisk)};
@@ -190,6 +193,11 @@ class RecoveryModel::Replication {
       }
       const std::int64_t load = transfer.is_produced_to ? transfer.in_sync_rate : 0;
       for (const std::size_t resource : transfer.resources) resources_[resource].load += load;
+      if (transfer.throttle > 0) {  // follower.replication.throttled.rate
+        transfer.resources.push_back(resource_of(*transfer.follower, kThrottle));
+        std::int64_t& limit = resources_[transfer.resources.back()].what.bandwidth;
+        limit = std::max(limit, transfer.throttle);
+      }
       // Older records than the leader's page cache holds are read from its disk.
       if (cluster::scaled(transfer.deepest, transfer.leader->replicas) > model_.spec_->page_cache) {
         transfer.resources.push_back(resource_of(*transfer.leader, kDisk));
@@ -319,7 +327,7 @@ class RecoveryModel::Replication {
     std::ranges::sort(partitions);
     partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
     for (const std::int32_t partition : partitions) {
-      if (partition >= model_.sampled_) request_isr(partition);
+      if (!std::ranges::binary_search(model_.sampled_, partition)) request_isr(partition);
     }
     for (Broker& broker : model_.brokers_) {
       if (now_ >= broker.next_isr_check) broker.next_isr_check = now_ + broker.lag_time_max / 2;

@@ -25,7 +25,8 @@ template <class Struct> struct KeptMembers;
   }
 
 KRAFTSIM_KEPT(check::KnownBugHit, name, summary, invariant, detail, first_at, count, affects_safety);
-KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config);
+KRAFTSIM_KEPT(cluster::DataClients, reads, count, partitions, acks, every, config, name, rack, library, commit, rate,
+              record_size);
 KRAFTSIM_KEPT(cluster::DiskUsage, node, capacity, peak_bytes, filled, full_after, bounded_at, log_bytes_per_hour,
               snapshot_bytes, segment_bytes, held_by_segment);
 KRAFTSIM_KEPT(cluster::GateWait, node, before_restart, from, to, obstacle);
@@ -37,7 +38,10 @@ KRAFTSIM_KEPT(measure::Availability, partitions, outages, samples, losses, contr
               longest_at_least);
 KRAFTSIM_KEPT(measure::AvailabilitySample, at, partitions);
 KRAFTSIM_KEPT(measure::CommitStages, lingered_ns, leader_durable_ns, replicated_ns, total_ns, when, at);
-KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors);
+KRAFTSIM_KEPT(measure::Data, clients, writing_longest, reading_longest, lost, failed, errors, impacts, stalls);
+KRAFTSIM_KEPT(measure::ClientImpact, longest, open, partitions, failed, rebalances, reread, commits_longest,
+              commits_open);
+KRAFTSIM_KEPT(measure::ClientStall, client, partition, leader, from, length, open);
 KRAFTSIM_KEPT(measure::Entry, at, kind, nodes, text, cause, duration, reasons, open, client, count, total, faults,
               obstructions, planned, visibility);
 KRAFTSIM_KEPT(measure::Visibility, state, into);

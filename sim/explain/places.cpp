@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/scenario/names.hpp"
 
 namespace kraftsim::scenario {
@@ -29,6 +30,8 @@ std::vector<std::string> places_of(const Document& document, const cluster::Conf
   if (key.role != keys::Role::kClient) return {fmt::format("/cluster/{}/config/{}", section_name(key.role), key.name)};
   std::vector<std::string> pointers;
   for (const Stated& clients : find_stated(document, "/workload/*/clients")) {
+    const auto library = cluster::find_client_key(key.name)->library;
+    if (library && clients.value->value("library", line(cluster::ClientLibrary::kJava)) != line(*library)) continue;
     pointers.push_back(fmt::format("{}/config/{}", clients.pointer, key.name));
   }
   return pointers;

@@ -6,6 +6,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/metadata/feature_control.hpp"
+#include "core/metadata/partition_control.hpp"
 #include "core/metadata/topic_control.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
@@ -69,6 +70,26 @@ node::Body controller_request(const cluster::QuorumChange& change) {
                            .max_version_level = metadata::metadata_version_level(change.metadata_version)}}};
 }
 
+metadata::AlterPartitionReassignmentsRequest reassignment_request(const Operation& operation) {
+  metadata::AlterPartitionReassignmentsRequest request;
+  for (const auto& [topic, index, replicas] : operation.assignments) {
+    if (request.topics.empty() || request.topics.back().name != topic) request.topics.push_back({.name = topic});
+    request.topics.back().partitions.push_back({kraft::PartitionId(index)});
+    request.topics.back().partitions.back().replicas.emplace(replicas.begin(), replicas.end());
+  }
+  return request;
+}
+
+metadata::ElectLeadersRequest election_request(const Operation& operation) {
+  metadata::ElectLeadersRequest request{.election_type = static_cast<std::int8_t>(metadata::ElectionType::kPreferred)};
+  auto& topics = request.topic_partitions.emplace();
+  for (const auto& [topic, index, replicas] : operation.assignments) {
+    if (topics.empty() || topics.back().topic != topic) topics.push_back({.topic = topic});
+    topics.back().partitions.push_back(kraft::PartitionId(index));
+  }
+  return request;
+}
+
 /// The node provider of each request in KafkaAdminClient.
 cluster::AdminClient::Route route_of(const node::Body& request) {
   const bool to_controller = holds_alternative<node::CreateTopicsRequest>(request) ||
@@ -81,9 +102,30 @@ cluster::AdminClient::Route route_of(const node::Body& request) {
   return to_controller ? cluster::AdminClient::Route::kController : cluster::AdminClient::Route::kLeastLoaded;
 }
 
+/// The first error of a partition in the response to a reassignment or an election. A needless election is no failure.
+Error partition_error(const node::Body& response) {
+  if (const auto* const elected = get_if<metadata::ElectLeadersResponse>(&response)) {
+    for (const auto& topic : elected->replica_election_results) {
+      for (const auto& result : topic.partition_result) {
+        if (result.error_code != Error::kNone && result.error_code != Error::kElectionNotNeeded) {
+          return result.error_code;
+        }
+      }
+    }
+  } else if (const auto* const moved = get_if<metadata::AlterPartitionReassignmentsResponse>(&response)) {
+    for (const auto& topic : moved->responses) {
+      for (const auto& result : topic.partitions) {
+        if (result.error_code != Error::kNone) return result.error_code;
+      }
+    }
+  }
+  return Error::kNone;
+}
+
 /// The error with which the call has ended, empty for success; none if it is to be tried again.
-std::optional<std::string> outcome_of(const node::Rpc& answer, int attempts) {
-  const Error error = node::error_of(answer.body);
+std::optional<std::string> outcome_of(const node::Rpc& answer, const Operation& operation, int attempts) {
+  Error error = node::error_of(answer.body);
+  if (error == Error::kNone && !operation.assignments.empty()) error = partition_error(answer.body);
   // KafkaAdminClient reports any other error in a response, even a retriable one; only unregisterBroker does not.
   const bool unregisters = holds_alternative<metadata::UnregisterBrokerResponse>(answer.body);
   if (error == Error::kNotController || (unregisters && error == Error::kRequestTimedOut)) return std::nullopt;
@@ -172,6 +214,8 @@ void Clients::ask(Time now, std::uint64_t id, NodeId broker, const std::vector<H
 node::Body Clients::request_for(const Operation& operation, const std::vector<Host>& hosts) const {
   if (operation.id >= kFirstInitialTopics) return initial_[operation.id - kFirstInitialTopics];
   if (changes_quorum(operation)) return controller_request(operation.change);
+  if (operation.kind == Operation::Kind::kReassign) return reassignment_request(operation);
+  if (operation.kind == Operation::Kind::kElectPreferredLeaders) return election_request(operation);
   if (operation.kind == Operation::Kind::kAdminister) {
     // Who administers looks first at what there is, as some broker knows it.
     kraft::Rng rng(operation.draw);
@@ -213,10 +257,11 @@ void Clients::receive(world::World& world, const node::Message& answer, const st
   const auto id = static_cast<std::uint64_t>(correlation.value());
   const auto open = open_.find(id);
   if (open == open_.end()) return;
+  const Open& call = open->second;
   const std::optional<std::string> outcome =
-      visit(kraft::overloaded{[&](const raft::Message& m) { return outcome_of(m, open->second.attempts); },
-                                   [&](const node::Rpc& rpc) { return outcome_of(rpc, open->second.attempts); }},
-                 answer);
+      visit(kraft::overloaded{[&](const raft::Message& m) { return outcome_of(m, call.attempts); },
+                              [&](const node::Rpc& rpc) { return outcome_of(rpc, call.operation, call.attempts); }},
+            answer);
   if (outcome) {
     finish(id, *outcome, effects);
     create_initial_topics(world, hosts, effects);

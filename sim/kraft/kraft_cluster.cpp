@@ -27,6 +27,7 @@ namespace {
 
 constexpr Duration kForEver = std::chrono::hours(24 * 365 * 100);
 constexpr Duration kZookeepersPatience = std::chrono::seconds(30);  // request.timeout.ms, as KafkaServer waits
+constexpr std::uint8_t kFenceCheckWinsPercent = 58;  // 14 of 24 pauses of a Kafka 4.4.0 controller on two idle cores
 
 std::vector<raft::ReplicaKey> first_voters(const ClusterSpec& spec) {
   std::vector<raft::ReplicaKey> keys;
@@ -63,7 +64,7 @@ world::WorldOptions KraftCluster::prepare(const ClusterSpec& spec, world::WorldO
 
 KraftCluster::KraftCluster(const ClusterSpec& spec, const world::WorldOptions& options)
     : KraftCluster(spec, options.seed, cluster::Common(world::World(prepare(spec, options))),
-                   cluster::Common(data::DataPlane(spec))) {
+                   cluster::Common(data::DataPlane(spec, options.seed))) {
   for (const Host& host : hosts_) {
     const auto partner = cluster::partner_of(*spec_, host.id);
     if (partner && cluster::is_broker(host.id)) world_->share_process(host.id, *partner);
@@ -195,7 +196,11 @@ void KraftCluster::handle(const world::Happening& happening) {
           [&](const world::TimerFired& t) {
             at(t.node, [&](Host& host) {
               world_->occupy({t.node, t.thread}, host.service.sample(Service::kTimer));
-              t.thread == kRaftThread ? step_raft(host, raft::Tick{}) : step_main(host, node::Tick{});
+              if (t.thread == kRaftThread) return step_raft(host, raft::Tick{});
+              const Time resumed = world_->resumed_at(t.node);
+              node::Tick tick;
+              if (resumed > Time{}) tick.resumed = world_->local_now(t.node) - (world_->now() - resumed);
+              step_main(host, tick);
             });
           },
           [&](const world::WriteDone& w) {
@@ -212,7 +217,6 @@ void KraftCluster::handle(const world::Happening& happening) {
             if (touched_ < hosts_.size()) on_crashed(hosts_[touched_], happening.at);
           },
           [&](const world::Started& s) {
-            if (s.node == cluster::kClientNode && data_.is_own()) data_->started(*world_, s.node);
             touched_ = index_of(s.node);
             if (touched_ < hosts_.size()) start_process(hosts_[touched_]);
           },
@@ -336,6 +340,8 @@ void KraftCluster::start_process(Host& host) {
       config.migration = enabled != host.spec->config.end() && enabled->second != 0;
     }
     set_feature_support(host, config);
+    // From Kafka 4.0 the request handlers note heartbeats, so after a pause they race with the controller's timer.
+    world_->check_timer_first({host.id, kMainThread}, config.periodic_tasks ? kFenceCheckWinsPercent : 100);
     if (host.spec->engine == cluster::Engine::kNative) {
       start_raft(config.raft);
     } else {
@@ -463,6 +469,7 @@ std::int64_t KraftCluster::unreadable_on(NodeId broker, const kraft::metadata::I
 // ---- clients ----
 
 void KraftCluster::submit(const Operation& operation) {
+  data_->submitted(operation);
   Clients::Effects effects;
   clients_.submit(*world_, operation, hosts_, effects);
   carry_out(std::move(effects));
@@ -723,6 +730,7 @@ std::vector<NodeId> KraftCluster::resolve(const cluster::Target& target, Rng& rn
       if (leading) nodes = {*leading};
       break;
     case Kind::kPartitionLeader: return cluster::partition_leader(target, partitions());
+    case Kind::kGroupCoordinator: return resolve(data_->coordinator_target(target), rng);
     case Kind::kAnyFollower:
       pick([&](const Host& host) { return host.controller() != nullptr && host.id != leading; });
       break;

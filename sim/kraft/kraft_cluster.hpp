@@ -68,6 +68,9 @@ class KraftCluster final : public cluster::ControlPlane {
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
+  [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
+    return spec_->workload.data_clients;
+  }
   void stop_cleanly(NodeId node) override;
   [[nodiscard]] bool reads_wall_clock() const override { return true; }
   [[nodiscard]] bool keeps_disk_contents() const override { return true; }

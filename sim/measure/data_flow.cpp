@@ -2,6 +2,7 @@
 #include "sim/measure/data_flow.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace kraftsim::measure {
@@ -49,11 +50,48 @@ std::vector<DataStandstill> DataFlow::standstills(Time began, Time end) const {
   return standstills;
 }
 
-std::string who(const std::vector<cluster::DataClients>& clients, std::int32_t client) {
-  const cluster::DataClients& these = clients.at(static_cast<std::size_t>(client));
-  if (these.reads) return "consumers";
-  const auto differs = [&](const cluster::DataClients& other) { return !other.reads && other.acks != these.acks; };
-  return std::ranges::any_of(clients, differs) ? "producers with acks=" + line(these.acks) : "producers";
+namespace {
+
+using cluster::DataClients;
+
+/// The settings that reports use to tell clients apart; the first is that of `who`'s "with".
+std::array<std::string, 4> traits(const DataClients& clients) {
+  const std::string commit = clients.is_group() ? "commit=" + line(clients.commit) : "no group";
+  return {clients.reads ? "" : "acks=" + line(clients.acks),
+          clients.library == cluster::ClientLibrary::kJava ? "Java" : line(clients.library),
+          clients.reads ? commit : "", clients.rack ? "rack " + *clients.rack : "no rack"};
+}
+
+}  // namespace
+
+std::string distinction(const std::vector<DataClients>& clients, std::int32_t client) {
+  const DataClients& these = clients.at(static_cast<std::size_t>(client));
+  const auto own = traits(these);
+  std::array<bool, std::tuple_size_v<decltype(own)>> differs{};
+  bool has_others = false;
+  bool has_twin = false;
+  for (const DataClients& other : clients) {
+    if (&other == &these || other.reads != these.reads) continue;
+    const auto theirs = traits(other);
+    for (std::size_t i = 0; i < own.size(); ++i) differs[i] = differs[i] || own[i] != theirs[i];
+    has_others = true;
+    has_twin = has_twin || own == theirs;
+  }
+  if (!has_others) return {};
+  if (these.name.find_first_not_of("0123456789") != std::string::npos) return these.name;
+  std::string text = has_twin && !these.name.empty() ? "entry " + these.name : "";
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    if (differs[i]) text += (text.empty() ? "" : ", ") + own[i];
+  }
+  return text;
+}
+
+std::string who(const std::vector<DataClients>& clients, std::int32_t client) {
+  const DataClients& these = clients.at(static_cast<std::size_t>(client));
+  const std::string role = these.reads ? "consumers" : "producers";
+  const std::string text = distinction(clients, client);
+  if (text.empty()) return role;
+  return text == traits(these).front() ? role + " with " + text : role + " (" + text + ")";
 }
 
 }  // namespace kraftsim::measure

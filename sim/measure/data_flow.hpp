@@ -45,7 +45,10 @@ class DataFlow {
   std::map<std::int32_t, Client> clients_;
 };
 
-/// "producers", "consumers"; "producers with acks=1" where others differ in that.
+/// What tells these producers or consumers from the others: their name, or else the settings in which they differ, as
+/// in "acks=1" or "librdkafka, rack a". Empty if there are no others.
+[[nodiscard]] std::string distinction(const std::vector<cluster::DataClients>& clients, std::int32_t client);
+/// "producers", "producers with acks=1", "consumers (rack a)".
 [[nodiscard]] std::string who(const std::vector<cluster::DataClients>& clients, std::int32_t client);
 
 }  // namespace kraftsim::measure

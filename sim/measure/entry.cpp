@@ -14,8 +14,8 @@ std::string line(Visibility::State state) {
 }
 
 Time start_of(const Entry& entry) {
-  const bool at_its_end =
-      entry.kind == Kind::kStopped || entry.kind == Kind::kEnsembleLeader || entry.kind == Kind::kBrokersBack;
+  const bool at_its_end = entry.kind == Kind::kStopped || entry.kind == Kind::kReassignment ||
+                          entry.kind == Kind::kEnsembleLeader || entry.kind == Kind::kBrokersBack;
   return at_its_end ? entry.at - entry.duration.value_or(Duration{}) : entry.at;
 }
 

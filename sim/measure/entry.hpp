@@ -57,7 +57,7 @@ struct Entry {
   Visibility visibility{};
 };
 
-/// When it began. A stop, a new ensemble leader and returning brokers are reported at the end of their duration.
+/// When it began. A stop, a reassignment, a new ensemble leader and returning brokers are reported at their end.
 [[nodiscard]] Time start_of(const Entry& entry);
 
 /// The restart of node `count` of `total` by a rolling restart.

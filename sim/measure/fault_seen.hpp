@@ -29,6 +29,8 @@ struct FaultSeen {
   std::vector<cluster::DirectedLink> slow_links{};   // links that it delays severely
   std::vector<NodeId> started{};         // who was down and started as it ended
   std::optional<std::size_t> planned{};  // index into Scenario::faults
+  std::vector<NodeId> clients{};         // see cluster::Stroke
+  std::vector<NodeId> reachable{};       // likewise
 
   /// It is the restart of one process by a rolling restart, and lasts until that process is started.
   [[nodiscard]] bool is_of_roll() const {

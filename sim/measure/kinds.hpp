@@ -81,7 +81,11 @@ struct KindDescriptor {
   ROW(kCatchUp, "catch_up", "replica catch-up", 2, kPartitions, kRepeats)                                       \
   ROW(kLeftDuringRecovery, "left_during_recovery", "in-sync replica lost during a recovery", 4, kPartitions)    \
   ROW(kProcessStarted, "process_started", "process start", 0, kNothing)                                         \
-  ROW(kDeletionWaiting, "deletion_waiting", "topic deletion waiting for a broker", 2, kNothing)
+  ROW(kDeletionWaiting, "deletion_waiting", "topic deletion waiting for a broker", 2, kNothing)                 \
+  ROW(kGroupRebalance, "group_rebalance", "consumer group rebalance", 2, kNothing)                              \
+  ROW(kCommitsUnavailable, "offset_commits_unavailable", "consumers could not commit offsets", 1, kNothing)     \
+  ROW(kPartitionChange, "partition_change", "reassignment or leader election requested", 2, kNothing)           \
+  ROW(kReassignment, "reassignment", "outcome of a reassignment", 4, kNothing)
 
 #define KRAFTSIM_KIND_ENUMERATOR(kind, ...) kind,
 enum class Kind : std::uint8_t {

@@ -110,6 +110,24 @@ Bound writing(const Measures& measures, std::size_t) { return client_outage(meas
 
 Bound reading(const Measures& measures, std::size_t) { return client_outage(measures, Missed::What::kReading); }
 
+/// A group that cannot read or commit may still rebalance, and then reads its uncommitted records again.
+Bound groups(const Measures& measures, std::size_t) {
+  return measured_if(measures.unfinished.recent_fault || measures.is_open(Missed::What::kReading) ||
+                     std::ranges::any_of(measures.data.impacts, &ClientImpact::commits_open));
+}
+
+/// The next automatic commit may be the first to meet a failed broker.
+Bound offset_commits(const Measures& measures, std::size_t) {
+  return measured_if(measures.unfinished.recent_fault || measures.unfinished.silent_broker ||
+                     std::ranges::any_of(measures.data.impacts, &ClientImpact::commits_open));
+}
+
+Bound reassignment(const Measures& measures, std::size_t) {
+  const auto is_open = [](const Entry& entry) { return entry.kind == Kind::kReassignment && entry.open; };
+  return measured_if(std::ranges::any_of(measures.events, is_open) ||
+                     std::ranges::count(measures.not_modelled, kReassignmentCopy, &NotModelled::mechanism) > 0);
+}
+
 /// The next leader's log decides which records survive, so the loss of a partition without a leader is not known yet.
 Bound records_lost(const Measures& measures, std::size_t) {
   return measured_if(measures.unfinished.records_at_risk ||

@@ -174,6 +174,29 @@ struct Unavailable {
   std::int64_t partitions_most = 0; // at any moment
 };
 
+/// The producers or the consumers of one clients entry could not use a partition for at least kNoticed.
+struct ClientStall {
+  std::int32_t client = 0;
+  std::int32_t partition = 0;
+  std::optional<NodeId> leader{};  // when it began
+  Time from{};
+  Duration length{};
+  bool open = false;
+};
+
+/// What the producers or the consumers of one clients entry went through.
+struct ClientImpact {
+  Duration longest{};
+  bool open = false;            // a stall lasts until the end
+  std::int64_t partitions = 0;  // with a ClientStall
+  std::int64_t failed = 0;      // records
+  // ---- of a consumer group ----
+  std::int64_t rebalances = 0;
+  std::int64_t reread = 0;  // records
+  Duration commits_longest{};
+  bool commits_open = false;
+};
+
 /// What producers and consumers went through.
 struct Data {
   std::vector<cluster::DataClients> clients;  // none: there were none
@@ -182,6 +205,8 @@ struct Data {
   std::int64_t lost = 0;                      // records that were acknowledged and are gone
   std::int64_t failed = 0;                    // that producers gave up
   std::map<std::string, std::int64_t> errors; // that were answered by another try, by Kafka's name
+  std::vector<ClientImpact> impacts;          // by client; results that release 0.4.0 or older has saved have none
+  std::vector<ClientStall> stalls;
   /// Some of the clients write, or read.
   [[nodiscard]] bool has(bool readers) const;
 };
@@ -220,6 +245,8 @@ struct NotModelled {
 };
 /// In results that release 0.4.0 has saved, it makes a run's mean operation latency a lower bound.
 inline constexpr std::string_view kAdminCallQueue = "admin_call_queue";
+/// It makes the duration of a reassignment a lower bound.
+inline constexpr std::string_view kReassignmentCopy = "reassignment_copy";
 
 /// Waits that had not ended when the run did, with their length so far.
 struct Unfinished {

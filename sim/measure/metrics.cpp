@@ -3,6 +3,7 @@
 #include "sim/measure/metrics.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <array>
 
 #include "core/base/check.hpp"
@@ -13,6 +14,12 @@
 
 namespace kraftsim::measure {
 namespace {
+
+/// Folds the impacts on the consumer groups; none if there is no group.
+template <class Fold> std::optional<std::int64_t> of_groups(const Measures& measures, Fold fold) {
+  if (std::ranges::none_of(measures.data.clients, &cluster::DataClients::is_group)) return std::nullopt;
+  return std::accumulate(measures.data.impacts.begin(), measures.data.impacts.end(), std::int64_t{0}, fold);
+}
 
 using Value = std::optional<std::int64_t>;
 using Samples = std::vector<std::int64_t>;
@@ -229,6 +236,31 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) {
              return m.data.has(/*readers=*/false) ? Value(m.data.failed) : Value();
            }}.open_if(so_far::writing, Subject::kClients),
+    Metric{"group_rebalances", Unit::kCount, "run", "times that a consumer group lost its partitions and rebalanced",
+           "kafka.consumer:type=consumer-coordinator-metrics rebalance-total",
+           [](const Measures& m, std::size_t) {
+             return of_groups(m, [](std::int64_t sum, const ClientImpact& each) { return sum + each.rebalances; });
+           }}.open_if(so_far::groups, Subject::kClients),
+    Metric{"records_reread", Unit::kCount, "run", "records that a consumer group read twice after a rebalance", "",
+           [](const Measures& m, std::size_t) {
+             return of_groups(m, [](std::int64_t sum, const ClientImpact& each) { return sum + each.reread; });
+           }}.open_if(so_far::groups, Subject::kClients),
+    Metric{"unavailable_offset_commits_longest", Unit::kNanoseconds, "run",
+           "longest time that a consumer group with partitions could not commit its offsets", "",
+           [](const Measures& m, std::size_t) {
+             return of_groups(m, [](std::int64_t most, const ClientImpact& each) {
+               return std::max<std::int64_t>(most, each.commits_longest.count());
+             });
+           }}.open_if(so_far::offset_commits, Subject::kClients),
+    Metric{"reassignment", Unit::kNanoseconds, "run",
+           "longest time from the request of a reassignment to its completion", "",
+           [](const Measures& m, std::size_t) {
+             Value longest;
+             for (const Entry& entry : m.events) {
+               if (entry.kind == Kind::kReassignment) longest = std::max(longest, nanoseconds(entry.duration));
+             }
+             return longest;
+           }}.open_if(so_far::reassignment),
     Metric{"brokers_fenced", Unit::kCount, "run",
            "times that a broker was fenced (ZooKeeper: deregistered), excluding controlled shutdowns",
            "kafka.controller:type=KafkaController,name=FencedBrokerCount",

@@ -161,6 +161,11 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
                             "while its commits wait. To measure the wait, add an administration workload and see "
                             "unavailable_changes."});
   }
+  if (seen.reassigns && !seen.models_recovery) {
+    gaps.push_back({.mechanism = std::string(kReassignmentCopy),
+                    .text = "the time that a reassignment needs to copy its replicas, and so its throttle. To simulate "
+                            "it, set cluster.topics[].size."});
+  }
   if (seen.has_zookeeper_disk_size) {
     gaps.push_back({.mechanism = "zookeeper_disk_size",
                     .text = "the space that ZooKeeper's transaction logs and snapshots take. disk.size limits only "

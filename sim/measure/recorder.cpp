@@ -29,6 +29,8 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
   inputs_.coordination = spec.coordination;
   inputs_.clients = spec.workload.data_clients;
   inputs_.models_recovery = spec.recovery != nullptr;
+  inputs_.reassigns = std::ranges::count(spec.workload.partition_changes, cluster::PartitionChange::Kind::kReassign,
+                                         &cluster::PartitionChange::kind) > 0;
   inputs_.dns = spec.connection.dns;
   inputs_.has_topics = !spec.topics.empty() || !spec.workload.create_topics.empty();
   const auto is_supervised = [](const cluster::NodeSpec& node) { return node.supervision != nullptr; };
@@ -75,7 +77,9 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
                                .controller = command_.active(),
                                .ensemble_leader = ensemble_.leader(),
                                .struck_leader = hits(failovers_.leader()) || hits(command_.active()),
-                               .planned = planned});
+                               .planned = planned,
+                               .clients = fault.clients,
+                               .reachable = fault.reachable});
   causes_.fault_started(fault, at);
   if (inputs_.faults.back().is_of_roll()) inputs_.faults.back().lasts = true;
   const cluster::FaultEffects effects = cluster::effects(fault.action);
@@ -242,7 +246,8 @@ void Recorder::look_at_broker(NodeId broker, Time at) {
 
 void Recorder::name_failure(const world::NameFailure& failure) {
   causes_.name_failed(failure);
-  availability_->link_blocked(failure.client, failure.server, failure.at, failure.until);
+  const NodeId client = cluster::is_client(failure.client) ? cluster::kClientNode : failure.client;
+  availability_->link_blocked(client, failure.server, failure.at, failure.until);
 }
 
 std::vector<UnservedStretch> Recorder::unserved(Time end) const { return availability_->finish(end).unserved; }

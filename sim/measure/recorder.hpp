@@ -25,6 +25,7 @@
 #include "sim/measure/data_flow.hpp"
 #include "sim/measure/election_rounds.hpp"
 #include "sim/measure/failovers.hpp"
+#include "sim/measure/group_log.hpp"
 #include "sim/measure/lanes.hpp"
 #include "sim/measure/measures.hpp"
 #include "sim/measure/presence.hpp"
@@ -134,6 +135,7 @@ class Recorder {
   std::multiset<Time> unanswered_;  // when operations were asked for that have no answer yet
   std::map<std::uint64_t, EpisodeId> admin_requests_;  // by operation
   DataFlow data_flow_;
+  GroupLog groups_;
   Lanes roles_;
   Lanes processes_;
   RunInputs inputs_;

@@ -197,8 +197,17 @@ template <> void Recorder::on(const Observation& observation, const cluster::Cli
 }
 
 template <> void Recorder::on(const Observation& observation, const cluster::RecordsFailed& failed) {
-  if (observation.at >= began_) measures_.data.failed += failed.records;
+  if (observation.at < began_) return;
+  measures_.data.failed += failed.records;
+  measures_.data.impacts.resize(inputs_.clients.size());
+  measures_.data.impacts.at(static_cast<std::size_t>(failed.client)).failed += failed.records;
 }
+
+template <> void Recorder::on(const Observation& observation, const cluster::GroupChanged& change) {
+  groups_.update(change, observation.at);
+}
+
+template <> void Recorder::on(const Observation&, const cluster::RecordsReread& reread) { groups_.update(reread); }
 
 template <> void Recorder::on(const Observation& observation, const cluster::Reason& reason) {
   reasons_.add(observation.node, reason, observation.at);

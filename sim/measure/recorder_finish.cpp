@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/measure/availability/tracker.hpp"
+#include "sim/measure/client_impacts.hpp"
 #include "sim/measure/episode_metrics.hpp"
 #include "sim/measure/model_gaps.hpp"
 #include "sim/measure/recorder.hpp"
@@ -149,6 +150,8 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
   measures.data.clients = inputs_.clients;
   std::vector<DataStandstill> data_standstills = data_flow_.standstills(began_, end);
   measure_client_stalls(data_standstills, measures);
+  std::vector<GroupOutage> groups = groups_.since(began_);
+  measure_client_impacts(data_standstills, groups, causes_, began_, end, measures.data);
 
   for (const Term& term : command_.terms()) {
     if (term.to && *term.to <= began_) continue;
@@ -184,7 +187,8 @@ Recording Recorder::finish(Time end, std::vector<NodeId> behind, bool cut_short,
                     .watched = std::move(watched),
                     .voters_behind = std::move(behind),
                     .began = began_,
-                    .end = end}};
+                    .end = end,
+                    .groups = std::move(groups)}};
 }
 
 Unfinished Recorder::unfinished(const Measures& measures, Time end) const {

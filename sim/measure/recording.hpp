@@ -9,7 +9,9 @@
 #include "sim/measure/changes.hpp"
 #include "sim/measure/command.hpp"
 #include "sim/measure/data_flow.hpp"
+#include "sim/measure/group_log.hpp"
 #include "sim/measure/measures.hpp"
+#include "sim/measure/partition_change_result.hpp"
 #include "sim/measure/reason_log.hpp"
 #include "sim/measure/run_inputs.hpp"
 #include "sim/measure/watched_faults.hpp"
@@ -31,6 +33,8 @@ struct Facts {
   std::vector<NodeId> voters_behind;
   Time began{};  // the scenario's time 0
   Time end{};
+  std::vector<GroupOutage> groups{};
+  std::vector<PartitionChangeResult> partition_changes{};
 };
 
 struct Recording {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/measure/client_tables.hpp"
 #include "sim/measure/jmx.hpp"
 
 namespace kraftsim::measure {
@@ -172,6 +173,8 @@ std::vector<TableCard> make_tables() {
                       return std::string(m.fencings[i].asked ? "clean stop" : "silence");
                     }}},
        .timeline = true},
+      clients_table(),
+      client_stalls_table(),
       {.name = "unavailable",
        .per = "stretch",
        .what = "outages of the controller, metadata operations, partition leaders, "

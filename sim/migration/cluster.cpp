@@ -101,7 +101,7 @@ bool is_enabled(const cluster::NodeSpec& node) {
 Parts::Parts(const cluster::ClusterSpec& spec, const world::WorldOptions& options)
     : spec_(std::make_shared<const cluster::ClusterSpec>(spec)),
       world_(prepare(spec, options)),
-      data_(spec),
+      data_(spec, options.seed),
       kraft_(part_of(spec, false), options.seed, cluster::Common<world::World>(&world_),
              cluster::Common<data::DataPlane>(&data_)),
       zookeeper_(part_of(spec, true), options.seed, cluster::Common<world::World>(&world_),
@@ -255,7 +255,6 @@ void MigrationCluster::start(const world::Happening& happening, NodeId id) {
   if (id == cluster::kClientNode) {
     kraft_.handle(happening);
     zookeeper_.handle(happening);
-    data_.started(world_, id);
   } else if (id == kShell) {
     zookeeper::Effects fx;
     shell_.start(world_.local_now(id), fx);
@@ -432,6 +431,7 @@ void MigrationCluster::send_on(const cluster::Operation& operation) {
 std::vector<NodeId> MigrationCluster::resolve(const cluster::Target& target, kraft::Rng& rng) const {
   using Kind = cluster::Target::Kind;
   if (auto fixed = cluster::fixed_nodes(target, *spec_)) return *std::move(fixed);
+  if (target.kind == Kind::kGroupCoordinator) return resolve(data_.coordinator_target(target), rng);
   if (target.kind == Kind::kActiveController) return active_ ? std::vector<NodeId>{*active_} : std::vector<NodeId>{};
   if (target.kind == Kind::kEnsembleLeader) return zookeeper_.resolve(target, rng);
   if (target.kind == Kind::kPartitionLeader) return cluster::partition_leader(target, partitions());

@@ -86,6 +86,9 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
+  [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
+    return spec_->workload.data_clients;
+  }
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override;
   void disk_failed(NodeId node) override { zookeeper_.disk_failed(node); }

@@ -28,6 +28,10 @@ std::string words(const FaultSeen& fault, cluster::Naming naming, bool supervise
     if (!holder || std::ranges::count(fault.nodes, *holder) == 0 || text.find(office) != std::string::npos) continue;
     text += "; " + cluster::name(*holder, naming) + " is " + office;
   }
+  if (!fault.clients.empty()) text += "; the clients there lose power too";
+  if (!fault.reachable.empty()) {
+    text += "; clients without a rack can still reach " + cluster::names(fault.reachable, naming);
+  }
   return text;
 }
 

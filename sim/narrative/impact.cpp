@@ -188,45 +188,78 @@ enum class ClientName : std::uint8_t { kStated, kImplied };
 std::string client_subject(const Measures& measures, std::int32_t client, ClientName subject) {
   const std::vector<cluster::DataClients>& all = measures.data.clients;
   if (subject == ClientName::kStated) return who(all, client) + " ";
-  const cluster::DataClients& clients = all[static_cast<std::size_t>(client)];
-  const auto differs = [&](const cluster::DataClients& other) { return !other.reads && other.acks != clients.acks; };
-  return !clients.reads && std::ranges::any_of(all, differs) ? "acks=" + line(clients.acks) + ": " : "";
+  const std::string text = distinction(all, client);
+  return text.empty() ? text : text + ": ";
 }
 
 /// The outages of one group of clients that had ended, or else those that had not.
-std::optional<std::string> client_outage_clause(const Measures& measures, std::int32_t client, bool open,
-                                                ClientName subject) {
+std::optional<std::string> client_outage_clause(const Measures& measures, std::int32_t client, bool open) {
   const cluster::DataClients& clients = measures.data.clients[static_cast<std::size_t>(client)];
   const Tally waves = tally(measures.events, clients.reads ? Kind::kReadingStood : Kind::kWritingStood, open, client);
   if (!waves) return std::nullopt;
   // Open outages all overlap at the end of the run.
   const std::int64_t partitions = open ? waves.count : waves.largest->count.value_or(0);
   const Duration longest = waves.length();
-  const std::string prefix = client_subject(measures, client, subject);
   const std::string affected = grouped(partitions) + " of " + plural(clients.partitions, "partition", "partitions");
   if (!open && waves.entries > 1) {
-    return fmt::format("{}repeatedly could not {} (at most {} at a time, longest outage {})", prefix,
+    return fmt::format("repeatedly could not {} (at most {} at a time, longest outage {})",
                        clients.reads ? "read" : "write", affected, about(longest));
   }
   const std::string duration =
       open ? until_the_end(measures.cut_short, longest) : (partitions > 1 ? "for up to " : "for ") + about(longest);
-  return fmt::format("{}could not {} {} {}", prefix, clients.reads ? "read" : "write to", affected, duration);
+  return fmt::format("could not {} {} {}", clients.reads ? "read" : "write to", affected, duration);
 }
 
+/// The rebalances of a consumer group, and the outages of its commits that did not stop it from reading.
+Clauses group_effects(const Measures& measures, std::int32_t client) {
+  const auto index = static_cast<std::size_t>(client);
+  if (!measures.data.clients[index].is_group()) return {};
+  const ClientImpact& impact = measures.data.impacts[index];
+  Clauses clauses;
+  if (impact.rebalances > 0) {
+    const std::string reread = " and read " + plural(impact.reread, "record", "records") + " twice";
+    clauses.push_back("rebalanced " + (impact.rebalances == 1 ? "once" : grouped(impact.rebalances) + " times") +
+                      (impact.reread > 0 ? reread : ""));
+  }
+  const Tally stalls = tally(measures.events, Kind::kCommitsUnavailable, impact.commits_open, client);
+  if (stalls && measures.data.clients[index].commit == cluster::OffsetCommit::kAuto) {
+    clauses.push_back("could not commit offsets " + (impact.commits_open
+                                                         ? until_the_end(measures.cut_short, stalls.length())
+                                                         : "for " + about(stalls.length())));
+  }
+  return clauses;
+}
+
+std::string failed_records_clause(const Measures& measures, std::int64_t records) {
+  const auto failed = find_metric("records_failed")->sample(measures, 0);
+  return fmt::format("{}{} failed (delivery.timeout.ms, max.block.ms or retries)",
+                     failed && failed->open ? "at least " : "", plural(records, "record", "records"));
+}
+
+/// In a row with several entries, each has one clause that begins with its name.
 Clauses client_effects(const Measures& measures, bool readers, ClientName subject = ClientName::kStated) {
   Clauses clauses;
-  for (const bool open : {true, false}) {
-    for (std::int32_t client = 0; client < std::ssize(measures.data.clients); ++client) {
-      if (measures.data.clients[static_cast<std::size_t>(client)].reads != readers) continue;
-      if (auto clause = client_outage_clause(measures, client, open, subject)) clauses.push_back(*std::move(clause));
+  std::int64_t failed_elsewhere = readers ? 0 : measures.data.failed;  // not yet reported with their entry
+  for (std::int32_t client = 0; client < std::ssize(measures.data.clients); ++client) {
+    const auto index = static_cast<std::size_t>(client);
+    if (measures.data.clients[index].reads != readers) continue;
+    Clauses own;
+    for (const bool open : {true, false}) {
+      if (auto clause = client_outage_clause(measures, client, open)) own.push_back(*std::move(clause));
     }
+    append_clauses(own, group_effects(measures, client));
+    const std::string prefix = client_subject(measures, client, subject);
+    if (subject == ClientName::kStated || prefix.empty()) {
+      for (const std::string& clause : own) clauses.push_back(prefix + clause);
+      continue;
+    }
+    if (index < measures.data.impacts.size() && measures.data.impacts[index].failed > 0) {
+      own.push_back(failed_records_clause(measures, measures.data.impacts[index].failed));
+      failed_elsewhere -= measures.data.impacts[index].failed;
+    }
+    if (!own.empty()) clauses.push_back(fmt::format("{}{}", prefix, fmt::join(own, ", ")));
   }
-  if (!readers && measures.data.failed > 0) {
-    const auto failed = find_metric("records_failed")->sample(measures, 0);
-    clauses.push_back(fmt::format("{}{} failed (delivery.timeout.ms or retries)",
-                                  failed && failed->open ? "at least " : "",
-                                  plural(measures.data.failed, "record", "records")));
-  }
+  if (failed_elsewhere > 0) clauses.push_back(failed_records_clause(measures, failed_elsewhere));
   return clauses;
 }
 
@@ -282,9 +315,39 @@ ImpactRow partitions_row(const Measures& measures, const cluster::ClusterSpec& s
                        measures.availability ? "unavailable_acks_all_longest" : "unavailable_partitions_longest");
   for (const std::string& clause : controller_view_effects(measures)) row.text += "; " + clause;
   if (row.status == ImpactStatus::kOk && has_client_impact(measures)) {
-    row.text += "; clients stalled although their partitions were available, for example at a former leader";
+    row.text +=
+        "; clients stalled although their partitions were available, for example at a former leader or behind a cut "
+        "link";
   }
   return row;
+}
+
+/// Names the entries without a stall, unless the run cannot rule one out.
+Clauses unaffected_entries(const Measures& measures, bool readers) {
+  if (measures.unfinished.recent_fault || measures.is_incomplete() || hidden_by(measures, Subject::kClients)) return {};
+  Clauses clauses;
+  for (std::int32_t client = 0; client < std::ssize(measures.data.impacts); ++client) {
+    const auto index = static_cast<std::size_t>(client);
+    const ClientImpact& impact = measures.data.impacts[index];
+    const std::string prefix = client_subject(measures, client, ClientName::kImplied);
+    if (measures.data.clients[index].reads != readers || prefix.empty()) continue;
+    const bool has_clause = impact.failed > 0 || !group_effects(measures, client).empty();
+    if (impact.longest < kNoticed && !impact.open && !has_clause) clauses.push_back(prefix + "no significant stall");
+  }
+  return clauses;
+}
+
+std::optional<ImpactRow> reassignment_row(const Measures& measures) {
+  Clauses outcomes;
+  bool is_incomplete = false;
+  for (const Entry& entry : measures.events) {
+    if (entry.kind != Kind::kReassignment) continue;
+    outcomes.push_back(entry.text);
+    is_incomplete = is_incomplete || entry.open;
+  }
+  if (outcomes.empty()) return std::nullopt;
+  return ImpactRow{ImpactArea::kReassignment, is_incomplete ? ImpactStatus::kAffected : ImpactStatus::kOk,
+                   join_clauses(outcomes)};
 }
 
 ImpactRow clients_row(const Measures& measures, bool readers) {
@@ -294,7 +357,8 @@ ImpactRow clients_row(const Measures& measures, bool readers) {
   if (!measures.data.has(readers) && find_metric(metric)->recorded(measures)) {
     return {area, ImpactStatus::kNotSimulated, "not simulated: the scenario has no " + clients};
   }
-  const Clauses effects = client_effects(measures, readers, ClientName::kImplied);
+  Clauses effects = client_effects(measures, readers, ClientName::kImplied);
+  if (!effects.empty()) append_clauses(effects, unaffected_entries(measures, readers));
   const bool had_offline_partitions = measures.unavailable.partitions_longest >= kNoticed;
   return availability_row(measures, area, effects, metric,
                           had_offline_partitions          ? ", although some partitions had no available leader"
@@ -424,6 +488,7 @@ std::string line(ImpactArea area) {
     case ImpactArea::kCompatibility: return "compatibility";
     case ImpactArea::kMetadataDisk: return "metadata_disk";
     case ImpactArea::kRestarts: return "restarts";
+    case ImpactArea::kReassignment: return "reassignment";
   }
   return {};
 }
@@ -442,6 +507,7 @@ std::string title(ImpactArea area) {
     case ImpactArea::kCompatibility: return "Compatibility";
     case ImpactArea::kMetadataDisk: return "Metadata disk";
     case ImpactArea::kRestarts: return "Restarts";
+    case ImpactArea::kReassignment: return "Reassignment";
   }
   return {};
 }
@@ -486,6 +552,7 @@ std::vector<ImpactRow> impact_table(const Measures& measures, const cluster::Clu
   add_if_affected(ImpactArea::kRestarts, supervision_effects(measures));
   if (auto row = metadata_disk_row(measures)) rows.push_back(*std::move(row));
   if (!measures.rolls.empty()) rows.push_back(rolling_restart_row(measures));
+  if (auto row = reassignment_row(measures)) rows.push_back(*std::move(row));
   add_if_affected(ImpactArea::kCompatibility, upgrade_effects(measures));
   return rows;
 }

@@ -23,14 +23,16 @@ enum class ImpactArea : std::uint8_t {
   kDataLoss,
   kMigration,
   kRestarts,
+  kReassignment,
   kMetadataDisk,
   kRollingRestart,
   kCompatibility,
 };
 inline constexpr std::array kImpactAreas{
-    ImpactArea::kController, ImpactArea::kMetadataOperations, ImpactArea::kBrokers,        ImpactArea::kPartitions,
-    ImpactArea::kProducers,  ImpactArea::kConsumers,          ImpactArea::kDataLoss,       ImpactArea::kMigration,
-    ImpactArea::kRestarts,   ImpactArea::kMetadataDisk,       ImpactArea::kRollingRestart, ImpactArea::kCompatibility};
+    ImpactArea::kController,   ImpactArea::kMetadataOperations, ImpactArea::kBrokers,        ImpactArea::kPartitions,
+    ImpactArea::kProducers,    ImpactArea::kConsumers,          ImpactArea::kDataLoss,       ImpactArea::kMigration,
+    ImpactArea::kRestarts,     ImpactArea::kMetadataDisk,       ImpactArea::kRollingRestart, ImpactArea::kReassignment,
+    ImpactArea::kCompatibility};
 [[nodiscard]] std::string line(ImpactArea area);   // "data_loss": the JSON name
 [[nodiscard]] std::string title(ImpactArea area);  // "Data loss"
 

@@ -9,6 +9,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
+#include "sim/narrative/client_causes.hpp"
 #include "sim/narrative/reason_text.hpp"
 
 namespace kraftsim::measure {
@@ -34,10 +35,16 @@ const Entry* releasing_shrink(const Narrative& narrative, const PartitionWait& w
 /// Of a wait that is still open, the reason that persists comes first.
 std::vector<Reason> client_reasons(const ReasonLog& log, std::int32_t client, const PartitionWait& wait) {
   const auto concerns_it = [&](NodeId, const Reason& reason) {
+    // The delivery timeout ends the retries and delays nothing.
     return reason.client == client && reason.partition.value_or(wait.partition) == wait.partition &&
-           reason.key != keys::kDeliveryTimeout.name;  // it ends the retries and delays nothing
+           reason.key != keys::kDeliveryTimeout.name && reason.key != keys::kMessageTimeout.name;
   };
   std::vector<Reason> found = log.behind(wait.from, wait.to, concerns_it);
+  if (found.empty()) {  // a timeout at another broker makes the client refresh the leaders of all partitions
+    found = log.behind(wait.from, wait.to, [&](NodeId, const Reason& reason) {
+      return reason.client == client && reason.kind == Reason::Kind::kTimeout && reason.peer.has_value();
+    });
+  }
   if (!wait.over) {
     std::vector<ReasonLog::Occurrence> all = log.between(wait.from, wait.to, concerns_it);
     std::erase_if(all, [](const ReasonLog::Occurrence& each) { return !each.reason->partition; });
@@ -86,7 +93,7 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   for (const PartitionWait& wait : wave.waits) partitions.insert(wait.partition);
   const PartitionWait& longest = wave.longest();
   const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
-  const Causes of_longest = narrative.causes().behind_client_stall(longest, clients);
+  const Causes of_longest = causes_of_stall(narrative, client, longest);
   std::vector<Reason> reasons = client_reasons(narrative.facts().reasons, client, longest);
   std::string why = because(reasons, seen.naming());
   if (const Entry* const shrink = releasing_shrink(narrative, longest, of_longest)) {
@@ -108,7 +115,7 @@ void add_client_wave(Narrative& narrative, std::int32_t client, const Wave& wave
   }
   Causes causes;
   for (const PartitionWait& wait : wave.waits) {
-    merge(causes, narrative.causes().behind_client_stall(wait, clients));
+    merge(causes, causes_of_stall(narrative, client, wait));
   }
   const Time at = narrative.not_before(causes, wave.from());
   narrative.add({.at = at,

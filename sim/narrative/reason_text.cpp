@@ -26,6 +26,7 @@ std::string what_failed(const cluster::Reason& reason, const std::string& peer) 
     case Kind::kUnreachable:
       if (peer.empty()) return request + " finds no " + (reason.key.empty() ? "active controller" : "server");
       return request + " cannot connect to " + peer;
+    case Kind::kBlocked: return "the producer's buffer is full";
     case Kind::kExit:
       if (!length.empty()) return request + " does not succeed within " + length;
       if (reason.error.empty()) return "invalid configuration";

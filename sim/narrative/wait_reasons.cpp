@@ -15,7 +15,7 @@ std::vector<Reason> quorum_timeouts(const ReasonLog& log, Time from, Time to, co
 
 std::vector<Reason> request_reasons(const ReasonLog& log, Time from, Time to) {
   return log.behind(from, to, [](NodeId node, const Reason& reason) {
-    if (node == cluster::kClientNode) return !reason.client && reason.key != "default.api.timeout.ms";
+    if (node == cluster::kClientNode) return !reason.client && reason.key != keys::kDefaultApiTimeout.name;
     return reason.key == keys::kControllerSocketTimeout.name && reason.request != "AlterPartition";
   });
 }

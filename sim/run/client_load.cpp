@@ -27,6 +27,9 @@ void ClientLoad::begin(world::World& world, Time start, const cluster::TimerPhas
   for (std::size_t i = 0; i < workload.quorum_changes.size(); ++i) {
     schedule(world, start + workload.quorum_changes[i].at, Due::kQuorumChange, i);
   }
+  for (std::size_t i = 0; i < workload.partition_changes.size(); ++i) {
+    schedule(world, start + workload.partition_changes[i].at, Due::kPartitionChange, i);
+  }
   for (std::size_t i = 0; i < workload.administration.size(); ++i) {
     schedule(world, first("administer", i, workload.administration[i].every), Due::kAdminister, i);
   }

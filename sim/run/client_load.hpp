@@ -33,6 +33,8 @@ class ClientLoad {
   [[nodiscard]] std::optional<cluster::Operation> administer(std::size_t load, cluster::ControlPlane& plane);
   /// Its client may ask for something else now.
   void answered(std::uint64_t operation, Time now);
+  /// For an operation that is built elsewhere.
+  [[nodiscard]] std::uint64_t next_operation() { return ++operations_; }
 
  private:
   /// The call of one client, and those of its rivals.

@@ -23,6 +23,8 @@ enum class Due : std::uint32_t {
   kWatch = 11,  // conditions and rolling restarts
   kDeleteTopic = 12,
   kTaskPhases = 13,
+  kPartitionChange = 14,
+  kReassignmentCheck = 15,
 };
 
 inline engine::Handle schedule(world::World& world, kraft::Time at, Due what, std::size_t value,

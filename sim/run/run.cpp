@@ -262,6 +262,10 @@ void Run::finish_safety() {
     for (const cluster::NodeId to : nodes) {
       if (from != to) links.emplace_back(from, to);
     }
+    if (!cluster::is_broker(from)) continue;
+    for (const cluster::NodeId client : client_hosts({cluster::Target::Kind::kAllClients}, plane_->data_clients())) {
+      links.insert(links.end(), {{from, client}, {client, from}});
+    }
   }
   note_links(links);
 }
@@ -285,6 +289,7 @@ void Run::due(Due what, std::size_t value) {
     for (const cluster::Operation& operation : load_.delete_topic(value, plane_->world().now())) submit(operation);
     return;
   }
+  if (what == Due::kReassignmentCheck) return partition_changes_.check(*plane_);
   if (healing_.has_begun()) return;  // after that, whatever stands stands for good
   switch (what) {
     case Due::kFault:
@@ -305,6 +310,13 @@ void Run::due(Due what, std::size_t value) {
         submit(*operation);
       }
       return;
+    case Due::kPartitionChange: {
+      const cluster::PartitionChange& change = spec_->workload.partition_changes[value];
+      const auto operation = partition_changes_.request(change, load_.next_operation(), *spec_, *plane_);
+      if (operation) submit(*operation);
+      return;
+    }
+    case Due::kReassignmentCheck:
     case Due::kLook:
     case Due::kTaskPhases:
     case Due::kDeleteTopic:
@@ -326,7 +338,8 @@ void Run::submit(const cluster::Operation& operation) {
   if (operation.kind == cluster::Operation::Kind::kChangeQuorum) {
     recorder_.voters_change_asked(operation.id, operation.change, now);
   } else {
-    if (operation.kind != cluster::Operation::Kind::kAdminister) judge_.asked(operation, now);
+    using Kind = cluster::Operation::Kind;
+    if (operation.kind == Kind::kCreateTopic || operation.kind == Kind::kDeleteTopic) judge_.asked(operation, now);
     recorder_.operation_asked(now);
   }
   plane_->submit(operation);
@@ -348,6 +361,7 @@ void Run::note_processes() {
   ++process_changes_;
   if (strokes_.watchers().is_active()) strokes_.watchers().processes_changed(plane_->world());
   for (const world::ProcessChange& change : plane_->world().take_process_changes()) {
+    if (cluster::is_data_client(change.node)) continue;  // their stalls are observed instead
     using Change = world::ProcessChange::Kind;
     supervisor_.process_changed(change, plane_->world(), recorder_);
     if (change.kind == Change::kLaunched && plane_->world().is_starting(change.node)) {
@@ -368,6 +382,7 @@ void Run::observe() {
   for (const cluster::Observation& observation : observations_) {
     recorder_.observe(observation);
     if (strokes_.watchers().is_active()) strokes_.watchers().observe(observation, plane_->world());
+    if (partition_changes_.is_active()) partition_changes_.observe(observation, plane_->world());
     judge_.observed(observation.fact, *plane_);
     if (const auto* entered = get_if<cluster::MigrationEntered>(&observation.fact)) {
       strokes_.reached(plane_->world(), entered->state);
@@ -401,6 +416,7 @@ RunResult Run::result() const {
   if (!verdict_only_ || !scenario_->expect.empty()) {
     measure::Recording recording = recorder_.finish(world.now(), recovery_.behind(*plane_), cut_short,
                                                     strokes_.watchers().results(*plane_, recorder_));
+    recording.facts.partition_changes = partition_changes_.results(*plane_);
     recording.measures.disks = plane_->disk_usage();
     if (began_) measure::add_pending_propagations(plane_->unpropagated(), *began_, recording.measures);
     measure::note_stopped_load(spec_->workload, recording.measures);

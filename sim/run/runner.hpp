@@ -20,6 +20,7 @@
 #include "sim/run/healing.hpp"
 #include "sim/run/judge.hpp"
 #include "sim/run/page_caches.hpp"
+#include "sim/run/partition_changes.hpp"
 #include "sim/run/pauses.hpp"
 #include "sim/run/recovery.hpp"
 #include "sim/run/run.hpp"
@@ -148,6 +149,7 @@ class Run {
   Strokes strokes_;
   Pauses pauses_;
   ClientLoad load_;
+  PartitionChanges partition_changes_;
   Supervisor supervisor_;
   Healing healing_;
   PageCaches page_caches_;

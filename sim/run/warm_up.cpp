@@ -6,6 +6,7 @@
 
 #include "core/base/rng.hpp"
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/data/config.hpp"
 
 namespace kraftsim::scenario {
 namespace {
@@ -27,7 +28,7 @@ std::set<Duration> unmovable_periods(const cluster::ClusterSpec& spec) {
     if (cluster::uses_external_engine(spec)) periods.insert(keys::kBrokerHeartbeatInterval.duration(node.config));
   }
   for (const cluster::DataClients& clients : spec.workload.data_clients) {
-    if (clients.reads) periods.insert(keys::kFetchMaxWait.duration(clients.config));
+    if (clients.reads) periods.insert(data::client_config(clients).fetch_max_wait);
   }
   return periods;
 }

@@ -11,6 +11,7 @@
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/alert_rules.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/cluster_builder.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/fault_builder.hpp"
@@ -66,7 +67,9 @@ class Builder {
                                     {.duration = scenario_.duration,
                                      .kraft = names(Coordination::kKraft),
                                      .mistake_in = [this](const Target& target) { return mistake_in(target); },
-                                     .clusters = scenario_.clusters},
+                                     .clusters = scenario_.clusters,
+                                     .mistake_in_link_end =
+                                         [this](const Target& target) { return mistake_in_link_end(target); }},
                                     problems_);
     // A cluster without ids of its own has only one way to write a node.
     const cluster::NodeIds ids = read_node_ids(cluster_view());
@@ -173,6 +176,11 @@ class Builder {
         if (racks().contains(target.name)) return {};
         if (racks().empty()) return fmt::format("'{}' matches no node: the cluster has no racks", line(target));
         return fmt::format("'{}' matches no node: the racks are {}", line(target), fmt::join(racks(), " "));
+      case Target::Kind::kGroupCoordinator: return mistake_in_entry_target(view_, target);
+      case Target::Kind::kClients:
+      case Target::Kind::kAllClients:
+        return fmt::format("expected a node, got '{}'; only links and the faults partition, cut, flaky and bad_link "
+                           "can name clients", line(target));
       case Target::Kind::kPartitionLeader:
       case Target::Kind::kAnyBroker:
       case Target::Kind::kAllBrokers:
@@ -190,10 +198,19 @@ class Builder {
     return {};
   }
 
-  std::optional<Target> target(const ObjectView::Item& item) {
+  /// The same for the end of a link, which can also be clients, or a rack that has only clients.
+  [[nodiscard]] std::string mistake_in_link_end(const Target& target) const {
+    if (target.kind == Target::Kind::kClients) return mistake_in_entry_target(view_, target);
+    const auto is_in_it = [&](const ClientsEntry& entry) { return entry.view.text("rack") == target.name; };
+    const bool has_clients =
+        target.kind == Target::Kind::kRack && std::ranges::any_of(clients_entries(view_), is_in_it);
+    return has_clients || target.kind == Target::Kind::kAllClients ? "" : mistake_in(target);
+  }
+
+  std::optional<Target> target(const ObjectView::Item& item, bool is_link_end = false) {
     const auto result = ValueReader(nullptr).target(*item.value, item.pointer);
     if (!result) return {};
-    if (std::string wrong = mistake_in(*result); !wrong.empty()) {
+    if (std::string wrong = is_link_end ? mistake_in_link_end(*result) : mistake_in(*result); !wrong.empty()) {
       problems_.add(item.value->place, item.pointer, std::move(wrong));
     }
     return result;
@@ -220,6 +237,7 @@ class Builder {
   void check_cluster() {
     check_counts();
     check_real_names(cluster_view(), problems_);
+    check_clients(view_, problems_);
     for (const ObjectView& topics : cluster_view().objects("topics")) {
       check_topics(topics, "count");
       check_topic_records(topics);
@@ -247,7 +265,7 @@ class Builder {
       check_loss(link);
       for (const std::string_view end : {"from", "to"}) {
         for (const auto& item : link.items(end)) {
-          const auto whom = target(item);
+          const auto whom = target(item, /*is_link_end=*/true);
           if (!whom || is_fixed(*whom)) continue;
           problems_.add(item.value->place, item.pointer,
                         fmt::format("expected a fixed node such as \"controller:1\", got '{}', which can change during "

@@ -52,6 +52,9 @@ std::set<KeyRole> roles_of(const std::optional<Target>& target) {
     case Target::Kind::kRack:
     case Target::Kind::kAllBrokers:
     case Target::Kind::kAllCoordinators:
+    case Target::Kind::kGroupCoordinator:
+    case Target::Kind::kClients:
+    case Target::Kind::kAllClients:
     case Target::Kind::kEverything: return {};
   }
   return {};

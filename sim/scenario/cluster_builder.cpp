@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/engine_choice.hpp"
 #include "sim/scenario/names.hpp"
@@ -119,7 +120,19 @@ std::set<NodeId> nodes_of(const ObjectView& view, std::string_view name, const C
   return nodes;
 }
 
-/// The nodes of each rack, with the other roles of their processes, and the roles of each process without a rack.
+/// The nodes and the hosts of clients at one end of a link.
+std::set<NodeId> link_ends(const ObjectView& view, std::string_view name, const ClusterSpec& spec) {
+  std::set<NodeId> ends = nodes_of(view, name, spec);
+  for (const auto& item : view.items(name)) {
+    const auto target = ValueReader(nullptr).target(*item.value, {});
+    if (!target) continue;
+    for (const NodeId host : client_hosts(*target, spec.workload.data_clients)) ends.insert(host);
+  }
+  return ends;
+}
+
+/// The nodes and clients of each rack, with the other roles of their processes, and the roles of each process without a
+/// rack.
 std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
   std::map<std::string, std::set<NodeId>> racks;
   std::vector<std::set<NodeId>> sites;
@@ -133,7 +146,11 @@ std::vector<std::set<NodeId>> sites_of(const ClusterSpec& spec) {
       }
     }
   }
-  for (auto& [name, nodes] : racks) sites.push_back(std::move(nodes));
+  for (auto& [name, nodes] : racks) {
+    const Target rack{.kind = Target::Kind::kRack, .name = name};
+    for (const NodeId host : client_hosts(rack, spec.workload.data_clients)) nodes.insert(host);
+    sites.push_back(std::move(nodes));
+  }
   return sites;
 }
 
@@ -215,9 +232,9 @@ ClusterSpec ClusterBuilder::build(Coordination coordination, Problems& problems)
     std::vector<std::string> names = topics.texts("names");
     if (std::ssize(names) == spec.topics.back().count) spec.topics.back().names = std::move(names);
   }
+  spec.workload = workload(coordination);
   local_links(spec, problems);
   links(spec, problems);
-  spec.workload = workload(coordination);
   spec.workload.administration = administration();
   if (coordination == Coordination::kZookeeper) {
     std::erase_if(spec.workload.administration, [](const auto& load) { return load.throttle_bytes > 0; });
@@ -337,7 +354,7 @@ void ClusterBuilder::local_links(ClusterSpec& spec, Problems& problems) const {
     }
     for (const NodeId a : site) {
       for (const NodeId b : site) {
-        if (a != b) spec.links.push_back({a, b, link});
+        if (a != b && cluster::can_be_linked(a, b)) spec.links.push_back({a, b, link});
       }
     }
   }
@@ -347,15 +364,15 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   for (const ObjectView& view : scenario_.object("network").objects("links")) {
     world::LinkProfile link = surroundings_.link;
     overlay(view, link);
-    const auto from = nodes_of(view, "from", spec);
-    const auto to = nodes_of(view, "to", spec);
+    const auto from = link_ends(view, "from", spec);
+    const auto to = link_ends(view, "to", spec);
     if (spec.links.size() + from.size() * to.size() > kMostLinks) {
       problems.add(view.place(), view.pointer(), fmt::format("expected at most {} link overrides", kMostLinks));
       return;
     }
     for (const NodeId a : from) {
       for (const NodeId b : to) {
-        if (a == b) continue;
+        if (a == b || !cluster::can_be_linked(a, b)) continue;
         spec.links.push_back({a, b, link});
         if (view.boolean("both")) spec.links.push_back({b, a, link});
       }
@@ -363,29 +380,27 @@ void ClusterBuilder::links(ClusterSpec& spec, Problems& problems) const {
   }
 }
 
-void ClusterBuilder::add_data_clients(const ObjectView& view, Coordination mode, cluster::Workload& load) const {
-  std::int32_t partitions = 0;
-  for (const ObjectView& topics : scenario_.object("cluster").objects("topics")) {
-    const std::int64_t all = std::int64_t{topics.count("count")} * topics.count("partitions");
-    partitions = static_cast<std::int32_t>(std::min<std::int64_t>(view.count("partitions"), partitions + all));
+std::vector<cluster::DataClients> ClusterBuilder::data_clients(Coordination mode) const {
+  std::int64_t partitions = 0;
+  for (const ObjectView& topics : cluster_.objects("topics")) {
+    partitions += std::int64_t{topics.count("count")} * topics.count("partitions");
   }
-  if (cluster_.has("checkpoint")) partitions = view.count("partitions");  // add_checkpoint limits it
-  if (partitions == 0) return;
-  cluster::DataClients clients{.partitions = partitions, .every = view.duration("every")};
-  clients.acks = view.text("acks") == "0"   ? cluster::Acks::kNone
-                 : view.text("acks") == "1" ? cluster::Acks::kLeader
-                                            : cluster::Acks::kAll;
-  clients.config = settings_of(release(mode), mode, KeyRole::kClient);
-  overlay(view.find("config"), mode, KeyRole::kClient, clients.config);
-  for (const bool reads : {false, true}) {
-    clients.reads = reads;
-    clients.count = view.count(reads ? "consumers" : "producers");
-    if (clients.count > 0) load.data_clients.push_back(clients);
+  std::vector<cluster::DataClients> all;
+  for (const ClientsEntry& entry : clients_entries(scenario_)) {
+    for (cluster::DataClients& clients : data_clients_of(entry, release(mode), mode)) {
+      if (!cluster_.has("checkpoint")) {  // otherwise add_checkpoint limits it
+        clients.partitions = static_cast<std::int32_t>(std::min<std::int64_t>(clients.partitions, partitions));
+      }
+      overlay(entry.view.find("config"), mode, KeyRole::kClient, clients.config);
+      if (clients.partitions > 0) all.push_back(std::move(clients));
+    }
   }
+  return all;
 }
 
 cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
   cluster::Workload load;
+  load.data_clients = data_clients(coordination);
   for (const ObjectView& item : scenario_.objects("workload")) {
     const ObjectView clients = item.object("clients");
     if (clients.count("zookeeper_sessions") > 0) {
@@ -393,7 +408,6 @@ cluster::Workload ClusterBuilder::workload(Coordination coordination) const {
       sessions.count = clients.count("zookeeper_sessions");
       if (clients.has("zookeeper_writes_every")) sessions.writes_every = clients.duration("zookeeper_writes_every");
     }
-    add_data_clients(clients, coordination, load);
     if (!item.has("create_topics")) continue;
     const ObjectView topics = item.object("create_topics");
     load.create_topics.push_back({topics.duration("every"), topics.count("partitions"), topics.count("replication"),

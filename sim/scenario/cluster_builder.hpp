@@ -55,7 +55,7 @@ class ClusterBuilder {
   void local_links(cluster::ClusterSpec& spec, Problems& problems) const;
   void links(cluster::ClusterSpec& spec, Problems& problems) const;
   [[nodiscard]] cluster::Workload workload(cluster::Coordination coordination) const;
-  void add_data_clients(const ObjectView& view, cluster::Coordination mode, cluster::Workload& load) const;
+  [[nodiscard]] std::vector<cluster::DataClients> data_clients(cluster::Coordination mode) const;
   [[nodiscard]] std::vector<cluster::QuorumChange> quorum_changes() const;
   [[nodiscard]] std::vector<cluster::AdministrationLoad> administration() const;
   [[nodiscard]] cluster::MigrationPlan migration(Problems& problems) const;

@@ -31,7 +31,9 @@ class Reads final : public cluster::Keys {
   Reads(const ObjectView& view, const FaultSurroundings& surroundings, Problems& problems)
       : view_(view), surroundings_(surroundings), problems_(problems) {}
 
-  void targets(const Key& key, std::vector<Target>& targets) override { targets = named(view_.items(key.name)); }
+  void targets(const Key& key, std::vector<Target>& targets) override {
+    targets = named(key, view_.items(key.name));
+  }
   void groups(const Key& key, std::vector<std::vector<Target>>& groups) override {
     for (const ObjectView::Item& group : view_.items(key.name)) {
       std::vector<ObjectView::Item> members;
@@ -41,7 +43,7 @@ class Reads final : public cluster::Keys {
       if (group.value->kind == Value::Kind::kArray && members.empty()) {
         problems_.add(group.value->place, group.pointer, "expected at least one node, got an empty group");
       }
-      groups.push_back(named(members));
+      groups.push_back(named(key, members));
     }
   }
   void span(const Key& key, cluster::Span& span) override { span = view_.span(key.name); }
@@ -98,12 +100,13 @@ class Reads final : public cluster::Keys {
   void refuse(std::string_view key, const std::string& mistake) {
     if (!mistake.empty()) view_.wrong(problems_, key, mistake);
   }
-  std::vector<Target> named(const std::vector<ObjectView::Item>& items) {
+  std::vector<Target> named(const Key& key, const std::vector<ObjectView::Item>& items) {
     std::vector<Target> result;
     for (const ObjectView::Item& item : items) {
       const auto target = ValueReader(nullptr).target(*item.value, item.pointer);
       if (!target) continue;
-      std::string mistake = surroundings_.mistake_in(*target);
+      const auto& mistake_in = key.accepts_clients ? surroundings_.mistake_in_link_end : surroundings_.mistake_in;
+      std::string mistake = mistake_in(*target);
       if (!mistake.empty()) problems_.add(item.value->place, item.pointer, std::move(mistake));
       if (std::ranges::find(result, *target) != result.end()) {
         problems_.add(item.value->place, item.pointer, fmt::format("'{}' is listed twice", line(*target)));

@@ -19,6 +19,7 @@ struct FaultSurroundings {
   bool kraft = true;                                                 // some cluster of the scenario is KRaft's
   std::function<std::string(const cluster::Target&)> mistake_in;     // what is wrong with a target; empty: nothing
   std::span<const cluster::ClusterSpec> clusters{};  // whose engines may refuse a fault
+  std::function<std::string(const cluster::Target&)> mistake_in_link_end{};  // for a key that accepts clients
 };
 
 /// In order of time, equal times in the order of the file.

@@ -10,6 +10,7 @@
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/deployment/deployment_facts.hpp"
 #include "sim/scenario/fault_fields.hpp"
+#include "sim/scenario/partition_change_reader.hpp"
 #include "sim/scenario/recovery_reader.hpp"
 #include "sim/scenario/supervision_reader.hpp"
 #include "sim/scenario/upgrade_checks.hpp"
@@ -19,8 +20,8 @@ namespace kraftsim::scenario {
 namespace {
 
 using cluster::KeyRole;
+using cluster::kMostBrokers;
 
-constexpr std::int64_t kMostBrokers = 10'000;
 constexpr std::int64_t kMost = 100'000'000;
 constexpr std::int64_t kMostRivals = 9;
 constexpr std::int64_t kMostPartitionsInUse = 10'000;
@@ -414,7 +415,7 @@ ObjectType link() {
       .what = "Overrides for the links from one set of nodes to another.",
       .fields = {
           {.name = "from", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
-           .what = "Nodes by number, or \"brokers\", \"coordinators\", \"*\"."},
+           .what = "Nodes by number, or \"brokers\", \"coordinators\", \"rack:a\", \"clients\", \"clients:1\", \"*\"."},
           {.name = "to", .kind = Kind::kTarget, .shape = Shape::kOneOrList, .required = true,
            .what = "The destination nodes."},
           {.name = "both", .kind = Kind::kBoolean, .fallback = "false",
@@ -558,9 +559,13 @@ std::vector<ObjectType> workload_objects() {
             .what = "Upgrades kraft.version or metadata.version."},
            {.name = "unregister", .kind = Kind::kObject, .of = "unregister",
             .what = "Removes a broker's registration (kafka-cluster.sh unregister)."},
+           {.name = "reassign", .kind = Kind::kObject, .of = "reassign",
+            .what = "Moves replicas from one broker to another."},
+           {.name = "preferred_election", .kind = Kind::kObject, .of = "preferred_election",
+            .what = "Moves leaders back to the preferred replicas."},
        },
        .one_of = {{"clients", "create_topics", "administration", "add_voter", "remove_voter", "finalize",
-                   "unregister"}}},
+                   "unregister", "reassign", "preferred_election"}}},
       {.name = "administration",
        .what = "Administrative operations at a constant rate. In a migration they begin once a KRaft controller is "
                "active.",
@@ -602,8 +607,18 @@ std::vector<ObjectType> workload_objects() {
                   {.name = "broker", .kind = Kind::kInteger, .required = true, .min = 1,
                    .max = std::numeric_limits<std::int16_t>::max(), .what = "The broker's number."}}},
       {.name = "clients",
-       .what = "A group of clients.",
+       .what = "Clients with the same location, library and settings.",
        .fields = {
+           {.name = "name",
+            .what = "The entry's name in reports and in the targets \"clients:NAME\" and \"group_coordinator:NAME\". "
+                    "Defaults to its number among the clients entries, from 1."},
+           {.name = "rack",
+            .what = "The rack or site of the producers and consumers. Links and network faults of that rack, or of "
+                    "\"*\", then include them, and they lose power with it."},
+           {.name = "library", .kind = Kind::kChoice, .choices = {"java", "librdkafka"}, .fallback = "java",
+            .what = "The client library, which determines the configuration keys and the timeouts. java has the "
+                    "release of the cluster. librdkafka (2.16) is the base of Confluent's Python, Go and .NET "
+                    "clients."},
            {.name = "producers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
             .what = "Number of producers. Each repeatedly writes a record to every partition in use."},
            {.name = "acks", .kind = Kind::kChoice, .choices = {"0", "1", "all"}, .deprecated_choices = {"-1"},
@@ -613,14 +628,21 @@ std::vector<ObjectType> workload_objects() {
            {.name = "every", .kind = Kind::kDuration, .fallback = "250ms", .min = 1,
             .what = "Interval between a producer's records. This is also the resolution of outage measurements."},
            produce_rate_field(),
+           {.name = "record_size", .kind = Kind::kSize, .min = 1, .max = 1'000'000'000,
+            .what = "Size of the records that make up `rate`; 1kB by default. Only librdkafka's "
+                    "queue.buffering.max.messages depends on it."},
            {.name = "consumers", .kind = Kind::kInteger, .fallback = "0", .max = kMost,
-            .what = "Number of consumers. Each reads every partition in use."},
+            .what = "Number of consumers. Together they read every partition in use."},
+           {.name = "commit", .kind = Kind::kChoice, .choices = {"auto", "sync"},
+            .what = "Makes the consumers a consumer group, which commits its offsets periodically (auto) or after "
+                    "every poll, before the next (sync). By default they assign their partitions themselves, and need "
+                    "no group coordinator."},
            {.name = "partitions", .kind = Kind::kInteger, .fallback = "24", .min = 1, .max = kMostPartitionsInUse,
             .what = "Number of partitions that these producers and consumers use, starting with the first partition of "
                     "the initial topics."},
            {.name = "config", .kind = Kind::kConfig, .role = KeyRole::kClient,
-            .what = "Kafka producer and consumer configuration keys, such as request.timeout.ms (`kraftsim list "
-                    "config`)."},
+            .what = "Producer and consumer configuration keys of the library, such as request.timeout.ms for java or "
+                    "socket.timeout.ms for librdkafka (`kraftsim list config`)."},
            {.name = "zookeeper_sessions", .kind = Kind::kInteger, .fallback = "0", .max = kMostSessions,
             .what = "Number of ZooKeeper sessions of clients other than brokers. Ignored in KRaft mode."},
            {.name = "zookeeper_writes_every", .kind = Kind::kDuration,
@@ -748,7 +770,7 @@ const std::vector<ObjectType>& object_types() {
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
                                   liveness(), replay(),   migration(),   pauses_object(), dns()};
     for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
-                      recovery_objects(), deployment_objects()}) {
+                      recovery_objects(), deployment_objects(), partition_change_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));
     }
     return types;

@@ -13,6 +13,8 @@
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/checker.hpp"
 #include "sim/scenario/checkpoint.hpp"
+#include "sim/scenario/client_reader.hpp"
+#include "sim/scenario/partition_change_reader.hpp"
 #include "sim/scenario/warnings/config_warnings.hpp"
 #include "sim/scenario/engine_checks.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -94,6 +96,9 @@ Scenario assemble(const Value& root, const Value* surroundings, const std::strin
   if (options.side_files) add_checkpoint(root, file.parent_path(), options.checkpoint.get(), scenario, problems);
   if (options.side_files) check_partition_targets(root, scenario, problems);
   read_recovery(root, surroundings, scenario, problems);
+  const ObjectView view(object_type("scenario"), &root, {}, root.place);
+  read_partition_changes(view, options.side_files, scenario, problems);
+  add_offsets_topic(view, scenario, problems);
   if (scenario.name.empty()) scenario.name = path == kStandardInput ? "stdin" : file.stem().string();
   scenario.path = path;
   return scenario;

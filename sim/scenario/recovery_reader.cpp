@@ -158,7 +158,8 @@ Field produce_rate_field() {
           .kind = Kind::kRate,
           .what =
               "Total rate at which these producers write, such as \"10MB/s\", spread evenly over all partitions of "
-              "the initial topics. The rates of several groups add up. Turns the recovery model on."};
+              "the initial topics. The rates of several groups add up. It fills the producers' buffers during an "
+              "outage, and turns the recovery model on."};
 }
 
 std::vector<ObjectType> recovery_objects() {

@@ -17,6 +17,8 @@ void draw_operations(std::uint64_t seed, const GeneratedScenario& scenario) {
   sometimes("swarm dns", draw_dns);
   sometimes("swarm roll", draw_roll);
   sometimes("swarm releases", draw_releases);
+  sometimes("swarm clients", draw_clients);
+  sometimes("swarm partition changes", draw_partition_changes);
 }
 
 }  // namespace kraftsim::scenario

@@ -1,4 +1,5 @@
-// Adds recovery times, disk limits, supervision, DNS, upgrades and rolling restarts to a generated scenario.
+// Adds recovery times, disk limits, supervision, DNS, upgrades, rolling restarts, located clients and reassignments to
+// a generated scenario.
 // Each mechanism has its own random stream, so changing one leaves the others and the base scenario as they are.
 #pragma once
 
@@ -33,5 +34,7 @@ void draw_supervision(Dice& dice, const GeneratedScenario& scenario);
 void draw_dns(Dice& dice, const GeneratedScenario& scenario);
 void draw_roll(Dice& dice, const GeneratedScenario& scenario);
 void draw_releases(Dice& dice, const GeneratedScenario& scenario);
+void draw_clients(Dice& dice, const GeneratedScenario& scenario);
+void draw_partition_changes(Dice& dice, const GeneratedScenario& scenario);
 
 }  // namespace kraftsim::scenario

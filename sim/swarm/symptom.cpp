@@ -21,6 +21,10 @@ constexpr std::array kMetricSymptoms{
     MetricSymptom{"unavailable_writing", measure::Kind::kWritingStood},
     MetricSymptom{"records_failed", measure::Kind::kWritingStood},
     MetricSymptom{"unavailable_reading", measure::Kind::kReadingStood},
+    MetricSymptom{"group_rebalances", measure::Kind::kGroupRebalance},
+    MetricSymptom{"records_reread", measure::Kind::kGroupRebalance},
+    MetricSymptom{"unavailable_offset_commits", measure::Kind::kCommitsUnavailable},
+    MetricSymptom{"reassignment", measure::Kind::kReassignment},
     MetricSymptom{"records_lost", measure::Kind::kRecordsLost},
     MetricSymptom{"brokers_fenced", measure::Kind::kBrokersFenced},
     MetricSymptom{"shutdown", measure::Kind::kStopped},
@@ -41,9 +45,7 @@ std::optional<measure::Kind> kind_measured_by(const measure::Metric& metric) {
 
 measure::Entry as_interval(measure::Entry entry, const measure::Measures& measures) {
   if (!entry.duration) return entry;
-  const bool listed_at_end = entry.kind == measure::Kind::kStopped || entry.kind == measure::Kind::kBrokersBack ||
-                             entry.kind == measure::Kind::kEnsembleLeader;
-  if (listed_at_end) entry.at -= *entry.duration;
+  entry.at = start_of(entry);
   const kraft::Time end = std::min(end_of(entry), measures.end);
   entry.at = std::max(entry.at, kraft::Time{});
   entry.duration = std::max(end - entry.at, kraft::Duration{});

@@ -94,8 +94,10 @@ ConnectionStatus World::connection_status(NodeId node, NodeId peer, Channel chan
   const Connection& connection = network_[*index];
   const bool is_ready = connection.state == Connection::Client::kEstablished;
   const auto is_stalled = [](const Flow& flow) { return !flow.stalled.empty(); };
+  const bool connects = connection.state == Connection::Client::kConnecting;
   return {.is_ready = is_ready,
-          .is_connecting = connection.state == Connection::Client::kConnecting,
+          .is_connecting = connects,
+          .is_negotiating = connects && connection.server_generation == connection.generation,
           .is_stalled = is_ready && std::ranges::any_of(connection.flows, is_stalled),
           .retry_at = connection.retry_at};
 }

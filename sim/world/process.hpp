@@ -68,7 +68,7 @@ struct Thread {
   engine::Handle timer_entry;
   std::uint32_t timer = 0;  // counts settings
   EventId timer_set_by = 0;
-  bool timer_first = false;  // see World::check_timer_first
+  std::uint8_t timer_first_percent = 0;  // see World::check_timer_first; 0: in the order of arrival
   Time slowed_until{};       // see World::note_slowed
   Duration slowed_by{};
 
@@ -85,17 +85,18 @@ struct Thread {
     last_promised = Time{};
     timer_at = kraft::kNever;
     ++timer;
-    timer_first = false;
+    timer_first_percent = 0;
   }
-  void move_timers_to_front() {
-    Fifo<Waiting> timers;
-    Fifo<Waiting> others;
+  /// Moves the expired timers to the front of the inbox, or else to its back.
+  void move_timers(bool to_front) {
+    Fifo<Waiting> first;
+    Fifo<Waiting> last;
     while (!inbox.empty()) {
       Waiting item = inbox.pop();
-      (holds_alternative<TimerFired>(item.what) ? timers : others).push(std::move(item));
+      (holds_alternative<TimerFired>(item.what) == to_front ? first : last).push(std::move(item));
     }
-    while (!timers.empty()) inbox.push(timers.pop());
-    while (!others.empty()) inbox.push(others.pop());
+    while (!first.empty()) inbox.push(first.pop());
+    while (!last.empty()) inbox.push(last.pop());
   }
 };
 

@@ -502,7 +502,9 @@ bool World::handle(PauseEnd& end) {
   note_state(process);
   process.resumed = now_;
   for (Thread& thread : process.threads) {
-    if (thread.timer_first) thread.move_timers_to_front();
+    if (thread.timer_first_percent == 0) continue;
+    kraft::Rng race = kraft::Rng::stream(seed_, now_.time_since_epoch().count() + end.node.value(), "resume");
+    thread.move_timers(/*to_front=*/race.chance(thread.timer_first_percent, 100));
   }
   arm_cpus(process);
   return false;

@@ -56,6 +56,7 @@ struct WorldOptions {
 struct ConnectionStatus {
   bool is_ready = false;
   bool is_connecting = false;
+  bool is_negotiating = false;  // it is connecting, and the server's kernel has accepted the connection
   bool is_stalled = false;  // it is established, and data wait for a retransmission
   Time retry_at{};  // the end of the reconnect backoff after the latest failure
 };
@@ -131,8 +132,13 @@ class World {
   void write(ThreadOf thread, std::int64_t bytes, bool sync);
   /// `TimerFired` as soon as the node's clock reads `at`; replaces the one before; kNever: none.
   void set_timer(ThreadOf thread, Time at);
-  /// Until the process ends, this thread handles a timer that expired during a pause before any queued message.
-  void check_timer_first(ThreadOf thread) { running(thread.node).threads[thread.thread].timer_first = true; }
+  /// Until the process ends, this thread handles a timer that expired during a pause before the queued messages with
+  /// this probability, and otherwise after them.
+  void check_timer_first(ThreadOf thread, std::uint8_t percent = 100) {
+    running(thread.node).threads[thread.thread].timer_first_percent = percent;
+  }
+  /// When the node's last pause ended, or 0.
+  [[nodiscard]] Time resumed_at(NodeId node) const { return at(node).resumed; }
   /// While a node does not listen, connections to it are refused. Every process listens at first.
   void set_listening(NodeId node, bool listening) { at(node).listening = listening; }
   /// Replaces `ConnectionProfile::limits` for the connections that this node opens or accepts from now on.

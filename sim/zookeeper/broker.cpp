@@ -321,7 +321,10 @@ void Broker::receive(Time now, NodeId from, const Message& message, Effects& fx)
               fx.observe(self_, reasons::rejected("ControlledShutdown", p.error, from));
             p.done ? close_logs(fx) : shutdown_failed(now, fx);
           },
-          [&](const AdminRequest& p) { administer(now, from, p, fx); },
+          [&](const AdminRequest& p) {
+            if (!p.changes_partitions()) return administer(now, from, p, fx);
+            with_controller([&](auto& out) { controller_.change_partitions(now, from, p, out); });
+          },
           [&](const Notification& p) { not_for_brokers(p); },
           [&](const FollowerInfo& p) { not_for_brokers(p); },
           [&](const NotLeading& p) { not_for_brokers(p); },

@@ -32,6 +32,8 @@ std::span<const Step> steps_of(const AdminRequest& request) {
     case AdminRequest::Kind::kTopicConfig: return kTopicConfig;
     case AdminRequest::Kind::kBrokerConfig: return kBrokerConfig;
     case AdminRequest::Kind::kAcl: return kAcl;
+    case AdminRequest::Kind::kReassign:
+    case AdminRequest::Kind::kElectLeaders: break;  // see Controller::change_partitions
   }
   return {};
 }

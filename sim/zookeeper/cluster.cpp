@@ -99,7 +99,7 @@ Duration session_timeout(const cluster::ClusterSpec& spec) {
 
 ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, const world::WorldOptions& options)
     : ZookeeperCluster(spec, options.seed, cluster::Common(world::World(with_links(options, spec))),
-                       cluster::Common(data::DataPlane(spec)), {}) {}
+                       cluster::Common(data::DataPlane(spec, options.seed)), {}) {}
 
 ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64_t seed,
                                    cluster::Common<world::World> world, cluster::Common<data::DataPlane> data,
@@ -131,6 +131,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
       cluster::settings_of(spec.release, spec.coordination, cluster::KeyRole::kBroker);
   world_->set_limits(cluster::kClientNode, cluster::connection_limits(spec, defaults));
   const Racks racks = racks_of(spec.brokers);
+  const bool has_implicit_topic = !spec.topics.empty() && spec.topics.back().is_implicit;
   const world::LinkProfile loopback{.latency = engine::Quantiles(Duration::zero())};
   for (const auto& node : spec.brokers) {
     if (world_.is_own()) world_->add_node(node.id, node.disk);
@@ -138,7 +139,7 @@ ZookeeperCluster::ZookeeperCluster(const cluster::ClusterSpec& spec, std::uint64
                          node.service, seed, in_use(*data_));
     world_->set_link(node.id, node.id, loopback);  // a controller reaches its own broker through a socket too
     if (spec.recovery) {
-      brokers_.at(node.id).set_topics_with_data(last_topic_);
+      brokers_.at(node.id).set_topics_with_data(last_topic_ - (has_implicit_topic ? 1 : 0));
     } else {
       brokers_.at(node.id).set_unmodelled_start_time(cluster::RecoverySpec{}.process_start);
     }
@@ -251,7 +252,6 @@ void ZookeeperCluster::started(NodeId node, Effects& fx) {
     if (servers_.size() > 1) bind_election_port(node, fx);  // a standalone server has none
   } else if (node == cluster::kClientNode) {
     sessions_.start(now, fx);
-    if (data_.is_own()) data_->started(*world_, node);
   } else {
     const cluster::ConfigValues& config = spec_of(node).config;
     world_->set_limits(node, cluster::connection_limits(*spec_, config));
@@ -636,10 +636,28 @@ PartitionStatusReader ZookeeperCluster::partition_reader() const {
 
 std::vector<cluster::PartitionStatus> ZookeeperCluster::partitions() const { return partition_reader().all(); }
 
+std::map<PartitionKey, Replicas> ZookeeperCluster::assignments_of(const cluster::Operation& operation) const {
+  std::map<std::string, TopicNumber> numbers;
+  const PartitionStatusReader reader = partition_reader();
+  for (std::int32_t topic = 1; topic <= last_topic_; ++topic) {
+    numbers.emplace(reader.topic_name(TopicNumber(topic)), TopicNumber(topic));
+  }
+  std::map<PartitionKey, Replicas> assignments;
+  for (const auto& [topic, index, replicas] : operation.assignments) {
+    assignments[{numbers.at(topic), index}].assign(replicas.begin(), replicas.end());
+  }
+  return assignments;
+}
+
 void ZookeeperCluster::submit(const cluster::Operation& operation) {
   AdminRequest request{.operation = operation.id};
   if (operation.kind == cluster::Operation::Kind::kAdminister) {
     request = administration(operation, count_topics(spec_->topics));
+  } else if (!operation.assignments.empty()) {
+    const bool reassigns = operation.kind == cluster::Operation::Kind::kReassign;
+    request.kind = reassigns ? AdminRequest::Kind::kReassign : AdminRequest::Kind::kElectLeaders;
+    request.assignments = assignments_of(operation);
+    data_->submitted(operation);
   } else {
     const bool creates = operation.kind == cluster::Operation::Kind::kCreateTopic;
     request.kind = creates ? AdminRequest::Kind::kCreateTopic : AdminRequest::Kind::kDeleteTopic;
@@ -752,6 +770,7 @@ void ZookeeperCluster::reinstall(NodeId id, const cluster::NodeChange& change) {
 std::vector<NodeId> ZookeeperCluster::resolve(const cluster::Target& target, kraft::Rng& rng) const {
   using Kind = cluster::Target::Kind;
   if (auto fixed = cluster::fixed_nodes(target, *spec_)) return *std::move(fixed);
+  if (target.kind == cluster::Target::Kind::kGroupCoordinator) return resolve(data_->coordinator_target(target), rng);
   const auto one = [](const std::optional<NodeId>& node) {
     return node ? std::vector<NodeId>{*node} : std::vector<NodeId>{};
   };

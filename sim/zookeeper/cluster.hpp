@@ -51,6 +51,9 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void handle(const world::Happening& happening) override;
   void submit(const cluster::Operation& operation) override;
   [[nodiscard]] std::vector<NodeId> resolve(const cluster::Target& target, kraft::Rng& rng) const override;
+  [[nodiscard]] std::span<const cluster::DataClients> data_clients() const override {
+    return spec_->workload.data_clients;
+  }
   void stop_cleanly(NodeId node) override;
   void before_crash(NodeId node, const cluster::CrashFault& how) override { data_->before_crash(node, how); }
   void disk_failed(NodeId node) override;
@@ -157,6 +160,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   };
   [[nodiscard]] NodeStatus status(NodeId node) const;
   [[nodiscard]] TopicNumber number_of(const std::string& topic);
+  [[nodiscard]] std::map<PartitionKey, Replicas> assignments_of(const cluster::Operation& operation) const;
   [[nodiscard]] PartitionStatusReader partition_reader() const;
   [[nodiscard]] world::ThreadNumber on(world::ThreadNumber thread) const {
     return static_cast<world::ThreadNumber>(berth_.first_thread + thread);

@@ -54,6 +54,14 @@ void Controller::alter_partition(Time now, NodeId leader, const AlterPartition& 
   }
 }
 
+void Controller::change_partitions(Time now, NodeId client, const AdminRequest& request, Output& out) {
+  if (active_) {
+    post(now, PartitionsRequested{client, request}, out);
+  } else {
+    out.reply(client, AdminReply{request.operation, kraft::Error::kNotController});
+  }
+}
+
 void Controller::results(Time now, std::vector<Result> results, Output& out) {
   ENSURE(!plan_.empty(), "nothing was asked");
   for (const Result& result : results) last_write_ = std::max(last_write_, result.created);
@@ -129,6 +137,9 @@ void Controller::plan_for(const Event& event, Output& out) {
                  [&](const ShutdownRequested& e) { plan_shutdown(e, out); },
                  [&](const IsrsChange& e) { plan_.push_back(ChangeIsrs{.leader = e.leader, .request = e.request}); },
                  [&](const ReplicasDeleted& e) { replicas_deleted(e, out); },
+                 [&](const PartitionsRequested& e) {
+                   e.request.kind == AdminRequest::Kind::kReassign ? plan_reassignment(e) : plan_election(e);
+                 },
              },
              event);
 }
@@ -168,6 +179,7 @@ void Controller::resign() {
   shutting_down_.clear();
   topics_.clear();
   to_delete_.clear();
+  reassigning_.clear();
   wanted_.clear();
   untold_.clear();
   imbalance_check_at_ = kraft::kNever;
@@ -291,6 +303,7 @@ Controller::Wait Controller::work(FinishFailover&, Step& step) {
   for (const NodeId broker : live_brokers()) untold_[broker] = channels_.last_number();
   for (const NodeId broker : live_brokers()) check_told(broker, step.out);
   for (const TopicNumber topic : marked_topics()) begin_deletion(topic, step.out);
+  resume_reassignments();
   return Wait::kNothing;
 }
 

@@ -11,9 +11,9 @@
 //   controller_partitions.cpp  jobs that change leaders and ISRs
 //   controller_topics.cpp      jobs that create and delete topics
 //   controller_rebalance.cpp   preferred leader election
+//   controller_reassign.cpp    partition reassignment
 //
-// A value without a pointer to its broker: it puts what it wants into an Output. Left out: reassignment, elections that
-// an administrator requests, log directory events.
+// A value without a pointer to its broker: it puts what it wants into an Output. Left out: log directory events.
 #pragma once
 
 #include <algorithm>
@@ -90,6 +90,8 @@ class Controller {
   }
   void shutdown_requested(Time now, NodeId broker, Zxid broker_epoch, Output& out);
   void alter_partition(Time now, NodeId leader, const AlterPartition& request, Output& out);
+  /// A reassignment or a preferred leader election that an admin client requests.
+  void change_partitions(Time now, NodeId client, const AdminRequest& request, Output& out);
 
   [[nodiscard]] bool is_active() const { return active_; }
   /// Everything is loaded and told: events are dealt with as they come.
@@ -133,8 +135,12 @@ class Controller {
     NodeId broker;
     TopicNumber topic;
   };
+  struct PartitionsRequested {
+    NodeId client;
+    AdminRequest request;
+  };
   using Event = kraft::Variant<Elect, BrokersChanged, TopicsChanged, DeletionsChanged, ImbalanceCheckDue,
-                               ShutdownRequested, IsrsChange, ReplicasDeleted>;
+                               ShutdownRequested, IsrsChange, ReplicasDeleted, PartitionsRequested>;
 
   // ---- jobs: data of their own, and how far they have come ----
   enum class Stage : std::uint8_t { kBegin, kListed, kRead, kWritten, kComputed };
@@ -229,10 +235,27 @@ class Controller {
     Stage stage = Stage::kBegin;
   };
   struct FinishFailover {};
+  /// Stores the targets in the topics' znodes, with the added replicas; or with `completes`, as the only replicas.
+  struct WriteAssignments {
+    std::map<PartitionKey, Replicas> targets{};
+    bool completes = false;
+    Stage stage = Stage::kBegin;
+  };
+  /// Starts a new leader epoch for partitions under reassignment. With `completes`, only for those whose target
+  /// replicas are all in sync, and with a leader and an ISR within the target.
+  struct AdvanceReassignments {
+    bool completes = false;
+    Partitions partitions{};
+    Stage stage = Stage::kBegin;
+  };
+  struct AnswerClient {
+    NodeId client;
+    AdminReply reply{};
+  };
   using Job = kraft::Variant<FindController, Claim, ReadSmallThings, ReadBrokers, ReadTopics, WatchBrokers, ReadStates,
                              ReadDeletions, TellAll, TakeOffline, ElectLeaders, StartBrokers, ChangeIsrs, StopFollowers,
                              AnswerShutdown, CreatePartitions, DeleteTopic, FinishFailover, CheckImbalance,
-                             ScheduleImbalanceCheck, FailBrokers>;
+                             ScheduleImbalanceCheck, FailBrokers, WriteAssignments, AdvanceReassignments, AnswerClient>;
 
   /// What a job waits for; kNothing: it is done.
   enum class Wait : std::uint8_t { kNothing, kResults, kComputing };
@@ -317,6 +340,20 @@ class Controller {
   /// kNoLeader if the preferred replica leads already or cannot.
   [[nodiscard]] NodeId preferred_leader(const Partition& partition) const;
 
+  void plan_election(const PartitionsRequested& requested);
+
+  // ---- controller_reassign.cpp ----
+  void plan_reassignment(const PartitionsRequested& requested);
+  /// Plans the completion of the reassignments that can complete, if any is in progress.
+  void resume_reassignments();
+  Wait work(WriteAssignments& job, Step& step);
+  Wait work(AdvanceReassignments& job, Step& step);
+  static Wait work(AnswerClient& job, Step& step);
+  /// The partition's replicas once the job has written its assignment.
+  [[nodiscard]] Replicas replicas_after(const WriteAssignments& job, PartitionKey key) const;
+  /// kNoLeader unless all target replicas are in sync and one of them may lead.
+  [[nodiscard]] NodeId leader_after_reassignment(PartitionKey key) const;
+
   // ---- looking things up ----
   [[nodiscard]] const Partition& at(PartitionKey key) const {
     return topics_.at(key.topic)[static_cast<std::size_t>(key.partition)];
@@ -349,6 +386,8 @@ class Controller {
   DenseMap<TopicNumber, std::vector<Partition>> topics_;
   /// The topics that are marked for deletion, each with the brokers that have yet to delete their replicas.
   std::map<TopicNumber, std::set<NodeId>> to_delete_;
+
+  std::map<PartitionKey, Replicas> reassigning_;  // the target replicas, as in the topics' znodes
 
   SessionId session_;
   std::map<PartitionKey, PartitionState> wanted_;  // states that the present job writes

@@ -275,6 +275,7 @@ Controller::Wait Controller::work(StartBrokers& job, Step& step) {
     }
   }
   plan_next(online_jobs());
+  resume_reassignments();
   return Wait::kNothing;
 }
 
@@ -290,6 +291,7 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
       if (topic == topics_.end() || is_fenced(key)) continue;
       const Partition& partition = at(key);
       if (partition.state.leader != job.leader || !may_lead(member) || contains(partition.state.isr, member)) continue;
+      if (!contains(partition.replicas, member)) continue;  // a reassignment has removed it
       if (!wanted_.contains(key)) wanted_[key] = partition.state;
       wanted_[key].isr.push_back(member);
       job.partitions.push_back(key);
@@ -313,6 +315,7 @@ Controller::Wait Controller::work(ChangeIsrs& job, Step& step) {
            UpdateMetadata{.partitions = std::ssize(job.partitions) - std::ssize(failed),
                           .in_use = in_use(job.partitions)});
     }
+    resume_reassignments();
   }
   step.out.reply(job.leader, AlterPartitionReply{.number = job.request.number, .accepted = true});
   return Wait::kNothing;

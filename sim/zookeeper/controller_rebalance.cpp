@@ -1,4 +1,5 @@
-// Automatic preferred leader election (KafkaController.checkAndTriggerAutoLeaderRebalance).
+// Preferred leader election: automatic (KafkaController.checkAndTriggerAutoLeaderRebalance), or on request
+// (processReplicaLeaderElection).
 #include <algorithm>
 
 #include "sim/zookeeper/controller.hpp"
@@ -20,7 +21,7 @@ Controller::Wait Controller::work(CheckImbalance&, Step&) {
       ++broker.partitions;
       if (partition.version < 0 || partition.state.leader == partition.replicas.front()) continue;
       ++broker.led_by_others;
-      if (preferred_leader(partition) != kNoLeader) broker.electable.push_back(key);
+      if (preferred_leader(partition) != kNoLeader && !reassigning_.contains(key)) broker.electable.push_back(key);
     }
   }
   for (auto& [id, broker] : brokers) {
@@ -35,6 +36,22 @@ Controller::Wait Controller::work(CheckImbalance&, Step&) {
 Controller::Wait Controller::work(ScheduleImbalanceCheck& job, Step& step) {
   if (config_.auto_rebalance) imbalance_check_at_ = step.now + job.delay;
   return Wait::kNothing;
+}
+
+void Controller::plan_election(const PartitionsRequested& requested) {
+  AnswerClient answer{.client = requested.client, .reply = {.operation = requested.request.operation}};
+  Partitions electable;
+  for (const auto& [key, replicas] : requested.request.assignments) {
+    if (lacks_topic(key.topic)) {
+      answer.reply.error = kraft::Error::kUnknownTopicOrPartition;
+    } else if (preferred_leader(at(key)) != kNoLeader) {
+      electable.push_back(key);
+    } else if (at(key).state.leader != at(key).replicas.front()) {
+      answer.reply.error = kraft::Error::kPreferredLeaderNotAvailable;
+    }
+  }
+  if (!electable.empty()) plan_.push_back(ElectLeaders{.partitions = std::move(electable), .preferred = true});
+  plan_.push_back(answer);
 }
 
 NodeId Controller::preferred_leader(const Partition& partition) const {

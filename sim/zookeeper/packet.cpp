@@ -70,6 +70,8 @@ std::string_view api_name(const AdminRequest& request) {
     case AdminRequest::Kind::kTopicConfig:
     case AdminRequest::Kind::kBrokerConfig: return "IncrementalAlterConfigs";
     case AdminRequest::Kind::kAcl: return "CreateAcls";
+    case AdminRequest::Kind::kReassign: return "AlterPartitionReassignments";
+    case AdminRequest::Kind::kElectLeaders: return "ElectLeaders";
   }
   return {};
 }
@@ -200,6 +202,7 @@ std::int64_t bytes(const Packet& packet) {
           },
           [&](const CaughtUp& p) { return kSmall + 24 * count(p.partitions); },
           [&](const AlterPartition& p) { return kSmall + kPartition * (count(p.joined) + count(p.left)); },
+          [&](const AdminRequest& p) { return kSmall + 24 * count(p.assignments); },
           [kSmall]<FixedSize P>(const P&) { return kSmall; },
       },
       packet);

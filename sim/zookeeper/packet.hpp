@@ -220,13 +220,26 @@ struct ControlledShutdownReply {
 };
 struct AdminRequest {
   std::uint64_t operation = 0;
-  enum class Kind : std::uint8_t { kCreateTopic, kDeleteTopic, kTopicConfig, kBrokerConfig, kAcl } kind{};
+  enum class Kind : std::uint8_t {
+    kCreateTopic,
+    kDeleteTopic,
+    kTopicConfig,
+    kBrokerConfig,
+    kAcl,
+    kReassign,
+    kElectLeaders,
+  } kind{};
   TopicNumber topic{};
   std::int32_t partitions = 0;
   std::int32_t replication = 0;
+  std::map<PartitionKey, Replicas> assignments{};  // of kReassign and kElectLeaders
 
+  /// The controller's event thread handles it.
+  [[nodiscard]] bool changes_partitions() const { return kind == Kind::kReassign || kind == Kind::kElectLeaders; }
   /// Any broker writes configurations and ACLs to ZooKeeper itself.
-  [[nodiscard]] bool needs_controller() const { return kind == Kind::kCreateTopic || kind == Kind::kDeleteTopic; }
+  [[nodiscard]] bool needs_controller() const {
+    return kind == Kind::kCreateTopic || kind == Kind::kDeleteTopic || changes_partitions();
+  }
 };
 [[nodiscard]] std::string_view api_name(const AdminRequest& request);
 struct AdminReply {

@@ -34,6 +34,12 @@ cluster::PartitionStatus read_status(const PartitionStatusReader& reader, TopicN
   return status;
 }
 
+/// The path is that of a topic whose assignment has been changed, and not created or deleted.
+bool is_reassigned(const ZnodeTree& tree, const Path& path) {
+  const Znode* const znode = path.kind == Path::Kind::kTopic ? tree.find(path) : nullptr;
+  return znode != nullptr && znode->version > 0;
+}
+
 /// Adds one partition of the topic, or all of them.
 void add_topic(const PartitionStatusReader& reader, TopicNumber topic, std::optional<std::int32_t> only,
                cluster::LeadershipsChanged& changed) {
@@ -71,7 +77,7 @@ cluster::LeadershipsChanged PartitionStatusReader::leaderships() const {
 
 void PartitionStatusReader::add_leaderships(const Path& path, cluster::LeadershipsChanged& changed) const {
   if (path.kind == Path::Kind::kPartitionState) add_topic(*this, TopicNumber(path.first), path.second, changed);
-  if (path.kind == Path::Kind::kTopicConfig || path.kind == Path::Kind::kDeleteTopic) {
+  if (path.kind == Path::Kind::kTopicConfig || path.kind == Path::Kind::kDeleteTopic || is_reassigned(tree, path)) {
     add_topic(*this, TopicNumber(path.first), std::nullopt, changed);
   }
 }
@@ -90,6 +96,11 @@ std::vector<cluster::PartitionStatus> PartitionStatusReader::all() const {
 }
 
 void PartitionStatusReader::add_if_partition(const Path& path, cluster::PartitionsChanged& changed) const {
+  if (is_reassigned(tree, path)) {
+    for (std::int32_t index = 0; index < std::ssize(as<AssignmentData>(tree.find(path)->data).partitions); ++index) {
+      changed.partitions.push_back(read_status(*this, TopicNumber(path.first), index));
+    }
+  }
   if (path.kind != Path::Kind::kPartitionState) return;
   changed.partitions.push_back(read_status(*this, TopicNumber(path.first), path.second));
 }

@@ -18,6 +18,15 @@ std::vector<NodeId> Hand::nodes(const std::vector<Target>& targets) {
   return all;
 }
 
+std::vector<NodeId> Hand::clients_in_racks(const Whom& whom) {
+  std::vector<NodeId> hosts;
+  for (const Target& target : whom.targets) {
+    if (target.kind != Target::Kind::kRack) continue;
+    for (const NodeId host : client_hosts(target, plane_.data_clients())) hosts.push_back(host);
+  }
+  return hosts;
+}
+
 std::vector<NodeId> Hand::ascending(const Whom& whom) {
   std::vector<NodeId> all = nodes(whom.targets);
   std::ranges::sort(all);

@@ -26,6 +26,8 @@ struct Stroke {
   bool whole = false;              // of a flaky link: its cuts are healed at present
   std::vector<std::pair<DirectedLink, world::DamageId>> damages;
   std::vector<std::pair<NodeId, std::size_t>> absences;  // of a crash or a stop, as World::boot counts them
+  std::vector<NodeId> clients;    // the hosts of producers and consumers that lost power with their rack
+  std::vector<NodeId> reachable;  // brokers that it cut off from other nodes, but not from clients without a rack
 };
 
 class Hand {
@@ -39,6 +41,8 @@ class Hand {
 
   /// The nodes meant, each once, in the order in which they are named.
   [[nodiscard]] std::vector<NodeId> nodes(const std::vector<Target>& targets);
+  /// The hosts of the clients in the racks among the targets.
+  [[nodiscard]] std::vector<NodeId> clients_in_racks(const Whom& whom);
   /// The targets that name these nodes by their numbers.
   [[nodiscard]] std::vector<Target> by_number(const std::vector<NodeId>& nodes);
 

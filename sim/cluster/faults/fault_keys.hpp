@@ -77,6 +77,7 @@ struct Key {
   bool required = false;
   std::int64_t min = 0;  // of a number, or of a duration in nanoseconds
   std::int64_t max = std::numeric_limits<std::int64_t>::max();
+  bool accepts_clients = false;  // of targets that are the ends of links
 };
 inline constexpr Key kNode{.name = "node", .what = "The target nodes.", .required = true};
 inline constexpr Key kFor{.name = "for", .what = "Duration of the fault.", .required = true};

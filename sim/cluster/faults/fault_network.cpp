@@ -33,13 +33,50 @@ bool holds_everything(const std::vector<Target>& targets) {
   return std::ranges::any_of(targets, [](const Target& t) { return t.kind == Target::Kind::kEverything; });
 }
 
-Nodes everything(Hand& hand) { return hand.plane().resolve({Target::Kind::kEverything, 0}, hand.rng()); }
+/// The nodes and the hosts of clients that a target means.
+Nodes hosts(Hand& hand, const Target& target) {
+  return join(hand.plane().resolve(target, hand.rng()), client_hosts(target, hand.plane().data_clients()));
+}
+
+Nodes everything(Hand& hand) { return hosts(hand, {Target::Kind::kEverything, 0}); }
+
+Nodes without_clients(Nodes nodes) {
+  std::erase_if(nodes, is_client);
+  return nodes;
+}
+
+/// A fault that singles out only clients counts as one of the brokers at the other ends of its links.
+void name_brokers_for_clients(Stroke& stroke, const std::vector<DirectedLink>& links) {
+  if (!stroke.nodes.empty()) return;
+  std::set<NodeId> brokers;
+  for (const auto& [from, to] : links) brokers.insert(is_client(from) ? to : from);
+  stroke.nodes.assign(brokers.begin(), brokers.end());
+}
+
+/// Of the fault's brokers, those that it cuts off from a node while some client without a rack still reaches them.
+Nodes still_reachable(Hand& hand) {
+  std::set<NodeId> cut_off;
+  for (const auto& [from, to] : hand.stroke().cuts) {
+    if (!is_client(from) && !is_client(to)) cut_off.insert({from, to});
+  }
+  Nodes brokers;
+  for (const NodeId node : hand.stroke().nodes) {
+    if (!is_broker(node) || !cut_off.contains(node)) continue;
+    bool is_reached = false;
+    for (std::int32_t index = 0; const DataClients& clients : hand.plane().data_clients()) {
+      const NodeId host = data_client_id(index++);
+      is_reached |= !clients.rack && !hand.world().is_cut(host, node) && !hand.world().is_cut(node, host);
+    }
+    if (is_reached) brokers.push_back(node);
+  }
+  return brokers;
+}
 
 /// The nodes that a list names itself: its Everything is left to the caller.
 Nodes named(Hand& hand, const std::vector<Target>& targets) {
   Nodes nodes;
   for (const Target& target : targets) {
-    if (target.kind != Target::Kind::kEverything) nodes = join(nodes, hand.plane().resolve(target, hand.rng()));
+    if (target.kind != Target::Kind::kEverything) nodes = join(nodes, hosts(hand, target));
   }
   return nodes;
 }
@@ -92,7 +129,7 @@ class LinkSet {
     for (const NodeId a : from) {
       for (const NodeId b : to) {
         const bool is_local = scope == Scope::kRoles ? a == b : world_.sharing(a) == world_.sharing(b);
-        if (!is_local && known_.insert({a, b}).second) links_.emplace_back(a, b);
+        if (!is_local && can_be_linked(a, b) && known_.insert({a, b}).second) links_.emplace_back(a, b);
       }
     }
   }
@@ -107,7 +144,9 @@ class LinkSet {
 void cut(Hand& hand, std::vector<DirectedLink> links) {
   for (const auto& [from, to] : links) hand.world().cut(from, to);
   if (links.empty()) hand.stroke().nodes.clear();
+  name_brokers_for_clients(hand.stroke(), links);
   hand.stroke().cuts = std::move(links);
+  hand.stroke().reachable = still_reachable(hand);
 }
 
 // ---- partitions ----
@@ -130,7 +169,8 @@ std::vector<Nodes> members(Hand& hand, const Groups& stated) {
 }
 
 /// All but the largest; of two equally large the one written first is the one cut off.
-Nodes cut_off(const std::vector<Nodes>& groups) {
+Nodes cut_off(std::vector<Nodes> groups) {
+  for (Nodes& group : groups) group = without_clients(std::move(group));
   std::size_t largest = 0;
   for (std::size_t i = 1; i < groups.size(); ++i) {
     if (groups[i].size() >= groups[largest].size()) largest = i;
@@ -244,6 +284,13 @@ std::string PartitionFault::told(const Telling& of) const {
   if (groups.empty()) return "the network is partitioned around " + of.names();
   if (groups.size() == 2) {
     if (std::ranges::any_of(groups, names_everything)) {
+      const std::vector<Target>& isolated = groups[names_everything(groups[0]) ? 1 : 0];
+      const auto can_have_clients = [](const Target& target) {
+        return names_clients(target) || target.kind == Target::Kind::kRack;
+      };
+      if (std::ranges::any_of(isolated, can_have_clients)) {
+        return "a network partition isolates " + of.names(isolated) + " from all other nodes";
+      }
       return of.they("is isolated", "are isolated") + " from all other nodes";
     }
     return "a network partition separates " + of.names(groups[0]) + " from " + of.names(groups[1]);
@@ -288,7 +335,7 @@ void PartitionFault::strike(Hand& hand) const {
     if (first == second && first == hand.world().sharing(first.front())) continue;  // both ends are one process
     set.add(std::min(first, second), std::max(first, second), scope);
     set.add(std::max(first, second), std::min(first, second), scope);
-    hand.stroke().nodes = join(hand.stroke().nodes, join(first, second));
+    hand.stroke().nodes = join(hand.stroke().nodes, without_clients(join(first, second)));
   }
   const std::vector<Nodes> sides = members(hand, groups);
   for (const Nodes& from : sides) {
@@ -309,14 +356,22 @@ std::vector<DirectedLink> links_between(Hand& hand, const std::vector<Target>& f
   Nodes& from = ends.front();
   Nodes& to = ends.back();
   const Nodes all = everything(hand);
-  // Everything is everybody else; with itself on both sides, everybody.
+  // Everything is everybody else; with itself on both sides, everybody. All traffic to a node includes all clients.
   if (holds_everything(from_targets)) from = join(from, minus(all, to));
-  if (holds_everything(to_targets)) to = join(to, holds_everything(from_targets) ? all : minus(all, from));
+  if (holds_everything(to_targets)) {
+    to = join(to, holds_everything(from_targets) ? all : minus(all, from));
+  } else if (holds_everything(from_targets)) {
+    from = join(from, minus(hosts(hand, {Target::Kind::kAllClients, 0}), to));
+  }
   LinkSet set(hand.world());
   set.add(from, to, scope);
   if (both) set.add(to, from, scope);
+  from = without_clients(std::move(from));
+  to = without_clients(std::move(to));
   hand.stroke().nodes = from.size() <= to.size() ? from : to;
-  return set.take();
+  std::vector<DirectedLink> links = set.take();
+  name_brokers_for_clients(hand.stroke(), links);
+  return links;
 }
 
 void cut_between(Hand& hand, const std::vector<Target>& from, const std::vector<Target>& to, bool both) {

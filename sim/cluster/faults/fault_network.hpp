@@ -31,10 +31,15 @@ struct PartitionFault {
   void keys(Keys& keys) {
     keys.groups({.name = "groups",
                  .what = "Two or more groups that cannot reach each other. \"*\" matches every node that is in no "
-                         "other group. A node in no group can reach all nodes."},
+                         "other group, including clients that have a rack. A node in no group can reach all nodes.",
+                 .accepts_clients = true},
                 groups);
-    keys.groups({.name = "links", .what = "Pairs of nodes that cannot reach each other."}, links);
-    keys.targets({.name = "isolate", .what = "Isolates these nodes, as a group, from all other nodes."}, isolate);
+    keys.groups({.name = "links", .what = "Pairs of nodes that cannot reach each other.", .accepts_clients = true},
+                links);
+    keys.targets({.name = "isolate",
+                  .what = "Isolates these nodes, as a group, from all other nodes and from clients that have a rack.",
+                  .accepts_clients = true},
+                 isolate);
     keys.targets({.name = "bridge", .what = "Splits the coordinators into two random halves that are connected only "
                                             "through these nodes."}, bridge);
     keys.targets({.name = "majorities_ring",
@@ -57,12 +62,16 @@ struct PartitionFault {
 // ---- links between two sets of nodes ----
 
 template <class LinkFault>
-void keys_of_ends(LinkFault& fault, Keys& keys, const Key& from, const Key& to) {
+void keys_of_ends(LinkFault& fault, Keys& keys, Key from, Key to) {
+  from.accepts_clients = to.accepts_clients = true;
   keys.targets(from, fault.from);
   keys.targets(to, fault.to);
   keys.flag({.name = "both", .what = "Also applies to the opposite direction."}, fault.both);
 }
-inline constexpr Key kLostFrom{.name = "from", .what = "The nodes whose messages are dropped.", .required = true};
+inline constexpr Key kLostFrom{
+    .name = "from",
+    .what = "The nodes whose messages are dropped. \"*\" drops all traffic to `to`, including that of all clients.",
+    .required = true};
 inline constexpr Key kLostTo{.name = "to", .what = "The destinations of the dropped messages.", .required = true};
 
 template <class LinkFault>

@@ -85,7 +85,9 @@ struct CrashFault {
   void keys(Keys& keys) {
     keys.targets(kNode, node.targets);
     keys.span(kRestartAfter, restart_after);
-    keys.flag({.name = "machine", .what = "Fails the whole machine, so that peers receive no connection reset."},
+    keys.flag({.name = "machine",
+               .what = "Fails the whole machine, so that peers receive no connection reset. With a rack as the target, "
+                       "the clients in that rack also lose power."},
               machine);
     keys.flag({.name = "wipe", .what = "Restarts the node with an empty disk (kraft only)."}, wipe);
     keys.word<Unsynced>({.name = "unsynced",
@@ -144,6 +146,12 @@ struct CrashFault {
       }
     };
     hand.each_running(node, machine, kill, /*or_awaited=*/overrides_supervisor || wipe);
+    for (const NodeId client : machine ? hand.clients_in_racks(node) : std::vector<NodeId>()) {
+      if (!hand.world().exists(client)) continue;
+      hand.world().crash(client, machine);
+      hand.stroke().absences.emplace_back(client, hand.world().boot(client));
+      hand.stroke().clients.push_back(client);
+    }
   }
   void end(ControlPlane& plane, const Stroke& stroke) const { end_absence(plane, stroke); }
   friend bool operator==(const CrashFault&, const CrashFault&) = default;
@@ -226,6 +234,9 @@ struct StartFault {
       if (!std::ranges::all_of(nodes, is_down)) continue;
       hand.world().start(nodes.front());
       hand.struck(nodes);
+    }
+    for (const NodeId client : hand.clients_in_racks(node)) {
+      if (is_down(client)) hand.world().start(client);
     }
   }
   friend bool operator==(const StartFault&, const StartFault&) = default;

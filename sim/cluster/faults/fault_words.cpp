@@ -36,6 +36,9 @@ std::string words(const Target& target, Naming naming) {
              : coordination == Coordination::kZookeeper ? "the ZooKeeper servers"
                                                         : "the controllers and the ZooKeeper servers";
     case Target::Kind::kEverything: return "all other nodes";
+    case Target::Kind::kAllClients: return "the clients";
+    case Target::Kind::kClients: return "the clients of entry " + target.name;
+    case Target::Kind::kGroupCoordinator:
     case Target::Kind::kLeader:
     case Target::Kind::kEnsembleLeader:
     case Target::Kind::kActiveController:

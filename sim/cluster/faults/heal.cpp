@@ -24,9 +24,15 @@ void cut_off_unless_whole(world::World& world, const std::vector<NodeId>& core, 
 void heal_only(ControlPlane& plane, const std::vector<NodeId>& core, const std::vector<NodeId>& all) {
   world::World& world = plane.world();
   plane.give_up_quorum_changes();
+  const std::vector<NodeId> clients = client_hosts({Target::Kind::kAllClients}, plane.data_clients());
   for (const NodeId from : core) {
     for (const NodeId to : core) {
       if (from != to) world.mend(from, to);
+    }
+    for (const NodeId client : clients) {
+      if (world.is_whole(from, client) && world.is_whole(client, from)) continue;
+      world.mend(from, client);
+      world.mend(client, from);
     }
   }
   for (const NodeId node : all) {

@@ -68,7 +68,10 @@ inline constexpr Declaration kSocketConnectionSetupTimeout{
     .since = "2.7",
     .uses = {Use{Component::kNetwork,
                  "Timeout of a connection attempt; replaces the network's setup_timeout for this node. It doubles "
-                 "after each failed attempt, including a refused one."}},
+                 "after each failed attempt, including a refused one."},
+             Use{Component::kClient,
+                 "Timeout of a connection attempt. The Java client doubles it after each failed attempt. librdkafka "
+                 "does not, and its default is 30 s."}},
     .history = {DefaultChange{"KIP-601", "2.7", kKernelConnectTimeoutMs,
                               "Brokers and clients abandon a connection attempt after 10 s at first. Before, only the "
                               "operating system or a request timeout ended it."}},

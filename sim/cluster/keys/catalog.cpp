@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 
 namespace kraftsim::keys {
@@ -39,6 +40,7 @@ constexpr std::array kNetworkKeys{&kSocketConnectionSetupTimeout, &kSocketConnec
 constexpr std::array kReplicationKeys{&kMinInsyncReplicas,   &kReplicaLagTimeMax,    &kReplicaFetchWaitMax,
                                       &kReplicaFetchBackoff, &kReplicaSocketTimeout, &kRequestTimeout,
                                       &kReplicaStrictMinIsr};
+constexpr std::array kGroupCoordinatorKeys{&kOffsetsTopicReplicationFactor, &kGroupInitialRebalanceDelay};
 constexpr std::array kRecoveryKeys{&kNumRecoveryThreadsPerDataDir, &kNumReplicaFetchers, &kLogSegmentBytes,
                                    &kReplicaSocketReceiveBufferBytes, &kSocketSendBufferBytes};
 constexpr std::array kKraftControllerReleaseKeys{&kQuorumCheckQuorum,
@@ -70,9 +72,6 @@ constexpr std::array kZookeeperBrokerKeys{
     &kLeaderImbalanceCheckInterval,     &kLeaderImbalancePerBrokerPercentage, &kControllerSequential,
     &kZookeeperConnectionTimeout};
 constexpr std::array kMigrationKeys{&kMigrationEnable};
-constexpr std::array kClientKeys{
-    &kRequestTimeout,  &kDeliveryTimeout, &kMetadataMaxAge,           &kFetchMaxWait,
-    &kRetryBackoffMax, &kRetries,         &kMetadataRecoveryStrategy, &kClientLeaderDiscovery};
 
 std::vector<cluster::KnownKey> build_catalog() {
   using cluster::Coordination;
@@ -87,6 +86,7 @@ std::vector<cluster::KnownKey> build_catalog() {
   add(Coordination::kKraft, Role::kController, Component::kNetwork, kNetworkKeys);
   add(Coordination::kKraft, Role::kBroker, Component::kNetwork, kNetworkKeys);
   add(Coordination::kKraft, Role::kBroker, Component::kReplication, kReplicationKeys);
+  add(Coordination::kKraft, Role::kBroker, Component::kReplication, kGroupCoordinatorKeys);
   add(Coordination::kKraft, Role::kBroker, Component::kRecovery, kRecoveryKeys);
   add(Coordination::kKraft, Role::kController, Component::kKraftController, kKraftControllerReleaseKeys);
   add(Coordination::kKraft, Role::kBroker, Component::kKraftBroker, kKraftBrokerReleaseKeys);
@@ -96,9 +96,13 @@ std::vector<cluster::KnownKey> build_catalog() {
   add(Coordination::kMigration, Role::kBroker, Component::kMigration, kMigrationKeys);
   add(Coordination::kZookeeper, Role::kBroker, Component::kNetwork, kNetworkKeys);
   add(Coordination::kZookeeper, Role::kBroker, Component::kReplication, kReplicationKeys);
+  add(Coordination::kZookeeper, Role::kBroker, Component::kReplication, kGroupCoordinatorKeys);
   add(Coordination::kZookeeper, Role::kBroker, Component::kRecovery, kRecoveryKeys);
-  add(Coordination::kKraft, Role::kClient, Component::kClient, kClientKeys);
-  add(Coordination::kZookeeper, Role::kClient, Component::kClient, kClientKeys);
+  for (const Coordination mode : {Coordination::kKraft, Coordination::kZookeeper}) {
+    for (const cluster::ClientKey& each : cluster::client_keys()) {
+      add(mode, Role::kClient, Component::kClient, std::array{each.key});
+    }
+  }
   return catalog;
 }
 

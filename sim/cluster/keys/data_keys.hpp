@@ -64,8 +64,8 @@ inline constexpr Declaration kRequestTimeout{
                  "How long a follower waits for a Fetch response, and a ZooKeeper-mode controller for a broker's "
                  "response."},
              Use{Component::kClient,
-                 "How long a client waits for a response before it closes the connection, refreshes its metadata and "
-                 "retries."}},
+                 "Java: how long a client waits for a response before it closes the connection, refreshes its metadata "
+                 "and retries. librdkafka: only how long the leader waits for its followers."}},
 };
 
 inline constexpr Declaration kReplicaStrictMinIsr{
@@ -106,7 +106,8 @@ inline constexpr Declaration kMetadataMaxAge{
     .default_value = 300'000,
     .min = 0,
     .max = kIntMax,
-    .uses = {Use{Component::kClient, "A client refreshes its metadata at this interval even if no request fails."}},
+    .uses = {Use{Component::kClient,
+                 "Java: a client refreshes its metadata at this interval even if no request fails."}},
 };
 
 inline constexpr Declaration kFetchMaxWait{
@@ -116,7 +117,7 @@ inline constexpr Declaration kFetchMaxWait{
     .default_value = 500,
     .min = 0,
     .max = kIntMax,
-    .uses = {Use{Component::kClient, "How long a consumer's fetch waits at the leader for records."}},
+    .uses = {Use{Component::kClient, "Java: how long a consumer's fetch waits at the leader for records."}},
 };
 
 inline constexpr Declaration kRetryBackoffMax{

@@ -79,7 +79,10 @@ class CauseTracker {
 
   // ---- the path of each kind of wait (wait_causes.cpp) ----
   [[nodiscard]] Causes behind_partition_outage(const Wave& wave) const;
-  [[nodiscard]] Causes behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients) const;
+  [[nodiscard]] Causes behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients,
+                                           NodeId host) const;
+  /// Of a partition that clients use: the broker that had last begun to lead it.
+  [[nodiscard]] std::optional<NodeId> leader_at(std::int32_t partition, Time at) const;
   [[nodiscard]] Causes behind_metadata_operations(Time from, Time to) const;
   /// A broker waited for the controller or ZooKeeper, or the other way round.
   [[nodiscard]] Causes behind_session(NodeId broker, Time from, Time to) const;
@@ -152,7 +155,8 @@ class CauseTracker {
   [[nodiscard]] Causes behind_resignation(Time at) const;
   [[nodiscard]] Causes behind_absence(NodeId broker, Time at) const;
   [[nodiscard]] Causes behind_replication(NodeId leader, NodeId follower, Time from, Time to) const;
-  [[nodiscard]] Causes behind_leadership(const Leadership& term, Time from, Time to, bool needs_followers) const;
+  [[nodiscard]] Causes behind_leadership(const Leadership& term, NodeId host, Time from, Time to,
+                                         bool needs_followers) const;
   [[nodiscard]] Causes behind_produce_request(NodeId leader, Time from, Time to) const;
   void update_outage(NodeId broker, NodeState& state, Time at);
   template <class Fact> void update_recovery(Episode& episode, const Fact& fact, Time at);

@@ -97,11 +97,11 @@ Causes CauseTracker::behind_partition_outage(const Wave& wave) const {
 
 /// The leader's own obstructions come first. A fenced follower is outside the ISR, and matters only if that is why the
 /// partition is unavailable.
-Causes CauseTracker::behind_leadership(const Leadership& term, Time from, Time to, bool needs_followers) const {
+Causes CauseTracker::behind_leadership(const Leadership& term, NodeId host, Time from, Time to,
+                                       bool needs_followers) const {
   const NodeId leader = term.led.broker;
-  Causes causes = log_.behind(from, to, [leader](const Track& track) {
-    if (track.is_message())
-      return track.joins(leader, cluster::kClientNode) && cluster::channel::is_data(track.channel);
+  Causes causes = log_.behind(from, to, [leader, host](const Track& track) {
+    if (track.is_message() || track.what == Blocked::kLinkCut) return track.joins(leader, host);
     return track.node == leader && ((track.is_replica() && track.what != Blocked::kRecovering) ||
                                     track.is({Blocked::kFenced, Blocked::kLeaderUnavailable}));
   });
@@ -132,7 +132,15 @@ Causes CauseTracker::behind_produce_request(NodeId leader, Time from, Time to) c
   return causes;
 }
 
-Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients) const {
+std::optional<NodeId> CauseTracker::leader_at(std::int32_t partition, Time at) const {
+  const auto known = leaderships_.find(partition);
+  if (known == leaderships_.end()) return std::nullopt;
+  const auto next = std::ranges::upper_bound(known->second, at, {}, &Leadership::from);
+  return next == known->second.begin() ? std::nullopt : std::optional(next[-1].led.broker);
+}
+
+Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluster::DataClients& clients,
+                                         NodeId host) const {
   const bool needs_followers = clients.reads || clients.acks == cluster::Acks::kAll;
   const auto known = leaderships_.find(wait.partition);
   if (known == leaderships_.end() || known->second.empty()) return {};
@@ -142,16 +150,16 @@ Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluste
   const auto end_of = [&](auto term) { return term + 1 == terms.end() ? wait.to : std::min(wait.to, term[1].from); };
 
   const Time onset = end_of_onset(wait.from, end_of(first));
-  Causes causes = behind_leadership(*first, wait.from, onset, needs_followers);
+  Causes causes = behind_leadership(*first, host, wait.from, onset, needs_followers);
   if (causes.empty() && needs_followers && !clients.reads)
     causes = behind_produce_request(first->led.broker, wait.from, onset);
   for (auto term = first; term != terms.end() && term->from < wait.to; ++term) {
-    merge(causes, behind_leadership(*term, std::max(wait.from, term->from), end_of(term), needs_followers));
+    merge(causes, behind_leadership(*term, host, std::max(wait.from, term->from), end_of(term), needs_followers));
   }
   // A client learns of a new leader only from its next request to the previous one.
   for (auto term = std::max(first, terms.begin() + 1); causes.empty() && term < terms.end(); ++term) {
     if (term->from >= wait.to || term->from + 2 * kNoticed < wait.from) continue;
-    causes = behind_leadership(term[-1], term->from, wait.to, /*needs_followers=*/false);
+    causes = behind_leadership(term[-1], host, term->from, wait.to, /*needs_followers=*/false);
     if (causes.empty())
       causes = episodes_.between(Kind::kPreferredElection, {term->led.broker}, term[-1].from, wait.to);
   }
@@ -167,7 +175,7 @@ Causes CauseTracker::behind_client_stall(const PartitionWait& wait, const cluste
   merge(causes, log_.behind(last == first ? wait.from : last->from, wait.to, [&](const Track& track) {
     if (!track.is_message() || (is_explained && (last == first || 10 * (wait.to - last->from) < wait.length())))
       return false;
-    return track.touches(cluster::kClientNode) && cluster::channel::is_data(track.channel);
+    return track.touches(host);
   }));
   merge(causes, log_.behind(wait.from, wait.to, [&](const Track& track) {
     namespace channel = cluster::channel;

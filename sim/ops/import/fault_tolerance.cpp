@@ -33,8 +33,8 @@ struct ConfiguredTopics {
   bool is_always_used;  // false: a cluster that leaves the key unset may never create such a topic
 };
 constexpr ConfiguredTopics kConfiguredTopics[] = {
-    {"__consumer_offsets", "offsets.topic.replication.factor", 3, keys::kMinInsyncReplicas.name, 1, "consumer groups",
-     true},
+    {"__consumer_offsets", keys::kOffsetsTopicReplicationFactor.name, 3, keys::kMinInsyncReplicas.name, 1,
+     "consumer groups", true},
     {"__transaction_state", "transaction.state.log.replication.factor", 3, "transaction.state.log.min.isr", 2,
      "transactions", false},
     {"", "default.replication.factor", 1, keys::kMinInsyncReplicas.name, 1, "new topics", false},

@@ -32,6 +32,8 @@ Document figures_json(const assess::Figures& figures) {
           {"controller_outage_ns", figures.controller_outage.count()},
           {"partition_outage_ns", figures.partition_outage.count()},
           {"client_outage_ns", figures.client_outage.count()},
+          {"java_outage_ns", figures.java_outage.count()},
+          {"librdkafka_outage_ns", figures.librdkafka_outage.count()},
           {"recovery_ns", or_null(figures.recovery)},
           {"lost_acks_1_records", figures.lost_acks_1_records}};
 }

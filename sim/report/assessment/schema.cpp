@@ -43,6 +43,8 @@ Json figures() {
        {"controller_outage_ns", said(count(), "the longest time without an active controller")},
        {"partition_outage_ns", said(count(), "the longest time that one partition was unavailable")},
        {"client_outage_ns", said(count(), "the longest time that a sampling client could not write or read")},
+       {"java_outage_ns", said(count(), "the same for the Java client; 0 if no client uses it")},
+       {"librdkafka_outage_ns", said(count(), "the same for librdkafka")},
        {"recovery_ns",
         said(maybe(count()), "from the end of the failure to full ISRs and voters; null if not within the run")},
        {"lost_acks_1_records", said(count(), "acknowledged records of the scenario's acks=1 producers")}});

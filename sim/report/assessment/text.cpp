@@ -109,12 +109,14 @@ std::string ranking_text(const std::vector<Row>& rows) {
 }
 
 std::string outages_text(const ModeAssessment& mode) {
-  Table table({kLeft, kRight, kRight, kRight});
-  table.row({"longest outage after", "partition", "controller", "clients"});
+  Table table({kLeft, kRight, kRight, kRight, kRight});
+  table.row({"longest outage after", "partition", "controller", "Java client", "librdkafka"});
   for (const assess::FailureKind kind : assess::failure_kinds()) {
     const Row worst = worst_counted(mode, kind);
     const auto cells = figure_cells(worst);
-    if (!worst.title.empty()) table.row({worst.title, cells[2], cells[3], cells[4]});
+    if (worst.title.empty()) continue;
+    table.row({worst.title, cells[2], cells[3], outage_cell(false, worst.worst.java_outage),
+               outage_cell(false, worst.worst.librdkafka_outage)});
   }
   return "\n" + table.text();
 }

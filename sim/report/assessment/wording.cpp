@@ -8,12 +8,24 @@
 #include <span>
 
 #include "sim/assess/rows.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/support/layout.hpp"
 #include "sim/support/shell_word.hpp"
 #include "sim/support/text.hpp"
 
 namespace kraftsim::report::assessment_wording {
 namespace {
+
+/// "30 s (Java client) or 61 s (librdkafka)".
+std::string client_stall_text(const assess::Figures& figures) {
+  std::string text;
+  for (const auto& [library, outage] : {std::pair(cluster::ClientLibrary::kJava, figures.java_outage),
+                                        std::pair(cluster::ClientLibrary::kLibrdkafka, figures.librdkafka_outage)}) {
+    if (outage == kraft::Duration{}) continue;
+    text += fmt::format("{}{} ({})", text.empty() ? "" : " or ", duration_text(outage.count()), title(library));
+  }
+  return text;
+}
 
 using assess::Figures;
 using assess::Row;
@@ -33,11 +45,6 @@ std::string shortened(const std::vector<std::string>& items, std::size_t most) {
 }
 
 std::string partitions_text(std::int64_t count) { return plural(count, "partition", "partitions"); }
-
-std::string outage_cell(bool lasting, kraft::Duration outage) {
-  if (lasting) return "lasting";
-  return outage == kraft::Duration{} ? "-" : duration_text(outage.count());
-}
 
 std::vector<std::string> losses(const Figures& figures) {
   std::vector<std::string> parts;
@@ -72,7 +79,7 @@ std::string impact_text(const Figures& figures) {
                                 duration_text(figures.partition_outage.count())));
   }
   if (figures.client_outage > kraft::Duration{}) {
-    parts.push_back("clients stalled for up to " + duration_text(figures.client_outage.count()));
+    parts.push_back("clients stalled for up to " + client_stall_text(figures));
   }
   if (parts.empty()) parts.emplace_back("no outage");
   if (!figures.recovery) {
@@ -263,6 +270,11 @@ std::string scope_text(const assess::Assessment& result, const assess::ModeAsses
                      count_text(mode.runs, "run", "runs"));
 }
 
+std::string outage_cell(bool lasting, kraft::Duration outage) {
+  if (lasting) return "lasting";
+  return outage == kraft::Duration{} ? "-" : duration_text(outage.count());
+}
+
 std::array<std::string, kFigureColumns.size()> figure_cells(const Row& row) {
   const Figures& worst = row.worst;
   const std::int64_t partitions = worst.partitions_lasting > 0 ? worst.partitions_lasting : worst.partitions_affected;
@@ -335,7 +347,7 @@ std::string outcome_text(Severity severity, const Figures& figures) {
     parts.push_back("no controller for " + duration_text(figures.controller_outage.count()));
   }
   if (!figures.lasts() && figures.client_outage > kraft::Duration{}) {
-    parts.push_back("clients stall for " + duration_text(figures.client_outage.count()));
+    parts.push_back("clients stall for " + client_stall_text(figures));
   }
   if (figures.recovery && *figures.recovery > kraft::Duration{}) {
     parts.push_back("recovery takes " + duration_text(figures.recovery->count()));

@@ -87,4 +87,7 @@ struct NoteSection {
 /// the report of a single case has only the problems and warnings.
 [[nodiscard]] std::vector<NoteSection> note_sections(const AssessmentReport& report);
 
+/// The duration of an outage as a cell of a table. `lasting`: until the failure ended.
+[[nodiscard]] std::string outage_cell(bool lasting, kraft::Duration outage);
+
 }  // namespace kraftsim::report::assessment_wording

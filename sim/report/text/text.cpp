@@ -12,6 +12,7 @@
 #include "sim/report/assumptions.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
+#include "sim/report/text/clients_text.hpp"
 #include "sim/report/text/elections_text.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/support/layout.hpp"
@@ -214,6 +215,7 @@ std::string one_run_text(const scenario::Scenario& scenario, const RunResult& ru
                                   count_text(behind, "record", "records")),
                       2);
   }
+  if (!measures.data.clients.empty()) text += paragraph(clients_text(measures.data.clients), 2);
   if (options.verbose) text += data_errors_text(measures.data);
   if (run.liveness) text += liveness_text(*run.liveness, run.measures.naming());
   if (options.verbose) text += markers_text(run.markers, 2);

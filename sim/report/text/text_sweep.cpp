@@ -11,6 +11,7 @@
 #include "sim/experiment/compared_metrics.hpp"
 #include "sim/report/engine_notes.hpp"
 #include "sim/report/sweep_notes.hpp"
+#include "sim/report/text/clients_text.hpp"
 #include "sim/report/text/text.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/layout.hpp"
@@ -57,11 +58,23 @@ std::string faults_text(const scenario::Scenario& scenario) {
   return text.empty() ? text : paragraph(text + '.');
 }
 
+/// The clients of all sides.
+std::string clients_text_of(const std::vector<Summary>& sides) {
+  std::vector<cluster::DataClients> clients;
+  for (const Summary& summary : sides) {
+    const auto& these = summary.side->scenario->spec(summary.side->coordination).workload.data_clients;
+    clients.insert(clients.end(), these.begin(), these.end());
+  }
+  std::string text = clients_text(clients);
+  return text.empty() ? text : paragraph("Simulated " + text + '.');
+}
+
 std::string head_text(const SweepFacts& facts, const std::vector<Summary>& sides, const Paint& paint) {
   const scenario::Scenario& scenario = *sides.front().side->scenario;
   std::string text = facts.seeds.gaps.empty() ? fmt::format("seeds {} to {}\n\n", facts.seeds.first, facts.seeds.last)
                                               : fmt::format("seeds {}\n\n", line(facts.seeds));
   text += heading(scenario.name, paint) + paragraph(scenario.description) + faults_text(scenario);
+  text += clients_text_of(sides);
   for (std::size_t i = 1; i < sides.size() && sides.front().side->point.empty(); ++i) {
     const scenario::Scenario& other = *sides[i].side->scenario;
     const bool same = other.name == scenario.name && other.description == scenario.description;

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/data/config.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/object_view.hpp"
 #include "sim/scenario/versions.hpp"
@@ -72,13 +73,26 @@ std::string broker_conflict(const Configured& broker, std::string_view key) {
 }
 
 std::string client_conflict(const Configured& clients, std::string_view key) {
+  if (clients.clients.empty()) return {};
+  if (key == keys::kGroupHeartbeatInterval.name || key == keys::kGroupSessionTimeout.name) {
+    const std::int64_t heartbeat = keys::kGroupHeartbeatInterval.number(clients.clients.back().config);
+    const std::int64_t session = keys::kGroupSessionTimeout.number(clients.clients.back().config);
+    if (heartbeat < session) return {};
+    return fmt::format("sessions expire between heartbeats: expected {} to be less than {} ({}), got {}",
+                       keys::kGroupHeartbeatInterval.name, keys::kGroupSessionTimeout.name, session, heartbeat);
+  }
+  if (clients.clients.front().library == cluster::ClientLibrary::kLibrdkafka) {
+    if (key != keys::kRequestTimeout.name || clients.clients.front().reads) return {};
+    return fmt::format("in librdkafka, {} limits only the leader's wait for its followers; the client waits for {}",
+                       key, keys::kSocketTimeout.name);
+  }
   const std::int64_t request = clients.value(keys::kRequestTimeout.name);
   if (key == keys::kDeliveryTimeout.name && clients.value(key) < request) {
     return fmt::format("a Kafka producer refuses to start: expected {} to be at least {} ({}) plus linger.ms, got {}",
                        key, keys::kRequestTimeout.name, request, clients.value(key));
   }
   const std::int64_t wait = clients.value(keys::kFetchMaxWait.name);
-  if ((key == keys::kFetchMaxWait.name || key == keys::kRequestTimeout.name) && clients.has_consumers &&
+  if ((key == keys::kFetchMaxWait.name || key == keys::kRequestTimeout.name) && clients.clients.back().reads &&
       wait >= request) {
     return fmt::format("fetches of idle partitions time out: expected {} to be less than {} ({}), got {}",
                        keys::kFetchMaxWait.name, keys::kRequestTimeout.name, request, wait);
@@ -115,12 +129,12 @@ class ConfigWarner {
     });
   }
 
-  void of_clients(const ObjectView& view) {
-    report(view, [&](const cluster::ClusterSpec& spec, std::vector<Configured>& all) {
-      all.push_back({.spec = &spec,
-                     .role = KeyRole::kClient,
-                     .has_producers = view.count("producers") > 0,
-                     .has_consumers = view.count("consumers") > 0});
+  void of_clients(const ClientsEntry& entry) {
+    report(entry.view, [&](const cluster::ClusterSpec& spec, std::vector<Configured>& all) {
+      all.push_back({.spec = &spec, .role = KeyRole::kClient});
+      for (const cluster::DataClients& clients : spec.workload.data_clients) {
+        if (clients.name == entry.name) all.back().clients.push_back(clients);
+      }
     });
   }
 
@@ -240,7 +254,7 @@ void warn_of_config(const ObjectView& root, const Scenario& scenario, std::span<
       warner.of_targets(ObjectView(object_type("node"), &node.value, pointer, node.value.place), {node.name});
     }
   }
-  for (const ObjectView& load : root.objects("workload")) warner.of_clients(load.object("clients"));
+  for (const ClientsEntry& entry : clients_entries(root)) warner.of_clients(entry);
   for (const ObjectView& fault : root.objects("faults")) {
     const ObjectView restart = fault.object("restart");
     std::vector<std::string> names;

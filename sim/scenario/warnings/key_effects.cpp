@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/scenario/names.hpp"
 
@@ -93,6 +94,13 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
     if (broker.value(key) == applies) return {};
     return fmt::format("with eligible leader replicas, the cluster-wide value of {} overrides it", applies);
   }
+  if (is_any_key(key, {keys::kOffsetsTopicReplicationFactor.name, keys::kGroupInitialRebalanceDelay.name})) {
+    if (std::ranges::none_of(spec.workload.data_clients, &cluster::DataClients::is_group)) {
+      return R"(the workload has no consumer group; add "commit" to a clients entry)";
+    }
+    const bool is_overridden = key == keys::kOffsetsTopicReplicationFactor.name && !spec.topics.back().is_implicit;
+    return is_overridden ? fmt::format("the scenario lists {} among its topics", cluster::kOffsetsTopic) : "";
+  }
   const keys::Component component = broker.find(key)->component;
   if (component == keys::Component::kRecovery) {
     return spec.recovery ? "" : "recovery is simulated only with a topic size, a produce rate or \"recovery\"";
@@ -110,15 +118,18 @@ std::string why_not_on_broker(const Configured& broker, std::string_view key) {
   return fmt::format("the simulation uses the controllers' value, which is {}", controller.value(key));
 }
 
-std::string why_not_on_clients(const Configured& clients, std::string_view key) {
-  if (clients.spec->workload.data_clients.empty() || (!clients.has_producers && !clients.has_consumers)) {
-    return "it applies to producers and consumers of the initial topics, and there are none";
+std::string why_not_on_clients(const Configured& entry, std::string_view name) {
+  if (entry.clients.empty()) return "it applies to producers and consumers of the initial topics, and there are none";
+  const cluster::ClientKey& key = *cluster::find_client_key(name);
+  if (std::ranges::any_of(entry.clients, [&](const auto& each) { return key.is_read_by(each); })) return {};
+  switch (key.readers) {
+    case cluster::ClientKey::Readers::kProducers: return "these clients include no producers";
+    case cluster::ClientKey::Readers::kConsumers: return "these clients include no consumers";
+    case cluster::ClientKey::Readers::kGroups:
+      return R"(these clients include no consumer group whose "commit" uses it)";
+    case cluster::ClientKey::Readers::kAll: break;
   }
-  if (is_any_key(key, {keys::kDeliveryTimeout.name, keys::kRetries.name}) && !clients.has_producers) {
-    return "these clients include no producers";
-  }
-  if (key == keys::kFetchMaxWait.name && !clients.has_consumers) return "these clients include no consumers";
-  return {};
+  return fmt::format("librdkafka's consumers wait for {} instead", keys::kSocketTimeout.name);
 }
 
 }  // namespace

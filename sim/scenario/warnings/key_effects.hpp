@@ -15,9 +15,8 @@ struct Configured {
   const cluster::ClusterSpec* spec = nullptr;
   cluster::KeyRole role{};
   cluster::ConfigValues values{};
-  bool has_producers = false;  // of clients
-  bool has_consumers = false;
-  std::string_view release{};  // of a node; empty: the newest
+  std::vector<cluster::DataClients> clients{};  // the producers and the consumers of a clients entry
+  std::string_view release{};                   // of a node; empty: the newest
 
   /// The key's definition for this mode and role; null if there is none.
   [[nodiscard]] const cluster::ConfigKey* find(std::string_view key) const;

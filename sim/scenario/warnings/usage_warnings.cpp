@@ -5,9 +5,11 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/measure/metrics.hpp"
 #include "sim/scenario/alert_rules.hpp"
+#include "sim/scenario/client_reader.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/support/duration_text.hpp"
 
@@ -90,6 +92,35 @@ void warn_of_zookeeper_administration(const ObjectView& load, bool also_kraft, P
   }
 }
 
+bool contains_text(const Value* value, const std::string& text) {
+  if (value == nullptr) return false;
+  return value->text == text ||
+         std::ranges::any_of(value->items, [&](const Value& item) { return contains_text(&item, text); }) ||
+         std::ranges::any_of(value->members, [&](const Member& member) { return contains_text(&member.value, text); });
+}
+
+/// Clients in a misspelled rack would escape the faults and links of the intended one.
+void warn_of_client_racks(const ObjectView& root, const Scenario& scenario, Problems& problems) {
+  std::set<std::string> racks;
+  for (const cluster::ClusterSpec& spec : scenario.clusters) {
+    for (const auto* const nodes : {&spec.coordinators, &spec.brokers}) {
+      for (const cluster::NodeSpec& node : *nodes) {
+        if (node.rack) racks.insert(*node.rack);
+      }
+    }
+  }
+  for (const ClientsEntry& entry : clients_entries(root)) {
+    if (racks.empty() || !entry.view.has("rack") || racks.contains(entry.view.text("rack"))) continue;
+    const std::string target =
+        line(cluster::Target{.kind = cluster::Target::Kind::kRack, .name = entry.view.text("rack")});
+    if (contains_text(root.find("faults"), target) || contains_text(root.find("network"), target)) continue;
+    entry.view.wrong(
+        problems, "rack",
+        fmt::format("no node is in rack '{}', and no link or fault names it; the racks of the nodes are {}",
+                    entry.view.text("rack"), fmt::join(racks, ", ")));
+  }
+}
+
 void find_retired_services(const Value& object, const std::string& pointer, Problems& problems) {
   for (const Member& member : object.members) {
     if (std::ranges::count(kRetiredServices, member.name) > 0) {
@@ -107,6 +138,7 @@ void find_retired_services(const Value& object, const std::string& pointer, Prob
 
 void warn_of_usage(const ObjectView& root, const Scenario& scenario, Problems& problems) {
   warn_of_unreplicated_topics(root, scenario, problems);
+  warn_of_client_racks(root, scenario, problems);
   for (const ObjectView& expected : root.objects("expect")) {
     warn_of_expectation(root, expected, problems);
     if (expected.has("no_alert")) warn_of_alert(expected, scenario, problems);

@@ -40,6 +40,7 @@ struct ControllerEpochData {
 struct AssignmentData {
   std::vector<Replicas> partitions;
   kraft::TopicId id{};  // zero: the one that goes with its number
+  std::map<std::int32_t, Replicas> targets{};  // of the partitions that are being reassigned
   friend bool operator==(const AssignmentData&, const AssignmentData&) = default;
 };
 struct PartitionState {

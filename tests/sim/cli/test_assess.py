@@ -253,23 +253,26 @@ SAFE_TOPIC = "".join(TOPICS.splitlines(keepends=True)[:2])
     [
         ("t.txt", SAFE_TOPIC.replace("Leader: 1", "Leader: none").replace("Isr: 1,2,3", "Isr: 3"), "was offline"),
         ("t.txt", SAFE_TOPIC.replace("Isr: 1,2,3", "Isr: 1,2"), "was under-replicated"),
-        (
-            "kafka.yaml",
-            EXAMPLE.read_text()
-            .replace("6, replicas: 2", "6, replicas: 3")
-            .replace("default.repl", "offsets.topic.repl", 1)
-            .replace("offsets.topic.replication.factor: 3", "offsets.topic.replication.factor: 1"),
-            "offsets.topic.replication.factor is 1",
-        ),
         ("kafka.yaml", EXAMPLE.read_text().replace("6, replicas: 2", "6, replicas: 5"), "cannot be created"),
     ],
-    ids=["offline", "under-replicated", "internal topic", "too many replicas"],
+    ids=["offline", "under-replicated", "too many replicas"],
 )
 def test_a_weakness_that_the_scenario_lacks_prevents_a_pass(tmp_path, name, text, reason):
     (tmp_path / name).write_text(text)
     done = kraftsim("assess", tmp_path / name, *CRASHES, "--format", "json")
     assert done.returncode == 4, done.stderr
     assert reason in json.loads(done.stdout)["modes"][0]["reasons"][0]
+
+
+def test_an_offsets_topic_with_one_replica_fails_and_is_repaired(tmp_path):
+    text = EXAMPLE.read_text().replace("6, replicas: 2", "6, replicas: 3")
+    text = text.replace("default.replication.factor: 3", "offsets.topic.replication.factor: 1")
+    (tmp_path / "kafka.yaml").write_text(text)
+    done = kraftsim("assess", tmp_path / "kafka.yaml", "--seeds", "1", "--only", "crash", "--format", "json")
+    assert done.returncode == 1, done.stderr
+    [mode] = json.loads(done.stdout)["modes"]
+    assert "__consumer_offsets" in json.dumps(mode["rows"])
+    assert mode["suggestions"][0]["title"] == "set offsets.topic.replication.factor=3"
 
 
 def test_partitions_keep_their_own_replica_count(tmp_path):

@@ -28,7 +28,7 @@ def test_a_dead_disk_costs_only_what_lay_there():
 def test_where_one_replica_in_sync_is_enough_producers_notice_nothing():
     settings = [f"--set=/cluster/{role}/config/min.insync.replicas=1" for role in ("controllers", "brokers")]
     # At some phases a follower fetches before the new leader is ready, and its backoff delays the producers.
-    _, shrink, *outages = story(*settings, "--set=/timer_phase=fixed")
+    _, shrink, *outages = story(*settings, "--seed=2")
     assert (shrink["kind"], shrink["nodes"], shrink["count"]) == ("isr_shrunk", ["broker 1"], 5)
     # A consumer reaches the new leader after the fetch that it has in flight there.
     assert all(entry["kind"] == "reading_stood" and not entry["open"] and entry["duration_ns"] < 1e9 for entry in outages)

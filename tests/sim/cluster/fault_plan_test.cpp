@@ -25,6 +25,7 @@ class FakePlane final : public ControlPlane {
       world_.add_node(node, {});
       world_.start(node);
     }
+    world_.add_node(kClientNode, {});
     settle();
   }
 
@@ -74,7 +75,10 @@ class FakePlane final : public ControlPlane {
       case Kind::kMajority: return draw({kC1, kC2, kC3}, 2, rng);
       case Kind::kMinority: return draw({kC1, kC2, kC3}, 1, rng);
       case Kind::kRack: return target.name == "a" ? Nodes{kC1, kB1} : Nodes{};
-      case Kind::kPartitionLeader: return {kB1};
+      case Kind::kPartitionLeader:
+      case Kind::kGroupCoordinator: return {kB1};
+      case Kind::kClients:
+      case Kind::kAllClients: return {};
       case Kind::kAnyBroker: return {broker_id(1 + static_cast<std::int32_t>(rng.below(3)))};
       case Kind::kAllBrokers: return {kB1, kB2, kB3};
       case Kind::kAllCoordinators: return {kC1, kC2, kC3};

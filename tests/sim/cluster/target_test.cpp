@@ -65,7 +65,7 @@ TEST_CASE("what is fixed means nodes of the cluster, a role none") {
 
 TEST_CASE("the names offered in error messages are the forms") {
   const auto names = target_names();
-  CHECK(names.size() == 18);
+  CHECK(names.size() == 21);
   CHECK(names.front() == "controller:<n>");
   CHECK(names.back() == "*");
 }

@@ -93,10 +93,8 @@ def test_a_producer_retries_at_once_at_the_new_leader_since_3_7(run, kafka, back
     settings = {"leader.imbalance.check.interval.seconds": 10}
     restart = fault(1, "stop", "broker:1", restart_after="2s")
     trace = run(25, restart, controllers=settings, workload=load, kafka=kafka)
-    rejected = trace.times("message 10.->100 Produce .*NOT_LEADER_OR_FOLLOWER")[
-        -1
-    ]  # after the preferred leader election
-    retried = min(time for time in trace.times("message 100->101 Produce") if time > rejected)
+    rejected = trace.times(r"message 10.->\d+ Produce .*NOT_LEADER_OR_FOLLOWER")[-1]  # after the preferred election
+    retried = min(time for time in trace.times(r"message \d+->101 Produce") if time > rejected)
     assert (retried - rejected >= 0.1) == backs_off
 
 

@@ -103,6 +103,7 @@ def test_a_follower_that_fetches_before_the_new_leader_is_ready_stalls_producers
     def stall(backoff_ms):
         scenario = small_cluster([{"at": "5s", "rolling_restart": {"node": "brokers"}}])
         scenario["cluster"]["brokers"] = {"config": {"replica.fetch.backoff.ms": backoff_ms}}
+        scenario["workload"][0]["clients"]["every"] = "50ms"
         # At other phases the first write comes up to one write interval into the backoff.
         [runs] = samples(scenario | {"coordination": mode, "timer_phase": "fixed"}, 9, "unavailable_writing_longest")
         return median(run[0] for run in runs) / SECOND

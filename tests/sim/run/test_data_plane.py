@@ -110,7 +110,7 @@ def test_clients_may_use_different_numbers_of_partitions():
 @pytest.mark.parametrize("every", ["100ms", "25s"])
 def test_an_outage_outlasts_its_failed_records_and_ends_with_the_fault(every):
     clients = {"producers": 1, "every": every, "config": {"request.timeout.ms": 1000, "delivery.timeout.ms": 2000}}
-    pause = {"at": "16s", "pause": {"node": "broker:1", "for": "6s"}}  # covers the write 25 s after the start
+    pause = {"at": "17500ms", "pause": {"node": "broker:1", "for": "6s"}}  # covers the write 25 s after the start
     result = measured(scenario(clients, faults=[pause]) | {"timer_phase": "fixed"})
     assert result["failed"] > 0 and result["lost"] == 0
     assert 2.5 < result["writing"] < 8

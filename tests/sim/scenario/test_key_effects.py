@@ -49,6 +49,10 @@ NO_RETENTION = setting("metadata.max.retention.bytes", 1)
 CATCH_UP = [fault(1, "crash", ["follower:any", "broker:1"], 20)]
 LAST_REPLICA = [fault(1, "stop", "broker:1", 22), fault(6, "stop", "broker:2", 20), fault(11, "crash", "broker:3")]
 BROKER_RESTART = [fault(1, "stop", "broker:1", 4)]
+SILENT_BROKER = [fault(1, "pause", "broker:1", 35)]
+LIBRDKAFKA = {"/workload/0/clients/library": "librdkafka"}
+GROUP = {"/workload/0/clients/commit": "auto"}
+CLIENTS_CUT_OFF = [fault(1, "partition", isolate="clients:1", seconds=12)]
 
 # Faults, and values by JSON pointer.
 SITUATIONS = {
@@ -108,6 +112,18 @@ SITUATIONS = {
         [fault(1, "stop", "broker:1", 15), fault(15, "stop", ["broker:2", "broker:3"])],
         {"/workload/0/clients/config/metadata.max.age.ms": 1000, "/cluster/topics/0/replication": 1},
     ),
+    "known brokers silent": (
+        [fault(1, "stop", "broker:1", 8), fault(8, "crash", ["broker:2", "broker:3"], machine=True)],
+        {"/cluster/topics/0/replication": 1} | setting("metadata.recovery.strategy", "rebootstrap", "clients"),
+    ),
+    "full buffer": (SILENT_BROKER, setting("buffer.memory", 300, "clients")),
+    "librdkafka": (SILENT_BROKER, LIBRDKAFKA),
+    "librdkafka restart": (BROKER_RESTART, LIBRDKAFKA | {"/cluster/topics/0/replication": 1}),
+    "group": ([fault(1, "pause", "group_coordinator:1", 35)], GROUP),
+    "synchronous group": ([fault(1, "pause", "group_coordinator:1", 35)], {"/workload/0/clients/commit": "sync"}),
+    "group cut off": (CLIENTS_CUT_OFF, GROUP),
+    "group expired": (CLIENTS_CUT_OFF, GROUP | setting("session.timeout.ms", 6000, "clients")),
+    "clients reconnect": (CLIENTS_CUT_OFF, setting("request.timeout.ms", 2000, "clients")),
     "snapshot": (CATCH_UP, CLEANING | NO_RETENTION),
     "unclean election enabled later": (
         [*LAST_REPLICA, fault(28, "restart", "controller:1", config={"unclean.leader.election.enable": True})],
@@ -187,6 +203,23 @@ CASES = {
     "retry.backoff.max.ms": (100, "broker crash"),
     "retries": (0, "broker restart"),
     "metadata.recovery.strategy": (("none", "rebootstrap"), "known brokers lost"),
+    "metadata.recovery.rebootstrap.trigger.ms": (2000, "known brokers silent"),
+    ("socket.connection.setup.timeout.ms", "clients"): (1500, "clients reconnect"),
+    "buffer.memory": (300, "broker pause"),
+    "max.block.ms": (1000, "full buffer"),
+    "session.timeout.ms": (6000, "group cut off"),
+    "heartbeat.interval.ms": (5500, "group expired"),
+    "auto.commit.interval.ms": (500, "group"),
+    "default.api.timeout.ms": (3000, "synchronous group"),
+    "offsets.topic.replication.factor": (1, "group"),
+    "group.initial.rebalance.delay.ms": (0, "group expired"),
+    "socket.timeout.ms": (12000, "librdkafka"),
+    "message.timeout.ms": (3000, "librdkafka"),
+    "topic.metadata.refresh.interval.ms": (2000, "librdkafka"),
+    "fetch.wait.max.ms": (50, "librdkafka"),
+    "fetch.error.backoff.ms": (20000, "librdkafka restart"),
+    "queue.buffering.max.messages": (3, "librdkafka"),
+    "queue.buffering.max.kbytes": (1, "librdkafka"),
     "client.leader.discovery": (False, "broker restart"),
     "tickTime": (1000, "ensemble leader pause"),
     "initLimit": (1, "slow ensemble sync"),

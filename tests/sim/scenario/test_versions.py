@@ -81,6 +81,8 @@ SHOWN_ELSEWHERE = {("KIP-601", "socket.connection.setup.timeout.ms"), ("KIP-601"
                    ("KAFKA-14393", "metadata.max.retention.bytes"),  # test_impossible_input.py, as is the next
                    ("apache/kafka#10306", "socket.connection.setup.timeout.max.ms"),
                    ("KAFKA-14658", "broker.binds.when.ready"),  # tests/sim/run/test_probe_kills.py
+                   ("KIP-735", "session.timeout.ms"),  # tests/sim/data/test_consumer_groups.py
+                   ("KIP-1102", "metadata.recovery.rebootstrap.trigger.ms"),  # test_client_libraries.py
                    ("KIP-1030", "num.recovery.threads.per.data.dir"),
                    ("KAFKA-19975", "controller.reassignment.waits.for.all.replicas")}
 

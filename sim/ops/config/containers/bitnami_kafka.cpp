@@ -2,6 +2,7 @@
 // Source: bitnami/containers, bitnami/kafka/*/rootfs/opt/bitnami/scripts/libkafka.sh and kafka/setup.sh.
 #include <utility>
 
+#include "sim/cluster/keys/client_keys.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/containers/startup.hpp"
 #include "sim/support/text.hpp"
@@ -74,7 +75,7 @@ Properties bitnami_settings(Startup& startup) {
   run_bitnami_commands(startup);
   Properties settings;
   settings.set("log.dirs", "/bitnami/kafka/data", startup.image_default());
-  for (const std::string key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+  for (const std::string key : {keys::kOffsetsTopicReplicationFactor.name, "transaction.state.log.replication.factor",
                                 "transaction.state.log.min.isr"}) {
     settings.set(key, "1", startup.image_default());
   }

@@ -1,6 +1,7 @@
 // How the entrypoint of each Kafka image turns variables and mounted files into a configuration.
 #include <utility>
 
+#include "sim/cluster/keys/client_keys.hpp"
 #include "sim/ops/config/config_values.hpp"
 #include "sim/ops/config/containers/startup.hpp"
 #include "sim/ops/config/node_settings.hpp"
@@ -239,7 +240,7 @@ void run_single_zookeeper(Startup& startup) {
   } else {
     startup.assume("the image runs one broker in ZooKeeper mode, and maps KAFKA_ variables to settings");
     settings.set("zookeeper.connect", "localhost:2181", startup.image_default());
-    settings.set("offsets.topic.replication.factor", "1", startup.image_default());
+    settings.set(keys::kOffsetsTopicReplicationFactor.name, "1", startup.image_default());
     if (!variables.contains("zookeeper.connect")) startup.start_zookeeper({}, "1");
   }
   settings.overlay(variables);

@@ -37,7 +37,7 @@ std::optional<Properties> shipped_file(std::string_view path, const Startup& sta
   }
   if (!is_one_of(name, {"server.properties", "broker.properties", "controller.properties"})) return std::nullopt;
   set("num.partitions", "1");
-  set("offsets.topic.replication.factor", "1");
+  set(keys::kOffsetsTopicReplicationFactor.name, "1");
   set("transaction.state.log.replication.factor", "1");
   set("transaction.state.log.min.isr", "1");
   if (name == "server.properties" && !is_in_kraft && ships_zookeeper_mode(startup)) {

@@ -29,7 +29,7 @@ constexpr NamedSetting kNamedSettings[] = {
     {"numNetworkThreads", "num.network.threads"},
     {"numPartitions", "num.partitions"},
     {"numRecoveryThreadsPerDataDir", keys::kNumRecoveryThreadsPerDataDir.name},
-    {"offsetsTopicReplicationFactor", "offsets.topic.replication.factor", "1"},
+    {"offsetsTopicReplicationFactor", keys::kOffsetsTopicReplicationFactor.name, "1"},
     {"socketReceiveBufferBytes", "socket.receive.buffer.bytes"},
     {"socketRequestMaxBytes", "socket.request.max.bytes"},
     {"socketSendBufferBytes", keys::kSocketSendBufferBytes.name},

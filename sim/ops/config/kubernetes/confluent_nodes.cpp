@@ -133,7 +133,7 @@ class ConfluentNodes {
     assume("default.replication.factor", is_small ? "1" : "3");
     assume(keys::kMinInsyncReplicas.name, is_small ? "1" : "2");
     if (is_small) {
-      for (const char* key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+      for (const char* key : {keys::kOffsetsTopicReplicationFactor.name, "transaction.state.log.replication.factor",
                               "transaction.state.log.min.isr"}) {
         settings.set(key, "1", confluent_default());
       }

@@ -12,6 +12,9 @@ import org.kraftsim.engine.SteppedEventQueue;
 
 public final class KafkaController implements NodeController {
   private final Effects effects;
+  /** Only a pause lets a request arrive this long after the controller thread should have woken up. */
+  private static final long PAUSE_NANOS = 100_000_000;
+
   private final ControllerClock clock;
   private final ControllerFaults faults = new ControllerFaults();
   private final RaftLink raft;
@@ -19,6 +22,7 @@ public final class KafkaController implements NodeController {
   private final SteppedEventQueue queue;
   private final RequestDispatcher requests;
   private final ImageLoader loader;
+  private long wakeAt = Long.MAX_VALUE;
 
   public KafkaController(NodeContext node) {
     effects = node.effects();
@@ -36,14 +40,17 @@ public final class KafkaController implements NodeController {
   public void request(long token, long arrivalNanos, ByteBuffer request) {
     clock.advanceTo(arrivalNanos);
     requests.dispatch(InboundRequest.parse(token, request), arrivalNanos);
-    runQueue();
+    // After a pause, a request handler can be faster than the controller thread, which then runs with its timer.
+    if (arrivalNanos - PAUSE_NANOS < wakeAt) wakeAt = queue.run();
+    reportState();
   }
 
   @Override
   public void poll(long arrivalNanos, int epoch, long committedEnd) {
     clock.advanceTo(arrivalNanos);
     raft.deliver(epoch, committedEnd);
-    runQueue();
+    wakeAt = queue.run();
+    reportState();
   }
 
   @Override
@@ -52,8 +59,7 @@ public final class KafkaController implements NodeController {
     loader.run();
   }
 
-  private void runQueue() {
-    long wakeAt = queue.run();
+  private void reportState() {
     effects.begin(Effect.CONTROLLER_STATE)
         .i32(controller.curClaimEpoch())
         .i64(wakeAt)

@@ -1,0 +1,48 @@
+// ProducerBuffer: the memory that one producer's unacknowledged records take, which all its partitions share
+// (Kafka's BufferPool; librdkafka's rd_kafka_curr_msgs_add).
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "core/base/check.hpp"
+#include "sim/cluster/keys/client_keys.hpp"
+#include "sim/cluster/recovery_costs.hpp"
+#include "sim/data/config.hpp"
+#include "sim/data/message.hpp"
+
+namespace kraftsim::data {
+
+/// Counts writes. A write is what the producer sends to one partition in one interval: its part of `rate`, or else
+/// one small record. The count is never negative, and an empty buffer is never full.
+class ProducerBuffer {
+ public:
+  ProducerBuffer(const BufferConfig& config, const cluster::DataClients& clients) : key_(config.bytes_key) {
+    const std::int64_t bytes_per_interval =
+        cluster::scaled(clients.rate, clients.every.count(), cluster::kNanosPerSecond) / clients.count;
+    const std::int64_t bytes = std::max<std::int64_t>(1, bytes_per_interval / clients.partitions);
+    capacity_ = config.bytes / (clients.rate > 0 ? bytes : kRecordBytes);
+    const std::int64_t by_count =
+        clients.rate > 0 ? cluster::scaled(config.records, clients.record_size, bytes) : config.records;
+    if (config.records > 0 && by_count < capacity_) {
+      capacity_ = by_count;
+      key_ = keys::kQueueBufferingMaxMessages.name;
+    }
+  }
+
+  [[nodiscard]] bool is_full() const { return writes_ > 0 && writes_ >= capacity_; }
+  /// The setting that limits it.
+  [[nodiscard]] const char* key() const { return key_; }
+  void add() { ++writes_; }
+  void remove() {
+    ENSURE_GT(writes_, 0);
+    --writes_;
+  }
+
+ private:
+  std::int64_t capacity_ = 0;
+  std::int64_t writes_ = 0;
+  const char* key_;
+};
+
+}  // namespace kraftsim::data

@@ -1,0 +1,12 @@
+// The tables of producers and consumers: their impact by clients entry, and their stalls by partition.
+// Results that release 0.4.0 or older has saved have no rows in them.
+#pragma once
+
+#include "sim/measure/tables.hpp"
+
+namespace kraftsim::measure {
+
+[[nodiscard]] TableCard clients_table();
+[[nodiscard]] TableCard client_stalls_table();
+
+}  // namespace kraftsim::measure

@@ -1,0 +1,161 @@
+// A Java client has the defaults of the cluster's release. librdkafka is released separately, so it has its own.
+#include "sim/scenario/client_reader.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "sim/cluster/keys/client_libraries.hpp"
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/cluster/versions.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using cluster::ClientLibrary;
+using cluster::OffsetCommit;
+
+constexpr std::int64_t kOldConsumerRequestTimeoutMs = 305'000;
+constexpr std::int64_t kDefaultRecordSize = 1000;
+
+ClientLibrary library_of(const ObjectView& clients) {
+  const bool is_librdkafka = clients.text("library") == line(ClientLibrary::kLibrdkafka);
+  return is_librdkafka ? ClientLibrary::kLibrdkafka : ClientLibrary::kJava;
+}
+
+OffsetCommit commit_of(const ObjectView& clients) {
+  for (const OffsetCommit each : {OffsetCommit::kAuto, OffsetCommit::kSync}) {
+    if (clients.text("commit") == line(each)) return each;
+  }
+  return OffsetCommit::kNone;
+}
+
+cluster::Acks acks_of(const ObjectView& clients) {
+  for (const cluster::Acks each : {cluster::Acks::kNone, cluster::Acks::kLeader}) {
+    if (clients.text("acks") == line(each)) return each;
+  }
+  return cluster::Acks::kAll;
+}
+
+cluster::ConfigValues release_defaults(const cluster::DataClients& clients, std::string_view release,
+                                       cluster::Coordination mode) {
+  cluster::ConfigValues values = cluster::settings_of(release, mode, cluster::KeyRole::kClient);
+  if (clients.library == ClientLibrary::kLibrdkafka) {
+    // Leader hints also need a broker that sends them.
+    std::erase_if(values, [](const auto& value) { return value.first != keys::kClientLeaderDiscovery.name; });
+  } else if (clients.reads && !release.empty() &&
+             cluster::version_number(release) <
+                 cluster::version_number(cluster::kFirstReleaseWithShortConsumerTimeout)) {
+    values[keys::kRequestTimeout.name] = kOldConsumerRequestTimeoutMs;
+  }
+  return values;
+}
+
+void check_library_keys(const ObjectView& clients, Problems& problems) {
+  const Value* const config = clients.find("config");
+  if (config == nullptr) return;
+  const ClientLibrary library = library_of(clients);
+  for (const Member& member : config->members) {
+    const cluster::ClientKey* const key = cluster::find_client_key(member.name);
+    if (key == nullptr || !key->library || *key->library == library) continue;
+    const std::string use_other = fmt::format(R"(set "library": "{}")", line(*key->library));
+    const std::string remedy = key->counterpart != nullptr
+                                   ? fmt::format("use {}, or {}", key->counterpart->name, use_other)
+                                   : fmt::format("there is no equivalent, so remove it or {}", use_other);
+    problems.add(member.name_place, pointer_to(clients.pointer("config"), member.name),
+                 fmt::format(R"(expected a key of library "{}", got '{}' of "{}"; {})", line(library), member.name,
+                             line(*key->library), remedy));
+  }
+}
+
+bool has_data_clients(const ObjectView& clients) { return clients.count("producers") + clients.count("consumers") > 0; }
+
+}  // namespace
+
+std::vector<ClientsEntry> clients_entries(const ObjectView& scenario) {
+  std::vector<ClientsEntry> entries;
+  for (const ObjectView& load : scenario.objects("workload")) {
+    if (!load.has("clients")) continue;
+    const ObjectView view = load.object("clients");
+    entries.push_back({view, view.has("name") ? view.text("name") : std::to_string(entries.size() + 1)});
+  }
+  return entries;
+}
+
+std::vector<cluster::DataClients> data_clients_of(const ClientsEntry& entry, std::string_view release,
+                                                  cluster::Coordination mode) {
+  const ObjectView& view = entry.view;
+  std::vector<cluster::DataClients> both;
+  for (const bool reads : {false, true}) {
+    cluster::DataClients clients{.reads = reads,
+                                 .count = view.count(reads ? "consumers" : "producers"),
+                                 .partitions = view.count("partitions"),
+                                 .acks = acks_of(view),
+                                 .every = view.duration("every"),
+                                 .name = entry.name,
+                                 .library = library_of(view),
+                                 .commit = reads ? commit_of(view) : OffsetCommit::kNone,
+                                 .rate = view.rate("rate").value_or(0),
+                                 .record_size = view.size("record_size").value_or(kDefaultRecordSize)};
+    if (view.has("rack")) clients.rack = view.text("rack");
+    clients.config = release_defaults(clients, release, mode);
+    if (clients.count > 0) both.push_back(std::move(clients));
+  }
+  return both;
+}
+
+void check_clients(const ObjectView& scenario, Problems& problems) {
+  std::set<std::string> names;
+  for (const auto& [view, name] : clients_entries(scenario)) {
+    check_library_keys(view, problems);
+    if (name.empty() || !names.insert(name).second) {
+      view.wrong(problems, "name", fmt::format("expected a name that no other clients entry has, got '{}'", name));
+    }
+    if (view.has("commit") && view.count("consumers") == 0) {
+      view.wrong(problems, "commit", R"("commit" applies to consumers, and this entry has none; add "consumers")");
+    }
+  }
+}
+
+std::string mistake_in_entry_target(const ObjectView& scenario, const cluster::Target& target) {
+  const bool needs_group = target.kind == cluster::Target::Kind::kGroupCoordinator;
+  std::vector<std::string> names;
+  for (const auto& [view, name] : clients_entries(scenario)) {
+    if (needs_group ? view.has("commit") : has_data_clients(view)) names.push_back(name);
+  }
+  if (std::ranges::count(names, target.name) > 0) return {};
+  const char* const kind = needs_group ? R"(with "commit")" : "with producers or consumers";
+  if (names.empty()) return fmt::format("'{}' matches nothing: there is no clients entry {}", line(target), kind);
+  return fmt::format("'{}' matches nothing: the clients entries {} are {}", line(target), kind, fmt::join(names, ", "));
+}
+
+void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& problems) {
+  for (cluster::ClusterSpec& spec : scenario.clusters) {
+    const auto is_listed = [](const cluster::TopicSpec& topics) {
+      return topics.find(cluster::kOffsetsTopic).has_value();
+    };
+    if (spec.brokers.empty() || std::ranges::any_of(spec.topics, is_listed)) continue;
+    if (std::ranges::none_of(spec.workload.data_clients, &cluster::DataClients::is_group)) continue;
+    const auto brokers = static_cast<std::int32_t>(spec.brokers.size());
+    const keys::Declaration& key = keys::kOffsetsTopicReplicationFactor;
+    const auto replication = static_cast<std::int32_t>(key.number(spec.brokers.front().config));
+    if (replication > brokers) {
+      root.object("cluster").object("brokers").wrong(
+          problems, "count",
+          fmt::format("Kafka cannot create {} for the consumer group: expected at least {} brokers ({}), got {}; lower "
+                      "that key in cluster.brokers.config",
+                      cluster::kOffsetsTopic, replication, key.name, brokers));
+      return;
+    }
+    // With one partition per broker, every broker is as likely to be the coordinator as with Kafka's 50.
+    spec.topics.push_back({.partitions = brokers,
+                           .replication = replication,
+                           .name = std::string(cluster::kOffsetsTopic),
+                           .is_implicit = true,
+                           .is_counted = replication <= keys::kMinInsyncReplicas.number(spec.brokers.front().config)});
+  }
+}
+
+}  // namespace kraftsim::scenario

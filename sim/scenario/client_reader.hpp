@@ -1,0 +1,36 @@
+// Reads and checks the producers and consumers of `clients` entries, and adds the offsets topic that their groups need.
+// The fields themselves are declared in fields.cpp.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/cluster/spec.hpp"
+#include "sim/cluster/target.hpp"
+#include "sim/scenario/object_view.hpp"
+#include "sim/scenario/problems.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace kraftsim::scenario {
+
+/// A `clients` entry of the workload, and the name by which targets and reports refer to it.
+struct ClientsEntry {
+  ObjectView view;
+  std::string name;
+};
+[[nodiscard]] std::vector<ClientsEntry> clients_entries(const ObjectView& scenario);
+
+/// The entry's producers and its consumers, as far as it has them. Their configuration holds only the defaults of
+/// `release`, and their partitions are not yet limited to those that exist.
+[[nodiscard]] std::vector<cluster::DataClients> data_clients_of(const ClientsEntry& entry, std::string_view release,
+                                                                cluster::Coordination mode);
+
+void check_clients(const ObjectView& scenario, Problems& problems);
+/// What is wrong with a target that names a clients entry; empty if nothing is.
+[[nodiscard]] std::string mistake_in_entry_target(const ObjectView& scenario, const cluster::Target& target);
+
+/// To be called last: the recovery model and the partitions of clients leave an implicit topic out.
+void add_offsets_topic(const ObjectView& root, Scenario& scenario, Problems& problems);
+
+}  // namespace kraftsim::scenario

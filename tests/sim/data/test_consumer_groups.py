@@ -1,0 +1,106 @@
+"""A consumer group depends on its coordinator. The expected stalls are those of Kafka 4.4.0 and librdkafka 2.16."""
+
+import pytest
+from client_cases import MODES, SECOND, lengths, report, scenario, stalls
+from scenario_cli import table
+
+SEEDS = [("--seed", str(seed)) for seed in (1, 2, 3)]
+PAUSE = {"at": "5s", "pause": {"node": "group_coordinator:1", "for": "75s"}}
+KILL = {"at": "5s", "crash": {"node": "group_coordinator:1"}}
+
+
+def group(case, *options):
+    [row] = [row for row in table(case, "clients", *options) if row["role"] == "consumers"]
+    return row
+
+
+@pytest.mark.parametrize("mode", [*MODES, "migration"])
+@pytest.mark.parametrize("library", ["java", "librdkafka"])
+@pytest.mark.parametrize("commit", ["auto", "sync"])
+def test_a_healthy_group_neither_stalls_nor_rebalances(mode, library, commit):
+    case = scenario([{"library": library, "commit": commit}], [], 9, coordination=mode)
+    for seed in SEEDS:
+        row = group(case, *seed)
+        assert (row["partitions_stalled"], row["rebalances"], row["longest_commit_outage_ns"]) == ("0", "0", "0")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("library", ["java", "librdkafka"])
+def test_a_group_survives_the_crash_of_its_coordinator(seed, library):
+    row = group(scenario([{"library": library, "commit": "auto"}], [KILL]), *seed)
+    assert row["rebalances"] == "0" and 6 < int(row["longest_outage_ns"]) / SECOND < 15
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_synchronous_commits_spread_the_outage_to_all_partitions(seed):
+    def long_stalls(commit):
+        found = lengths(stalls(scenario([{"commit": commit}], [PAUSE], 100), *seed), "1", "consumers")
+        return [length for length in found if 29 < length < 33]
+
+    assert len(long_stalls("auto")) == 2 and len(long_stalls("sync")) == 6
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("seed", SEEDS)
+def test_librdkafka_waits_for_its_former_members_and_reads_records_again(mode, seed):
+    case = scenario([{"library": "librdkafka", "commit": "auto"}], [PAUSE], 120, coordination=mode)
+    found = lengths(stalls(case, *seed), "1", "consumers")
+    # In ZooKeeper mode new leader epochs make the group leave the paused leader before its session expires.
+    low, high = (89, 96) if mode == "kraft" else (45, 51)
+    assert all(45 < length < 51 for length in found[:4]) and all(low < length < high for length in found[4:])
+    row = group(case, *seed)
+    assert row["rebalances"] == "1" and int(row["reread_records"]) > 0
+    assert "for their former member ids (session.timeout.ms)" in report(case, *seed)[1]
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_a_java_member_that_is_cut_off_beyond_its_session_rebalances(mode):
+    def rebalances(seconds):
+        fault = {"at": "5s", "partition": {"isolate": "clients:1", "for": f"{seconds}s"}}
+        return group(scenario([{"commit": "auto"}], [fault], 110, coordination=mode))["rebalances"]
+
+    assert (rebalances(20), rebalances(50)) == ("0", "1")
+
+
+@pytest.mark.parametrize("kafka, rebalances", [("2.8", "1"), ("3.0", "0")])
+def test_a_session_outlasts_20_s_of_silence_since_3_0(kafka, rebalances):
+    fault = {"at": "5s", "partition": {"isolate": "clients:1", "for": "20s"}}
+    case = scenario([{"commit": "auto"}], [fault], 70, coordination="zookeeper", kafka=kafka)
+    assert group(case)["rebalances"] == rebalances
+
+
+@pytest.mark.parametrize("mode, delays", [("kraft", 2), ("zookeeper", 1)])
+def test_a_second_member_extends_the_initial_delay_of_an_emptied_group(mode, delays):
+    def outage(delay_ms):
+        fault = {"at": "5s", "partition": {"isolate": "clients:1", "for": "60s"}}
+        case = scenario([{"commit": "auto"}], [fault], 130, coordination=mode)
+        case["cluster"]["brokers"]["config"] = {"group.initial.rebalance.delay.ms": delay_ms}
+        return int(group(case)["longest_outage_ns"]) / SECOND
+
+    assert outage(9000) - outage(4000) == pytest.approx(5 * delays, abs=0.5)
+
+
+@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize(
+    "library, commit, reads", [("java", "auto", True), ("java", "sync", False), ("librdkafka", "auto", False)]
+)
+def test_an_offsets_topic_with_one_replica_shows_its_outage(mode, library, commit, reads):
+    case = scenario([{"library": library, "commit": commit}], [KILL], 110, coordination=mode)
+    case["cluster"]["brokers"]["config"] = {"offsets.topic.replication.factor": 1}
+    rows, timeline = report(case)
+    assert "cannot commit offsets" in timeline and rows["consumers"]["status"] == "affected"
+    assert (int(group(case)["longest_outage_ns"]) < 30 * SECOND) == reads
+
+
+def test_a_listed_offsets_topic_has_its_own_replication_settings():
+    case = scenario([{"commit": "sync"}], [KILL], 50)
+    assert group(case)["open"] == "0"
+    offsets = {"names": ["__consumer_offsets"], "partitions": 5, "replication": 3, "min_insync_replicas": 3}
+    case["cluster"]["topics"].append(offsets)
+    assert group(case)["open"] == "1"
+
+
+def test_the_seed_selects_the_coordinator():
+    case = scenario([{"commit": "auto"}], [KILL], 6, coordination="zookeeper")
+    killed = {table(case, "faults", "--seed", str(seed))[0]["nodes"] for seed in range(1, 16)}
+    assert len(killed) == 3
