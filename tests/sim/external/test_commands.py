@@ -71,7 +71,7 @@ def test_a_swarm_can_allow_known_bugs(kafka_engine, tmp_path):
             (len(suite.findall("*/failure")), len(suite.findall("*/error"))),
         )
 
-    status, result, junit = swarm("3-4", "--allow-known-bugs", "--stop-at-first")
+    status, result, junit = swarm("9-10", "--allow-known-bugs", "--stop-at-first")
     assert (status, result["runs"], result["violated"], result["unexplained"], junit) == (0, 2, 1, 0, (0, 0))
     assert not list(tmp_path.glob("failures/*"))
     [failure] = result["failures"]

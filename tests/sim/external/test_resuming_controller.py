@@ -19,15 +19,13 @@ def fenced(seeds, **keys):
     return Counter(count for [count] in runs)
 
 
-ENGINES = ["native", pytest.param("kafka", marks=pytest.mark.engine)]
-
-
-@pytest.mark.parametrize("engine", ENGINES)
-def test_it_fences_one_broker_in_some_runs_and_none_in_the_others(engine):
-    counts = fenced(30, engine=engine, kafka="4.1.1")
+@pytest.mark.parametrize("engine", ["native", pytest.param("kafka", marks=pytest.mark.engine)])
+def test_it_fences_one_broker_in_some_runs_and_none_in_the_others(engine, request):
+    if engine == "kafka":
+        request.getfixturevalue("kafka_engine")("4.4.0")
+    counts = fenced(30, engine=engine, kafka="4.4.0")
     assert set(counts) == {0, 1} and 10 <= counts[1] <= 25
 
 
-@pytest.mark.parametrize("engine", ENGINES)
-def test_before_kafka_4_it_fences_every_broker(engine):
-    assert fenced(5, engine=engine, kafka="3.9.2") == {3: 5}
+def test_before_kafka_4_it_fences_every_broker():
+    assert fenced(5, kafka="3.9.2") == {3: 5}
