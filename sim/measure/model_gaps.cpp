@@ -241,6 +241,9 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +
              bottleneck_text(overload.bottleneck, seen.naming()) +
              ". Real producers would be throttled, or followers would leave the ISR.");
+  } else {
+    note("throughput", seen.behind_narrow_links, "the throughput limit of the producers' links to ",
+         "Their rate exceeds the bandwidth of a link, so real producers may be throttled.");
   }
   return gaps;
 }

@@ -28,6 +28,9 @@ Recorder::Recorder(const cluster::ClusterSpec& spec)
       knows_disks_(spec.kraft_version > 0) {
   inputs_.coordination = spec.coordination;
   inputs_.clients = spec.workload.data_clients;
+  for (const cluster::LinkSpec& each : spec.links) {
+    inputs_.note_bandwidth(each.from, each.to, each.link.bandwidth_bytes_per_s);
+  }
   inputs_.models_recovery = spec.recovery != nullptr;
   inputs_.reassigns = std::ranges::count(spec.workload.partition_changes, cluster::PartitionChange::Kind::kReassign,
                                          &cluster::PartitionChange::kind) > 0;
@@ -98,6 +101,11 @@ std::size_t Recorder::fault_started(const cluster::Injected& fault, Time at, std
   }
   if (inputs_.faults.back().lasts || degrades_until_healed(fault.action)) ++standing_;
   if (effects.sets == world::Mechanism::kDiskStall) stall(fault.nodes, true, at);
+  if (const auto* const bad_link = get_if<cluster::BadLinkFault>(&fault.action)) {
+    for (const auto& [link, damage] : fault.damages) {
+      inputs_.note_bandwidth(link.first, link.second, bad_link->damage.bandwidth_bytes_per_s);
+    }
+  }
   if (delays_severely(fault.action)) {
     for (const auto& [link, damage] : fault.damages) inputs_.faults.back().slow_links.push_back(link);
     set_slow(inputs_.faults.back(), true, at);

@@ -41,7 +41,13 @@ struct RunInputs {
   std::vector<FaultWaiting> waiting{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // the end of fault injection, and the healed nodes
   cluster::NodeIds ids{};
+  std::vector<NodeId> behind_narrow_links{};  // brokers that some producers reach with less bandwidth than their rate
 
+  void note_bandwidth(NodeId from, NodeId to, std::int64_t bytes_per_s) {
+    if (bytes_per_s == 0 || !cluster::is_data_client(from) || !cluster::is_broker(to)) return;
+    const cluster::DataClients& sender = clients.at(static_cast<std::size_t>(from.value() - cluster::kFirstDataClient));
+    if (!sender.reads && bytes_per_s < sender.rate) behind_narrow_links.push_back(to);
+  }
   [[nodiscard]] cluster::Naming naming() const { return {coordination, ids}; }
 };
 

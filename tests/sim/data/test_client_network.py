@@ -61,6 +61,15 @@ def test_no_record_is_acknowledged_or_read_across_a_cut_link(mode, seed):
                 assert int(row["from_ns"]) + int(row["length_ns"]) >= (start + length) * SECOND
 
 
+@pytest.mark.parametrize("is_fault", [False, True])
+@pytest.mark.parametrize("bandwidth, is_known", [("1MB/s", False), ("100MB/s", True)])
+def test_a_link_narrower_than_the_produce_rate_leaves_the_impact_unknown(is_fault, bandwidth, is_known):
+    link = {"from": "clients:1", "to": "brokers", "bandwidth": bandwidth}
+    faults, network = ([{"at": "2s", "bad_link": link}], {}) if is_fault else ([], {"links": [link]})
+    rows, _ = report(scenario([{"rate": "20MB/s"}], faults, 9, network=network))
+    assert (rows["producers"]["text"] == "no impact") == is_known
+
+
 @pytest.mark.parametrize("mode", MODES)
 def test_clients_in_the_smaller_site_cannot_write_until_the_partition_heals(mode):
     fault = {"at": "5s", "partition": {"groups": [["rack:c"], ["rack:a", "rack:b"]], "for": "90s"}}
