@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sim/measure/bottleneck_text.hpp"
+#include "sim/measure/causes/payloads.hpp"
 #include "sim/measure/supervisor_event.hpp"
 #include "sim/measure/waves.hpp"
 
