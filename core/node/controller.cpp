@@ -443,7 +443,7 @@ void Controller::fence_after_pause(const Step& step, Time resumed) {
 }
 
 /// One broker per event, each in a batch of its own (ReplicationControlManager.maybeFenceStaleBroker). Judged as of
-/// when the check was due: whoever was heard of by then has been noted. A controller that was busy would take its own
+/// when the check was due: every heartbeat until then has been recorded. A controller that was busy would take its own
 /// backlog for the brokers' silence otherwise. (Kafka notes contacts before requests wait for the controller.)
 void Controller::fence_one_stale_broker(const Step& step) {
   if (waits_for_zookeeper(*active_->ahead)) {

@@ -356,7 +356,7 @@ std::vector<DirectedLink> links_between(Hand& hand, const std::vector<Target>& f
   Nodes& from = ends.front();
   Nodes& to = ends.back();
   const Nodes all = everything(hand);
-  // Everything is everybody else; with itself on both sides, everybody. All traffic to a node includes all clients.
+  // "*" means all other hosts, or all hosts if it is on both sides. All traffic to a node includes all clients.
   if (holds_everything(from_targets)) from = join(from, minus(all, to));
   if (holds_everything(to_targets)) {
     to = join(to, holds_everything(from_targets) ? all : minus(all, from));
