@@ -90,6 +90,7 @@ std::string line(const Fact& fact) {
             return fmt::format("group of client {} {}", f.client, kChanges.at(static_cast<std::size_t>(f.kind)));
           },
           [](const RecordsReread& f) { return fmt::format("client {} reads {} records again", f.client, f.records); },
+          [](const BufferLimitsRate& f) { return fmt::format("{} limits the rate of client {}", f.key, f.client); },
           [](const RecordsFailed& f) { return fmt::format("records failed {}", f.records); },
           [](const RecordsLost& f) {
             return fmt::format("records lost {} of partition {} {}", f.records, f.partition,

@@ -242,6 +242,11 @@ struct RecordsFailed {
   std::int64_t records = 0;
   std::int32_t client = 0;
 };
+/// The buffer of these producers cannot hold what they write while they wait for an acknowledgement.
+struct BufferLimitsRate {
+  std::int32_t client = 0;
+  const char* key = "";
+};
 /// A consumer group has lost or regained its partitions, or its ability to commit offsets.
 struct GroupChanged {
   enum class Kind : std::uint8_t { kAssignmentLost, kAssigned, kCommitsStalled, kCommitsResumed } kind{};
@@ -312,7 +317,7 @@ using Fact = kraft::Variant<PhaseReached, RoleChanged, ActiveControllerChanged, 
                             UpgradeObserved,
                             LogLoading, CatchUp, LeftDuringRecovery, ReplicationOverloaded, MetadataPropagated,
                             UnmodelledRelease, RoundStarted, VoteDecided, MetadataApplied, DeletionAwaits,
-                            GroupChanged, RecordsReread>;
+                            GroupChanged, RecordsReread, BufferLimitsRate>;
 /// What it says, without when and where.
 [[nodiscard]] std::string line(const Fact& fact);
 

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <utility>
 
 #include "core/base/check.hpp"
 #include "sim/cluster/keys/client_keys.hpp"
 #include "sim/cluster/recovery_costs.hpp"
+#include "sim/data/client_effects.hpp"
 #include "sim/data/config.hpp"
 #include "sim/data/message.hpp"
 
@@ -28,6 +31,12 @@ class ProducerBuffer {
       capacity_ = by_count;
       key_ = keys::kQueueBufferingMaxMessages.name;
     }
+    if (clients.rate == 0) return;
+    std::int64_t records = config.bytes / clients.record_size;
+    if (config.records > 0) records = std::min(records, config.records);
+    const std::int64_t rate = std::max<std::int64_t>(1, clients.rate / clients.count);
+    fill_time_ = kraft::Duration(cluster::scaled(records * clients.record_size, cluster::kNanosPerSecond, rate));
+    window_ = kWritesPerWindow * clients.partitions;
   }
 
   [[nodiscard]] bool is_full() const { return writes_ > 0 && writes_ >= capacity_; }
@@ -39,10 +48,28 @@ class ProducerBuffer {
     --writes_;
   }
 
+  /// A write was released after `held`. A real producer writes continuously, so its buffer has to hold its rate for the
+  /// mean of these times (Little's law). True the first time that the buffer is too small for it.
+  [[nodiscard]] bool limits_rate(kraft::Duration held) {
+    if (!fill_time_ || held >= kStallThreshold) return false;  // a stall is reported as such
+    held_ += held;
+    if (++released_ < window_) return false;
+    const kraft::Duration mean = std::exchange(held_, {}) / std::exchange(released_, 0);
+    if (mean < *fill_time_) return false;
+    fill_time_.reset();
+    return true;
+  }
+
  private:
+  static constexpr std::int64_t kWritesPerWindow = 4;  // of each partition
+
   std::int64_t capacity_ = 0;
   std::int64_t writes_ = 0;
   const char* key_;
+  std::optional<kraft::Duration> fill_time_;  // at the stated rate; none without one, or once the limit is reported
+  std::int64_t window_ = 0;
+  std::int64_t released_ = 0;  // in this window
+  kraft::Duration held_{};     // their sum
 };
 
 }  // namespace kraftsim::data

@@ -169,7 +169,7 @@ void Producers::send_to(ClientStep& step, NodeId leader, ProduceRequest request)
   const std::int64_t id = connections_.send(step, {leader}, std::move(request), std::nullopt);
   for (const PartitionIndex index : sent.partitions) {
     at(index).last_sent = id;
-    dequeue_sent(at(index));
+    release_sent(step, at(index));
   }
 }
 
@@ -231,7 +231,7 @@ void Producers::produced(ClientStep& step, NodeId broker, const Produced& result
                                   .from = result.from,
                                   .records = sent_records(partition),
                                   .acks = these_.acks});
-  dequeue_sent(partition);
+  release_sent(step, partition);
   succeeded(step, result.partition);
 }
 
@@ -260,6 +260,14 @@ void Producers::dequeue_sent(Partition& partition) {
   partition.in_flight = false;
   partition.failures = 0;
   partition.retries = 0;
+}
+
+void Producers::release_sent(ClientStep& step, Partition& partition) {
+  for (std::size_t i = 0; i < partition.sent; ++i) {
+    if (!buffer_.limits_rate(step.now - partition.queue[i].at)) continue;
+    step.fx.facts.emplace_back(cluster::BufferLimitsRate{.client = client_, .key = buffer_.key()});
+  }
+  dequeue_sent(partition);
 }
 
 void Producers::succeeded(ClientStep& step, PartitionIndex index) {

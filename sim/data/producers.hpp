@@ -87,6 +87,8 @@ class Producers {
   /// Removes the oldest write, and returns its number of records.
   std::int64_t dequeue(Partition& partition);
   void dequeue_sent(Partition& partition);
+  /// As `dequeue_sent`, for records that have not failed.
+  void release_sent(ClientStep& step, Partition& partition);
   void succeeded(ClientStep& step, PartitionIndex index);
 
   std::int32_t client_;

@@ -121,6 +121,13 @@ std::vector<NodeId> restarted_brokers(const Episodes& episodes, bool unclean_onl
   return brokers;
 }
 
+std::string small_buffer_text(const RunInputs& seen, const cluster::BufferLimitsRate& limit) {
+  return "the throughput limit of the buffer of the producers of entry " +
+         seen.clients.at(static_cast<std::size_t>(limit.client)).name + ". " + limit.key +
+         " cannot hold the records that they write while they wait for an acknowledgement, so real producers would be "
+         "throttled or fail.";
+}
+
 }  // namespace
 
 EpisodeList last_copies_destroyed(const RunInputs& seen, const Episodes& episodes) {
@@ -242,9 +249,13 @@ std::vector<NotModelled> model_gaps(const RunInputs& seen, const Episodes& episo
          "Replication needs " + cluster::about_bytes(overload.needed) + "/s, but is limited by " +
              bottleneck_text(overload.bottleneck, seen.naming()) +
              ". Real producers would be throttled, or followers would leave the ISR.");
-  } else {
-    note("throughput", seen.behind_narrow_links, "the throughput limit of the producers' links to ",
-         "Their rate exceeds the bandwidth of a link, so real producers may be throttled.");
+  }
+  if (std::ranges::count(gaps, "throughput", &NotModelled::mechanism) > 0) return gaps;
+  note("throughput", seen.behind_narrow_links, "the throughput limit of the clients' links to ",
+       "The produce rate exceeds the bandwidth of a link, so real producers may be throttled, or consumers fall "
+       "behind.");
+  if (seen.small_buffer && seen.behind_narrow_links.empty()) {
+    gaps.push_back({.mechanism = "throughput", .text = small_buffer_text(seen, *seen.small_buffer)});
   }
   return gaps;
 }

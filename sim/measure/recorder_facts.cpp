@@ -203,6 +203,10 @@ template <> void Recorder::on(const Observation& observation, const cluster::Rec
   measures_.data.impacts.at(static_cast<std::size_t>(failed.client)).failed += failed.records;
 }
 
+template <> void Recorder::on(const Observation&, const cluster::BufferLimitsRate& limit) {
+  inputs_.small_buffer = inputs_.small_buffer.value_or(limit);
+}
+
 template <> void Recorder::on(const Observation& observation, const cluster::GroupChanged& change) {
   groups_.update(change, observation.at);
 }

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "sim/cluster/observation.hpp"
 #include "sim/cluster/release_gap.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/measure/deletion_waits.hpp"
@@ -41,12 +42,21 @@ struct RunInputs {
   std::vector<FaultWaiting> waiting{};
   std::optional<std::pair<Time, std::vector<NodeId>>> healed{};  // the end of fault injection, and the healed nodes
   cluster::NodeIds ids{};
-  std::vector<NodeId> behind_narrow_links{};  // brokers that some producers reach with less bandwidth than their rate
+  std::vector<NodeId> behind_narrow_links{};  // brokers that some clients reach with less bandwidth than they need
+  std::optional<cluster::BufferLimitsRate> small_buffer{};  // the first
 
+  /// Producers need their own rate, and consumers that of all producers.
   void note_bandwidth(NodeId from, NodeId to, std::int64_t bytes_per_s) {
-    if (bytes_per_s == 0 || !cluster::is_data_client(from) || !cluster::is_broker(to)) return;
-    const cluster::DataClients& sender = clients.at(static_cast<std::size_t>(from.value() - cluster::kFirstDataClient));
-    if (!sender.reads && bytes_per_s < sender.rate) behind_narrow_links.push_back(to);
+    const bool is_download = cluster::is_broker(from);
+    const auto [client, broker] = is_download ? std::pair(to, from) : std::pair(from, to);
+    if (bytes_per_s == 0 || !cluster::is_data_client(client) || !cluster::is_broker(broker)) return;
+    const cluster::DataClients& these =
+        clients.at(static_cast<std::size_t>(client.value() - cluster::kFirstDataClient));
+    std::int64_t produced = 0;
+    for (const cluster::DataClients& each : clients) produced += each.reads ? 0 : each.rate;
+    if (these.reads == is_download && bytes_per_s < (these.reads ? produced : these.rate)) {
+      behind_narrow_links.push_back(broker);
+    }
   }
   [[nodiscard]] cluster::Naming naming() const { return {coordination, ids}; }
 };

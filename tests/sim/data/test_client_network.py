@@ -5,7 +5,7 @@ import random
 
 import pytest
 from client_cases import MODES, RACKS, SECOND, lengths, report, scenario, stalls
-from scenario_cli import table, warnings
+from scenario_cli import on_scenario, table, warnings
 
 FIRST_SEED = int(os.environ.get("KRAFTSIM_PROPERTY_FIRST_SEED", "1"))
 SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("KRAFTSIM_PROPERTY_SEEDS", "25")))
@@ -68,6 +68,41 @@ def test_a_link_narrower_than_the_produce_rate_leaves_the_impact_unknown(is_faul
     faults, network = ([{"at": "2s", "bad_link": link}], {}) if is_fault else ([], {"links": [link]})
     rows, _ = report(scenario([{"rate": "20MB/s"}], faults, 9, network=network))
     assert (rows["producers"]["text"] == "no impact") == is_known
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_clients_have_no_impact_only_if_their_buffer_and_links_carry_the_rate(seed):
+    rng = random.Random(seed)
+    rate, latency_ms, record = rng.choice([2, 10, 30]) * 10**6, rng.choice([5, 20, 40]), rng.choice([100, 1000, 20000])
+    in_flight = rate * 2 * latency_ms // 1000
+    limit = rng.choice(["buffer.memory", "queue.buffering.max.kbytes", "queue.buffering.max.messages", "up", "down"])
+    unit = {"queue.buffering.max.kbytes": 1024, "queue.buffering.max.messages": record}.get(limit, 1)
+
+    def impact(share):
+        entry = {"rate": f"{rate}B/s", "record_size": f"{record}B", "acks": "1"}
+        links = [{"from": "clients", "to": "brokers", "both": True, "latency": f"{latency_ms}ms"}]
+        if limit in ("up", "down"):
+            ends = ("clients", "brokers") if limit == "up" else ("brokers", "clients")
+            links.append({"from": ends[0], "to": ends[1], "bandwidth": f"{int(rate * share)}B/s"})
+        else:
+            entry["library"] = "java" if limit == "buffer.memory" else "librdkafka"
+            entry["config"] = {limit: max(1, int(in_flight * share) // unit)}
+        rows, _ = report(scenario([entry], [], 9, network={"links": links}), "--seed", str(seed))
+        return rows["consumers" if limit == "down" else "producers"]["text"]
+
+    assert impact(rng.uniform(0.001, 0.9)) != "no impact"
+    assert impact(rng.uniform(5, 20)) == "no impact"
+
+
+@pytest.mark.parametrize("acks", ["0", "1"])
+def test_a_buffer_smaller_than_one_record_leaves_the_impact_unknown(acks):
+    entry = {"rate": "1kB/s", "record_size": "100kB", "acks": acks, "config": {"buffer.memory": 99_999}}
+    assert report(scenario([entry], [], 9))[0]["producers"]["text"] != "no impact"
+
+
+def test_a_fault_on_the_links_of_an_entry_is_comparable_between_modes():
+    cut = {"at": "2s", "cut": {"from": "clients:1", "to": "brokers", "for": "2s"}}
+    assert "Not like for like" not in on_scenario("run", scenario([{}], [cut], 9, coordination=list(MODES)))
 
 
 @pytest.mark.parametrize("mode", MODES)
