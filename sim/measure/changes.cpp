@@ -21,11 +21,11 @@ constexpr Duration kSlow = std::chrono::seconds(1);  // whoever waits for longer
 Outcome outcome(std::string_view error) {
   if (error.empty() || error == "TOPIC_ALREADY_EXISTS") return Outcome::kDone;
   // An available controller rejects these requests too.
-  constexpr std::array<std::string_view, 10> kInvalid{
+  constexpr std::array<std::string_view, 11> kInvalid{
       "UNKNOWN_TOPIC_OR_PARTITION", "INVALID_REQUEST",          "INVALID_PARTITIONS",
       "INVALID_REPLICA_ASSIGNMENT", "INVALID_UPDATE_VERSION",   "RESOURCE_NOT_FOUND",
       "ELECTION_NOT_NEEDED",        "DELEGATION_TOKEN_EXPIRED", "DELEGATION_TOKEN_NOT_FOUND",
-      "NO_REASSIGNMENT_IN_PROGRESS"};
+      "NO_REASSIGNMENT_IN_PROGRESS", "PREFERRED_LEADER_NOT_AVAILABLE"};
   return std::ranges::count(kInvalid, error) > 0 ? Outcome::kNothingToDo : Outcome::kFailed;
 }
 

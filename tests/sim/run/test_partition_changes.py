@@ -82,3 +82,10 @@ def test_a_preferred_election_returns_the_leaders_once_their_replica_is_in_sync(
     assert "fails with PREFERRED_LEADER_NOT_AVAILABLE" in early and "fails" not in in_time and "already" in late
     [election] = entries(result, "preferred_election")
     assert election["count"] == 3 and 30 * SECOND <= election["at_ns"] < 31 * SECOND
+
+
+def test_a_rejected_preferred_election_is_no_metadata_outage(mode):
+    scenario = case(mode, [{"at": "1s", "stop": {"node": "broker:2"}}], size=None, seconds=50)
+    scenario["workload"] = [{"preferred_election": {"at": "10s"}}]
+    [row] = [row for row in run(scenario)["impact"] if "PREFERRED_LEADER_NOT_AVAILABLE" in row["text"]]
+    assert row["text"] == "1 metadata operation was rejected (PREFERRED_LEADER_NOT_AVAILABLE)"
