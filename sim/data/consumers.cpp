@@ -73,8 +73,11 @@ void Consumers::advance(ClientStep& step) {
     GroupMember::Context context = group_context(step);
     group_->advance(context);
   }
+  // The Java client sends Fetch only from poll(), so it sends none while the application waits in commitSync().
+  const bool fetches = can_read() || !config_.is_java();
   poll(step);
-  fetch(step);
+  fetch_due_ = kraft::kNever;
+  if (fetches) fetch(step);
   metadata_.refresh(step, connections_);
 }
 
@@ -94,7 +97,6 @@ void Consumers::poll(ClientStep& step) {
 }
 
 void Consumers::fetch(ClientStep& step) {
-  fetch_due_ = kraft::kNever;
   if (group_ && !group_->is_assigned()) return;
   std::map<NodeId, FetchRequest> wanted;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {

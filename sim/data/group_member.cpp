@@ -190,12 +190,11 @@ std::optional<std::vector<Offset>> GroupMember::receive(Context& context, NodeId
 
 void GroupMember::succeeded(ClientStep& step, const GroupResponse& response) {
   failures_ = 0;
-  if (response.api == Api::kOffsetCommit) {
+  if (response.api != Api::kHeartbeat) {  // a member that has joined can commit again
     uncommitted_since_.reset();
     if (std::exchange(is_commit_stalled_, false)) report(step, {.kind = GroupChanged::Kind::kCommitsResumed});
-  } else {
-    last_contact_ = step.now;
   }
+  if (response.api != Api::kOffsetCommit) last_contact_ = step.now;
   if (response.api == Api::kJoinGroup) {
     if (response.awaited_former > Duration{}) {
       explain(step, {.kind = Reason::Kind::kRejection,
@@ -238,9 +237,6 @@ void GroupMember::lose_assignment(ClientStep& step, bool forgets_member_id) {
   }
   if (!std::exchange(is_assigned_, false)) return;
   report(step, {.kind = GroupChanged::Kind::kAssignmentLost, .since = last_contact_});
-  // The wait for a commit ends with the assignment; from now on the group cannot read at all.
-  uncommitted_since_.reset();
-  if (std::exchange(is_commit_stalled_, false)) report(step, {.kind = GroupChanged::Kind::kCommitsResumed});
   if (!config_.is_java()) commit_expires_ = std::min(commit_expires_, step.now + config_.group.session_timeout);
 }
 
@@ -248,6 +244,8 @@ void GroupMember::crashed(ClientStep& step) {
   lose_assignment(step, /*forgets_member_id=*/true);
   GroupMember restarted(client_, config_, partition_);
   restarted.member_ = member_;
+  restarted.uncommitted_since_ = uncommitted_since_;
+  restarted.is_commit_stalled_ = is_commit_stalled_;
   *this = std::move(restarted);
 }
 

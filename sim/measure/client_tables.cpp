@@ -54,7 +54,7 @@ TableCard clients_table() {
                        }},
                       {"rebalances", Unit::kCount, "rebalances of this consumer group",
                        +[](const Measures& m, std::size_t i) { return if_group(m, i, m.data.impacts[i].rebalances); }},
-                      {"reread_records", Unit::kCount, "records that this consumer group read twice",
+                      {"reread_records", Unit::kCount, "records that this consumer group read again",
                        +[](const Measures& m, std::size_t i) { return if_group(m, i, m.data.impacts[i].reread); }},
                       {"longest_commit_outage_ns", Unit::kNanoseconds, "longest time that it could not commit offsets",
                        +[](const Measures& m, std::size_t i) {

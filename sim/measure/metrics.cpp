@@ -241,7 +241,7 @@ constexpr std::array kMetrics{
            [](const Measures& m, std::size_t) {
              return of_groups(m, [](std::int64_t sum, const ClientImpact& each) { return sum + each.rebalances; });
            }}.open_if(so_far::groups, Subject::kClients),
-    Metric{"records_reread", Unit::kCount, "run", "records that a consumer group read twice after a rebalance", "",
+    Metric{"records_reread", Unit::kCount, "run", "records that a consumer group read again after a rebalance", "",
            [](const Measures& m, std::size_t) {
              return of_groups(m, [](std::int64_t sum, const ClientImpact& each) { return sum + each.reread; });
            }}.open_if(so_far::groups, Subject::kClients),

@@ -217,7 +217,7 @@ Clauses group_effects(const Measures& measures, std::int32_t client) {
   const ClientImpact& impact = measures.data.impacts[index];
   Clauses clauses;
   if (impact.rebalances > 0) {
-    const std::string reread = " and read " + plural(impact.reread, "record", "records") + " twice";
+    const std::string reread = " and read " + plural(impact.reread, "record", "records") + " again";
     clauses.push_back("rebalanced " + (impact.rebalances == 1 ? "once" : grouped(impact.rebalances) + " times") +
                       (impact.reread > 0 ? reread : ""));
   }

@@ -62,6 +62,22 @@ def test_a_java_member_that_is_cut_off_beyond_its_session_rebalances(mode):
     assert (rebalances(20), rebalances(50)) == ("0", "1")
 
 
+@pytest.mark.parametrize("library", ["java", "librdkafka"])
+def test_commits_stay_unavailable_after_the_member_has_lost_its_partitions(library):
+    fault = {"at": "5s", "partition": {"isolate": "clients:1", "for": "100s"}}
+    row = group(scenario([{"library": library, "commit": "auto"}], [fault], 170))
+    assert int(row["longest_commit_outage_ns"]) > 95 * SECOND
+
+
+def test_a_java_consumer_sends_no_fetch_while_it_waits_for_a_commit():
+    """Its next Fetch goes to the silent broker after the session has expired, and then waits for its own timeout."""
+    fault = {"at": "5s", "cut": {"from": "*", "to": "group_coordinator:1"}}
+    config = {"request.timeout.ms": 14000, "session.timeout.ms": 13000}
+    case = scenario([{"commit": "sync", "every": "100ms", "config": config}], [fault], 50)
+    longest = sorted(int(group(case, "--seed", str(seed))["longest_outage_ns"]) / SECOND for seed in range(1, 12))
+    assert 18 < longest[5] < 13 + 14 + 1
+
+
 @pytest.mark.parametrize("kafka, rebalances", [("2.8", "1"), ("3.0", "0")])
 def test_a_session_outlasts_20_s_of_silence_since_3_0(kafka, rebalances):
     fault = {"at": "5s", "partition": {"isolate": "clients:1", "for": "20s"}}
