@@ -108,7 +108,13 @@ std::vector<BrokenAssumption> broken_for_event(const world::Happening& event, co
                         " lost records and then led again in the same leader epoch"}};
   }
   if (spec.coordination != cluster::Coordination::kMigration) return {};
-  const auto& zookeeper = static_cast<const migration::MigrationCluster&>(plane).zookeeper_part();
+  const auto& migration = static_cast<const migration::MigrationCluster&>(plane);
+  if (migration.has_rolled_back_behind()) {
+    return {
+        {.assumption = Assumption::kCurrentLeaderEpochs,
+         .message = "not modelled: leader epochs went back, because ZooKeeper had missed updates when it took over"}};
+  }
+  const auto& zookeeper = migration.zookeeper_part();
   const auto epoch = zookeeper.broker(arrived->node).unverified_controller_epoch();
   if (!epoch || *epoch >= zookeeper.truth().controller_epoch()) return {};
   return {{.assumption = Assumption::kCurrentLeaderEpochs,

@@ -76,6 +76,7 @@ void MigrationCluster::report_rollback() {
   observe(leader, zookeeper_.leaderships());
   if (spec_->recovery) observe(leader, cluster::PartitionsChanged{zookeeper_.partitions()});
   last_image_ = {};
+  rolled_back_behind_ = rolled_back_behind_ || lost.records > 0;
 }
 
 /// Clients that wait for an answer ask again, and are sent to the new kind of controller.

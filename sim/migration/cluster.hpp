@@ -65,6 +65,7 @@ struct Parts {
   std::int64_t epochs_before_ = 0;    // are added to those of who is in command
   std::int64_t behind_ = 0;            // ZooKeeper, in records
   kraft::Ref<kraft::metadata::Image> last_image_;  // of KRaft's controllers, while both were written to
+  bool rolled_back_behind_ = false;  // ZooKeeper took over although it had missed records
   int quorums_ = 1;
   std::map<std::uint64_t, std::pair<cluster::Operation, Time>> asked_;  // by clients, not answered yet; and when
   std::set<std::string> unwanted_;  // topics that clients have asked to delete
@@ -122,6 +123,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] bool writes_to_both() const;
   /// The metadata of the last KRaft controller that ZooKeeper lacks, and that a rollback loses.
   [[nodiscard]] cluster::MetadataLost only_in_kraft() const;
+  [[nodiscard]] bool has_rolled_back_behind() const { return rolled_back_behind_; }
   /// The controllers, which are down, are formatted: what starts next is a new quorum.
   void format_controllers();
   [[nodiscard]] int quorums() const { return quorums_; }  // there have been, one after another

@@ -59,7 +59,8 @@ void MigrationCluster::at_shell(const world::Happening& happening) {
 
 void MigrationCluster::settle_shell(zookeeper::Effects& fx) {
   zookeeper_.speak(kShell, fx);
-  if (shell_.take_answers() || shell_.take_loss()) shell_asks_ = false;
+  if (shell_.take_loss()) return delete_controller();  // the operator sees the error, and repeats the commands
+  if (shell_.take_answers()) shell_asks_ = false;
   const Time wake = shell_.wake_at();
   if (const auto timer = timers_.try_emplace(kShell, kNever).first; timer->second != wake) {
     timer->second = wake;
