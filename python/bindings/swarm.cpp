@@ -71,7 +71,7 @@ class PartialSwarm {
   [[nodiscard]] std::uint64_t end() const { return parts_.end(); }
   [[nodiscard]] SeedRanges missing(std::uint64_t first, std::uint64_t end) const {
     SeedRanges gaps;
-    for (const scenario::SeedPositions& gap : parts_.missing({first, end})) gaps.emplace_back(gap.first, gap.end);
+    for (const scenario::Positions& gap : parts_.missing({first, end})) gaps.emplace_back(gap.first, gap.end);
     return gaps;
   }
 

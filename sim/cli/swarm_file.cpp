@@ -23,19 +23,10 @@ bool is_given_explicitly(const Arguments& arguments, const char* option) {
 }
 
 scenario::FaultSearchSettings fault_search_settings(const Arguments& arguments) {
-  scenario::FaultSearchSettings settings{.overlap = arguments["overlap"].as<int>(),
-                                         .settle = duration(arguments, "settle"),
-                                         .keep_faults = flag(arguments, "keep-faults")};
-  if (!arguments.contains("faults")) return settings;
-  settings.types.emplace_back();
-  for (const char c : arguments["faults"].as<std::string>()) {
-    if (c == ',') {
-      settings.types.emplace_back();
-    } else {
-      settings.types.back() += c;
-    }
-  }
-  return settings;
+  return {.overlap = arguments["overlap"].as<int>(),
+          .settle = duration(arguments, "settle"),
+          .types = listed_fault_types(arguments),
+          .keep_faults = flag(arguments, "keep-faults")};
 }
 
 }  // namespace
@@ -77,14 +68,27 @@ std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments) {
   }
 }
 
-std::string swarm_file_arguments(const Arguments& arguments, const scenario::FaultSearch& search) {
-  std::string text = " " + scenario::shell_word(search.path()) + engine_arguments(arguments);
+std::vector<std::string> listed_fault_types(const Arguments& arguments) {
+  if (!arguments.contains("faults")) return {};
+  std::vector<std::string> types(1);
+  for (const char c : arguments["faults"].as<std::string>()) {
+    if (c == ',') {
+      types.emplace_back();
+    } else {
+      types.back() += c;
+    }
+  }
+  return types;
+}
+
+std::string given_scenario_arguments(const Arguments& arguments, const std::string& path) {
+  std::string text = " " + scenario::shell_word(path) + engine_arguments(arguments);
   if (arguments.contains("set")) {
     for (const std::string& set : arguments["set"].as<std::vector<std::string>>()) {
       text += " --set " + scenario::shell_word(set);
     }
   }
-  return text + search.options_text();
+  return text;
 }
 
 }  // namespace kraftsim::cli

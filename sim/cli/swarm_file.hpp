@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/cli/command.hpp"
 #include "sim/swarm/fault_search.hpp"
@@ -14,7 +15,11 @@ void add_swarm_file_options(Options& options);
 [[nodiscard]] bool has_swarm_file(const Arguments& arguments);
 /// None without FILE. Throws UsageError or ScenarioError.
 [[nodiscard]] std::optional<scenario::FaultSearch> swarm_file(const Arguments& arguments);
-/// FILE and the options that decide the scenario of a seed, with a leading space.
-[[nodiscard]] std::string swarm_file_arguments(const Arguments& arguments, const scenario::FaultSearch& search);
+
+// ---- shared with `explore` ----
+/// What --faults says; empty without it.
+[[nodiscard]] std::vector<std::string> listed_fault_types(const Arguments& arguments);
+/// The file, the engine options and --set, for a command that repeats the search: " cluster.json --engine kafka".
+[[nodiscard]] std::string given_scenario_arguments(const Arguments& arguments, const std::string& path);
 
 }  // namespace kraftsim::cli

@@ -15,13 +15,6 @@ using cluster::Coordination;
 using cluster::NodeId;
 using DomainKind = FailureDomain::Kind;
 
-std::string numbered_target(NodeId node, Coordination coordination) {
-  if (cluster::is_broker(node)) return fmt::format("broker:{}", node.value() - cluster::kFirstBroker + 1);
-  if (cluster::is_of_ensemble(node)) return fmt::format("zookeeper:{}", node.value() - cluster::kFirstOfEnsemble + 1);
-  return fmt::format("{}:{}", coordination == Coordination::kZookeeper ? "zookeeper" : "controller",
-                     node.value() - cluster::kFirstCoordinator + 1);
-}
-
 /// A migration's controllers are started by its operator, and a fault that restarts one would start it too early.
 bool starts_with_cluster(const ClusterSpec& spec, NodeId node) {
   return spec.coordination != Coordination::kMigration || cluster::is_broker(node) || cluster::is_of_ensemble(node);
@@ -58,6 +51,13 @@ void add_rack_domains(const ClusterSpec& spec, std::vector<FailureDomain>& domai
 }
 
 }  // namespace
+
+std::string numbered_target(NodeId node, Coordination coordination) {
+  if (cluster::is_broker(node)) return fmt::format("broker:{}", node.value() - cluster::kFirstBroker + 1);
+  if (cluster::is_of_ensemble(node)) return fmt::format("zookeeper:{}", node.value() - cluster::kFirstOfEnsemble + 1);
+  return fmt::format("{}:{}", coordination == Coordination::kZookeeper ? "zookeeper" : "controller",
+                     node.value() - cluster::kFirstCoordinator + 1);
+}
 
 std::vector<FailureDomain> failure_domains(const ClusterSpec& spec) {
   const bool brokers_control = spec.coordination != Coordination::kKraft || spec.combined;

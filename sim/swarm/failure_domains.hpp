@@ -19,6 +19,9 @@ struct FailureDomain {
   bool has_unnamed_brokers = false;
 };
 
+/// The node as the target of a fault: "broker:2".
+[[nodiscard]] std::string numbered_target(cluster::NodeId node, cluster::Coordination coordination);
+
 /// Racks are listed only if there are at least two.
 [[nodiscard]] std::vector<FailureDomain> failure_domains(const cluster::ClusterSpec& spec);
 

@@ -10,11 +10,9 @@
 
 #include "sim/cluster/faults/fault_words.hpp"
 #include "sim/cluster/recovery_spec.hpp"
-#include "sim/scenario/engine_document.hpp"
-#include "sim/scenario/overrides.hpp"
 #include "sim/scenario/replay_section.hpp"
 #include "sim/support/document.hpp"
-#include "sim/swarm/expectation_failure.hpp"
+#include "sim/swarm/mode_document.hpp"
 
 namespace kraftsim::scenario {
 namespace fault_search {
@@ -24,28 +22,6 @@ using std::chrono::seconds;
 
 constexpr std::int64_t kMostOverlap = 10;
 constexpr Duration kLongestSettle = std::chrono::hours(6);
-
-Document document_of(const Value& value) {
-  if (value.kind == Value::Kind::kString) return value.text;
-  if (value.kind == Value::Kind::kNull) return {};
-  if (value.kind == Value::Kind::kArray) {
-    Document items = Document::array();
-    for (const Value& item : value.items) items.push_back(document_of(item));
-    return items;
-  }
-  if (value.kind != Value::Kind::kObject) return parse_document(value.text);
-  Document members = Document::object();
-  for (const Member& member : value.members) members[member.name] = document_of(member.value);
-  return members;
-}
-
-/// Of a scenario that the reader has accepted with these overrides.
-Document overridden(std::string_view text, const std::vector<Override>& overrides) {
-  Problems problems;
-  Value root = *parse_json(text, problems.add_source({.path = {}, .text = std::string(text)})).root;
-  apply(overrides, root, problems);
-  return document_of(root);
-}
 
 void check(const FaultSearchSettings& settings) {
   if (settings.overlap < 1 || settings.overlap > kMostOverlap) {
@@ -79,13 +55,8 @@ FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOpti
       settings_(std::move(settings)),
       scenario_(read_text(text, path_, options)) {
   fault_search::check(settings_);
-  const Document document = fault_search::overridden(text, options.overrides);
   for (const Coordination coordination : scenario_.coordination) {
-    ReadOptions narrowed = options;
-    narrowed.only = coordination;
-    Document base = document;
-    write_engine(read_text(text, path_, narrowed), base);
-    modes_.push_back(prepare(base, coordination));
+    modes_.push_back(prepare(mode_document(text, path_, options, coordination), coordination));
   }
   for (const std::string& type : settings_.types) {
     const auto has_it = [&](const Mode& mode) {
@@ -101,9 +72,6 @@ FaultSearch::FaultSearch(std::string_view text, std::string path, const ReadOpti
 FaultSearch::Mode FaultSearch::prepare(const Document& document, Coordination coordination) const {
   const cluster::ClusterSpec& spec = scenario_.spec(coordination);
   Mode mode{.coordination = coordination, .base = document, .choices = {.domains = failure_domains(spec)}};
-  mode.base["coordination"] = line(coordination);
-  mode.base = without_foreign_expectations(std::move(mode.base));
-  mode.base["name"] = scenario_.name;
   if (!settings_.keep_faults || !mode.base.contains("faults")) mode.base["faults"] = Document::array();
   static_cast<void>(read_text(text_of(mode.base), path_));  // so that no seed fails to be read
   const auto is_wanted = [&](std::string_view type) {

@@ -8,7 +8,6 @@
 #include <stdexcept>
 
 namespace kraftsim::scenario {
-namespace {
 
 Document saved_failure(const SwarmFailure& failure) {
   return {{"seed", failure.seed},
@@ -18,7 +17,8 @@ Document saved_failure(const SwarmFailure& failure) {
           {"digest", failure.digest},
           {"known_bug", failure.known_bug},
           {"expectation", failure.expectation},
-          {"coordination", line(failure.coordination)}};
+          {"coordination", line(failure.coordination)},
+          {"scenario", failure.scenario}};
 }
 
 SwarmFailure parse_failure(const Document& json) {
@@ -29,10 +29,9 @@ SwarmFailure parse_failure(const Document& json) {
           .digest = json.at("digest"),
           .known_bug = json.at("known_bug"),
           .expectation = json.at("expectation"),
-          .coordination = mode_named(json.at("coordination").get<std::string>())};
+          .coordination = mode_named(json.at("coordination").get<std::string>()),
+          .scenario = json.at("scenario")};
 }
-
-}  // namespace
 
 std::string part_text(const SwarmPart& part) {
   const SwarmResult& result = part.result;

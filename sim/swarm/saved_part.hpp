@@ -14,6 +14,9 @@ namespace kraftsim::scenario {
 /// Throws std::exception for any other text.
 [[nodiscard]] SwarmPart parse_part(std::string_view text);
 
+[[nodiscard]] Document saved_failure(const SwarmFailure& failure);
+[[nodiscard]] SwarmFailure parse_failure(const Document& json);
+
 /// The metadata mode with this name. Throws std::invalid_argument.
 [[nodiscard]] Coordination mode_named(std::string_view name);
 /// The engine with this name. Throws std::invalid_argument.

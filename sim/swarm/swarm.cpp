@@ -30,27 +30,6 @@ std::set<std::string> kinds_of(const Document& document) {
   return kinds;
 }
 
-/// Without what differs from run to run: nodes, values, what was broken after the excuse for it.
-std::string reason_of(const std::string& detail) {
-  std::string reason;
-  for (const char c : detail.substr(0, detail.find(';'))) {
-    const bool digit = c >= '0' && c <= '9';
-    if (!digit)
-      reason += c;
-    else if (!reason.ends_with('N'))
-      reason += 'N';
-  }
-  return reason;
-}
-
-SwarmFailure failure_of(std::uint64_t seed, const RunResult& run) {
-  SwarmFailure failure{seed, run.invariant.value_or(""), run.detail, run.violated_at, run.digest, known_bug_of(run)};
-  failure.coordination = run.coordination;
-  const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
-  if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
-  return failure;
-}
-
 /// The engine and release of a given scenario's controllers.
 void describe_engine(const Scenario& scenario, SwarmResult& result) {
   result.engine = SwarmEngine::kNative;
@@ -73,7 +52,7 @@ SwarmResult result_of(std::uint64_t seed, const Document& document, const RunRes
     case Verdict::kInconclusive: result.inconclusive[reason_of(run.detail)] = {.runs = 1, .seed = seed}; break;
     case Verdict::kViolated:
       result.violated = 1;
-      result.failures.push_back(failure_of(seed, run));
+      result.failures.push_back(failure_of(document, run));
       break;
   }
   for (const check::KnownBugHit& hit : run.known_bugs) {
@@ -150,6 +129,30 @@ std::vector<check::Marker> SwarmResult::unmet() const {
 Verdict SwarmResult::verdict() const {
   if (fatal() > 0) return Verdict::kViolated;
   return lacks_evidence() || !unmet().empty() ? Verdict::kInconclusive : Verdict::kHeld;
+}
+
+std::string reason_of(const std::string& detail) {
+  std::string reason;
+  for (const char c : detail.substr(0, detail.find(';'))) {
+    const bool digit = c >= '0' && c <= '9';
+    if (!digit)
+      reason += c;
+    else if (!reason.ends_with('N'))
+      reason += 'N';
+  }
+  return reason;
+}
+
+SwarmFailure failure_of(Document document, const RunResult& run) {
+  SwarmFailure failure{run.seed,   run.invariant.value_or(""), run.detail, run.violated_at,
+                       run.digest, known_bug_of(run)};
+  failure.coordination = run.coordination;
+  const auto failed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
+  if (failure.invariant == "Expectation" && failed != run.expect.end()) failure.expectation = failed->text;
+  if (failure.invariant != kPropertyFailure) document["replay"]["invariant"] = failure.invariant;
+  document["replay"]["digest"] = kraft::hex(failure.digest);
+  failure.scenario = document.dump(-1, ' ', false, Document::error_handler_t::replace);
+  return failure;
 }
 
 std::string known_bug_of(const RunResult& run) {

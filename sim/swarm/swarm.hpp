@@ -1,6 +1,6 @@
 // Swarm: many seeds, a scenario drawn for each and run once with that seed, under KRaft or ZooKeeper.
 //
-// Only counts are kept of runs that held; a scenario can be drawn again. Results do not depend on the number of jobs.
+// Only counts are kept of runs that held. Results do not depend on the number of jobs.
 #pragma once
 
 #include <cstdint>
@@ -36,6 +36,7 @@ struct SwarmFailure {
   std::string known_bug{};  // the known Kafka bug that ended the run; empty if the violation is unexplained
   std::string expectation{};  // the first that failed, if that is the violation
   Coordination coordination{};
+  std::string scenario{};  // the JSON that replays it
 
   /// Equal for failures of the same invariant, known bug and expectation.
   [[nodiscard]] auto kind() const { return std::tuple(invariant, known_bug, expectation); }
@@ -125,6 +126,11 @@ struct SwarmOptions {
 /// at a time, with the number of ended runs and this one's violation or nullptr.
 [[nodiscard]] SwarmResult swarm(const SeedList& seeds, int jobs, const SwarmOptions& options,
                                 const std::function<void(std::uint64_t, const SwarmFailure*)>& on_run = {});
+
+/// The violation of `run`, which `document` gave. The document needs a "replay" section with the seed.
+[[nodiscard]] SwarmFailure failure_of(Document document, const RunResult& run);
+/// The start of a message without its numbers, which is equal for runs that are inconclusive for the same reason.
+[[nodiscard]] std::string reason_of(const std::string& detail);
 
 /// The name of the known safety bug that is the run's violation, or an empty string.
 [[nodiscard]] std::string known_bug_of(const RunResult& run);

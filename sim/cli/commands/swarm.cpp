@@ -14,12 +14,12 @@
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/many.hpp"
 #include "sim/cli/progress.hpp"
+#include "sim/cli/saved_scenario.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/cli/swarm_file.hpp"
 #include "sim/cli/swarm_results.hpp"
 #include "sim/external/machine/installation.hpp"
 #include "sim/external/releases.hpp"
-#include "sim/output/side_files.hpp"
 #include "sim/report/swarm.hpp"
 #include "sim/swarm/saved_part.hpp"
 
@@ -55,11 +55,6 @@ void swarm_options(Options& options) {
   add_result_options(options);
 }
 
-std::string write(const fs::path& path, const std::string& text) {
-  OutputFile(path, {}, OutputFile::Mode::kInNewTree).write(text);
-  return path.string();
-}
-
 /// The coordination, engine and release that the options select.
 scenario::SwarmOptions selected_options(const Arguments& arguments) {
   scenario::SwarmOptions options;
@@ -81,10 +76,10 @@ void shrink_failure(const scenario::Document& document, const Arguments& argumen
       document, files.path,
       {.keep_going = [&] { return !interrupted() && Clock::now() < end; }, .only_faults = has_swarm_file(arguments)});
   const std::string text = scenario::text_of(files.result->document);
-  files.shrunk = write(fs::path(files.path).replace_extension(".shrunk.json"), text);
+  files.shrunk = write_found(fs::path(files.path).replace_extension(".shrunk.json"), text);
   if (files.result->engine_error) throw external::EngineError(*files.result->engine_error);
-  files.page = write(fs::path(files.path).replace_extension(".html"),
-                     replay_page(scenario::read_text(text, files.shrunk), kafka_home_argument(arguments)));
+  files.page = write_found(fs::path(files.path).replace_extension(".html"),
+                           replay_page(scenario::read_text(text, files.shrunk), kafka_home_argument(arguments)));
 }
 
 /// Files of the failures, unexplained ones first. The first of each kind is shrunk.
@@ -96,16 +91,10 @@ void keep(scenario::SwarmResult& result, const scenario::SwarmOptions& options, 
   for (const scenario::SwarmFailure* failure : report::unexplained_first(result)) {
     const bool is_new = kinds.insert(failure->kind()).second;
     if (kept.size() >= kMostKept && !(is_new && result.of_file)) continue;
-    scenario::Document document = scenario::swarm_scenario(failure->seed, options);
-    document["replay"]["invariant"] = failure->invariant;
-    document["replay"]["digest"] = kraft::hex(failure->digest);
+    scenario::Document document = scenario::parse_document(failure->scenario);
+    const auto source = options.search != nullptr ? std::optional(options.search->path()) : std::nullopt;
     const fs::path path = folder / fmt::format("seed_{}.json", failure->seed);
-    if (options.search != nullptr) {
-      if (const auto profile = scenario::relocate(document, options.search->path(), path)) {
-        write(profile->path, profile->text);
-      }
-    }
-    kept.push_back({failure->seed, write(path, scenario::text_of(document)), {}, {}});
+    kept.push_back({failure->seed, write_found_scenario(document, source, path), {}, {}});
     if (flag(arguments, "no-shrink") || interrupted() || result.engine_error) continue;
     if (!is_new || kinds.size() > kMostShrunk) continue;
     announce(arguments, fmt::format("shrinking seed {}: {}", failure->seed, failure->invariant));
@@ -139,7 +128,7 @@ report::SwarmFacts swarm_facts(const scenario::SeedList& seeds, const scenario::
   facts.engine_release = external::kafka_home_release().value_or(empty_swarm_result(options).release);
   facts.kafka_home_argument = kafka_home_argument(arguments);
   if (options.search == nullptr) return facts;
-  facts.file_arguments = swarm_file_arguments(arguments, *options.search);
+  facts.file_arguments = given_scenario_arguments(arguments, options.search->path()) + options.search->options_text();
   facts.notes = options.search->notes();
   return facts;
 }
@@ -154,13 +143,11 @@ std::string generator_of(const scenario::SwarmOptions& options, const Arguments&
 /// Runs the seeds of --shard that `parts` lacks, until Ctrl-C or the end of --for, and saves them if there is a `file`.
 scenario::SwarmResult run_shard(scenario::SwarmParts& parts, scenario::SwarmOptions options, const Arguments& arguments,
                                 std::optional<SwarmResultsFile>& file) {
-  scenario::SeedPositions wanted;
+  scenario::Positions wanted;
   for (const report::Piece& piece : shard_of(1, parts.seeds().count(), shard(arguments))) {
     wanted = {piece.first, piece.end};
   }
-  std::uint64_t planned = 0;
-  for (const scenario::SeedPositions& gap : parts.missing(wanted)) planned += gap.count();
-  Progress progress("seeds", planned, flag(arguments, "quiet"));
+  Progress progress("seeds", parts.count_missing(wanted), flag(arguments, "quiet"));
   Clock::time_point saved_at = Clock::now();
   const Clock::time_point end =
       arguments.contains("for") ? saved_at + duration(arguments, "for") : Clock::time_point::max();
