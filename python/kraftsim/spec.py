@@ -659,13 +659,14 @@ class Liveness(SpecObject):
 
     - after: When to heal the core: at the end of the duration, or when the last fault ends. Default: "duration".
     - core: The nodes to heal. auto: a random set that is sufficient to serve; majority: a set that is no larger
-      than necessary; all: every node. Default: "auto".
+      than necessary; all: every node; running: every node except the controllers that are down, unless the others
+      need them. Default: "auto".
     - bound: Time allowed for recovery. By default it is computed from the timeouts
       (sim/check/liveness/liveness.hpp).
     """
 
     after: Literal["duration", "last_fault"] | None = None
-    core: Literal["auto", "majority", "all"] | None = None
+    core: Literal["auto", "majority", "all", "running"] | None = None
     bound: Duration | None = None
 
 
@@ -1915,6 +1916,8 @@ class ScenarioFields(TypedDict, total=False):
     - timer_phase: With `random`, the seed determines the phase of every periodic timer at time 0. With `fixed`, the
       timers count from the start of the cluster, so a fault meets the same phase in every run. Defaults to `fixed`
       if `warm_up` is a single duration or the file has a `replay` section, and otherwise to `random`.
+    - cold_start: Makes time 0 the start of the processes, so that faults can affect the first election. The run
+      then has no warm-up. Requires KRaft mode and a cluster without initial topics. Default: false.
     - jmx: Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless
       `no_alert` is used, which samples every second. Default: "0s".
     - availability: Names the affected topics in the availability results, which costs time and memory in large
@@ -1957,6 +1960,7 @@ class ScenarioFields(TypedDict, total=False):
     duration: Duration
     warm_up: Latency
     timer_phase: Literal["random", "fixed"]
+    cold_start: bool
     jmx: Duration
     availability: bool
     stop_at_first_failover: bool

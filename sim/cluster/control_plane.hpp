@@ -103,6 +103,8 @@ class ControlPlane {
   [[nodiscard]] virtual bool reads_wall_clock() const { return false; }
   /// Whether disks have contents here. If not, faults can at most wipe them.
   [[nodiscard]] virtual bool keeps_disk_contents() const { return false; }
+  /// Whether it matters now if a crash keeps or loses the node's unsynced writes.
+  [[nodiscard]] virtual bool has_unsynced_writes(NodeId) const { return false; }
   /// Says what the crash that the world is about to be told of does to the node's disk. A wipe also takes effect at a
   /// clean exit, or at the next start if no process runs.
   virtual void before_crash(NodeId, const CrashFault&) {}

@@ -95,6 +95,15 @@ class EventQueue {
     return event;
   }
 
+  /// Calls `visit(id, time, body)` for each pending event, in no particular order.
+  template <class Visit> void for_each_pending(Visit visit) const {
+    const auto visit_key = [&](const Key& key) {
+      if (const Slot& slot = slots_[key.slot]; slot.id != 0) visit(slot.id, key.at, slot.body);
+    };
+    for (std::uint32_t i = 0; i < soon_count_; ++i) visit_key(soon_[i]);
+    for (const Key& key : heap_) visit_key(key);
+  }
+
   /// Events still to come, cancelled ones not counted.
   [[nodiscard]] std::size_t pending() const { return pending_; }
   [[nodiscard]] EventId last_id() const { return last_id_; }

@@ -80,8 +80,8 @@ KRAFTSIM_KEPT(measure::Measures, coordination, end, not_modelled, unfinished, cu
 KRAFTSIM_KEPT(scenario::ExpectationResult, text, observed_ns, held, observed, lower_bound);
 KRAFTSIM_KEPT(scenario::LivenessResult, began, bound, core, took);
 KRAFTSIM_KEPT(scenario::RunResult, coordination, seed, verdict, invariant, detail, violated_at, began, faults,
-              armed_faults, digest, events, simulated, wall, measures, expect, liveness, markers, trace, log_dirs,
-              engine_release, known_bugs, engine_log, engine_steps, epoch_lockout);
+              armed_faults, digest, events, simulated, wall, measures, expect, only_lacks_samples, liveness, markers,
+              trace, log_dirs, engine_release, known_bugs, engine_log, engine_steps, epoch_lockout);
 
 #undef KRAFTSIM_KEPT
 #undef KRAFTSIM_VISIT_MEMBER

@@ -608,6 +608,11 @@ std::vector<NodeId> KraftCluster::forgetful() const {
   return nodes;
 }
 
+bool KraftCluster::has_unsynced_writes(NodeId id) const {
+  const Host& host = hosts_.at(index_of(id));
+  return host.process.writing || host.disk.is_dirty();
+}
+
 std::vector<NodeId> KraftCluster::misled() const {
   std::vector<NodeId> nodes;
   for (const Host& host : hosts_) {

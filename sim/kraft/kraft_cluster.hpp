@@ -84,6 +84,7 @@ class KraftCluster final : public cluster::ControlPlane {
   [[nodiscard]] std::vector<Time> unpropagated() const override { return propagation_.pending(); }
   [[nodiscard]] std::vector<NodeId> forgetful() const override;
   [[nodiscard]] std::vector<NodeId> misled() const override;
+  [[nodiscard]] bool has_unsynced_writes(NodeId id) const override;
   [[nodiscard]] Progress progress() const override;
   [[nodiscard]] cluster::StartupPhase startup_phase(NodeId node) const override;
   [[nodiscard]] std::vector<NodeState> node_states(Counts detail) const override;

@@ -68,6 +68,8 @@ class StoredReplica {
                                                        const kraft::raft::VoterSet& configured) const;
   /// The end of what would survive a crash that came now, as far as the disk's word can be relied on.
   [[nodiscard]] kraft::Offset synced_end() const { return synced_; }
+  /// A record or a snapshot was written and not synced.
+  [[nodiscard]] bool is_dirty() const { return synced_ < stored_.log.end_offset() || unfrozen_ > 0; }
   /// This disk, or one that was here before it, has lost something that it had called durable.
   [[nodiscard]] bool forgot() const { return forgot_ || predecessors_forgot_; }
   /// This disk has.

@@ -66,6 +66,7 @@ std::uint32_t ClientLoad::next_client(std::size_t entry, Time now) {
 
 void ClientLoad::answered(std::uint64_t operation, Time now) {
   for (cluster::AdminCallers& callers : callers_) callers.end(operation, now);
+  std::erase(quorum_changes_, operation);
 }
 
 std::vector<Operation> ClientLoad::calls(std::size_t load, Operation::Kind kind, const std::string& topic, Time now) {
@@ -88,7 +89,8 @@ Operation ClientLoad::change_quorum(std::size_t change) {
 }
 
 Operation ClientLoad::change_quorum(const cluster::QuorumChange& change) {
-  return {.id = ++operations_, .kind = Operation::Kind::kChangeQuorum, .topic = {}, .change = change};
+  quorum_changes_.push_back(++operations_);
+  return {.id = operations_, .kind = Operation::Kind::kChangeQuorum, .topic = {}, .change = change};
 }
 
 std::optional<Operation> ClientLoad::administer(std::size_t load, cluster::ControlPlane& plane) {

@@ -33,6 +33,7 @@ class ClientLoad {
   [[nodiscard]] std::optional<cluster::Operation> administer(std::size_t load, cluster::ControlPlane& plane);
   /// Its client may ask for something else now.
   void answered(std::uint64_t operation, Time now);
+  [[nodiscard]] bool awaits_quorum_change() const { return !quorum_changes_.empty(); }
   /// For an operation that is built elsewhere.
   [[nodiscard]] std::uint64_t next_operation() { return ++operations_; }
 
@@ -47,6 +48,7 @@ class ClientLoad {
   kraft::Rng rng_;
   Time start_{};
   std::uint64_t operations_ = 0;
+  std::vector<std::uint64_t> quorum_changes_;        // the operations without a response
   std::vector<std::deque<std::string>> topics_;      // per create_topics load, the oldest first
   std::vector<cluster::AdminCallers> callers_;       // per create_topics load, then per administration load
 };

@@ -172,12 +172,15 @@ void judge_expectations(const Scenario& scenario, std::optional<kraft::Duration>
     discount_if_incomplete(result.measures, judged);
     if (result.verdict == Verdict::kViolated) continue;
     if (!judged.held) {
+      const bool is_only_reason = result.verdict == Verdict::kHeld || result.only_lacks_samples;
+      result.only_lacks_samples = is_only_reason && judged.observed.empty();
       if (result.verdict == Verdict::kInconclusive) continue;  // the first reason stays
       result.verdict = Verdict::kInconclusive;
       result.detail = judged.observed.empty() ? "no sample for the expectation: " + judged.text
                                               : judged.text + ": " + judged.observed;
     } else if (!*judged.held) {
       result.verdict = Verdict::kViolated;
+      result.only_lacks_samples = false;
       result.invariant = "Expectation";
       result.detail = "expected " + judged.text + ", ";
       if (expected.most) result.detail += "observed ";

@@ -107,7 +107,7 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
   if (!verdict_only_ || !scenario.expect.empty()) plane_->world().note_obstructions();
   plane_->boot();
   if (spec_->recovery) plane_->world().set_start_delay(spec_->recovery->process_start);
-  if (spec_->raft_paper) begin();
+  if (starts_cold()) begin();
 }
 
 Run::Run(const Run& other) = default;
@@ -135,6 +135,19 @@ void Run::continue_as(const Scenario& variant) {
   strokes_ = std::move(strokes);
 }
 
+void Run::set_duration(Duration duration) {
+  ENSURE(began_ && !is_healing() && *began_ + duration >= plane_->world().now());
+  ends_at_ = *began_ + duration;
+}
+
+bool Run::has_recovered() const {
+  if (!strokes_.over() || load_.awaits_quorum_change()) return false;
+  const auto nodes = plane_->node_states(cluster::ControlPlane::Counts::kSkip);
+  if (std::ranges::none_of(nodes, &cluster::ControlPlane::NodeState::is_active_controller)) return false;
+  // An idle cluster in a migration may commit nothing.
+  return spec_->coordination == Coordination::kMigration || recovery_.live_at(*plane_);
+}
+
 void Run::begin() {
   world::World& world = plane_->world();
   const Time start = world.now() + begin_warm_up(*scenario_, *spec_, seed_, *plane_);
@@ -146,7 +159,7 @@ void Run::begin() {
   // Connections that are in regular use but happen to be idle then are reopened in the rest of the warm-up.
   world.age_connections(world.now() + (start - world.now()) / 2, spec_->uptime);
   recorder_.planned(scenario_->faults);
-  if (spec_->raft_paper && start == world.now()) recorder_.cold_start(start);
+  if (starts_cold() && start == world.now()) recorder_.cold_start(start);
   strokes_.begin(world, start);
   pauses_.begin(world);
   page_caches_.begin(*spec_, *plane_);

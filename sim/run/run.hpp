@@ -74,6 +74,7 @@ struct RunResult {
   Duration wall{};
   measure::Measures measures;
   std::vector<ExpectationResult> expect;
+  bool only_lacks_samples = false;  // it is inconclusive only because expectations had nothing to measure
   std::optional<LivenessResult> liveness;
   check::MarkerCounts markers{};
   engine::Trace trace;

@@ -79,6 +79,8 @@ class Run {
   /// Replaces the faults, the duration and the expectations. Requires `can_continue_as`. Both scenarios must outlive
   /// the run.
   void continue_as(const Scenario& variant);
+  /// The run continues as if its scenario had this duration, which must not have passed.
+  void set_duration(Duration duration);
   /// Goes on to the end; what came of it. Of `options` only `keep_going` counts.
   RunResult finish(const RunOptions& options);
   /// Keeps a trace from now on, and gives away what was kept.
@@ -111,6 +113,9 @@ class Run {
   /// No fault is in effect, due or waiting, and every rolling restart has completed or given up. Faults without an end
   /// count as over once they are injected.
   [[nodiscard]] bool faults_are_over() const { return strokes_.over(); }
+  /// The faults are over, a controller has committed since, the reachable voters have caught up, and no change of the
+  /// quorum is pending. Says nothing of brokers and clients.
+  [[nodiscard]] bool has_recovered() const;
   /// Increases whenever processes have started, exited, paused or resumed.
   [[nodiscard]] std::uint64_t process_changes() const { return process_changes_; }
   /// The faults have had their time, and a core is healed for good (healing.hpp): no fault strikes any more.
@@ -134,6 +139,7 @@ class Run {
   [[gnu::noinline]] void observe();
   void note_processes();
   void note_links(const std::vector<cluster::DirectedLink>& links);
+  [[nodiscard]] bool starts_cold() const { return scenario_->cold_start || spec_->raft_paper; }
   /// Only KRaft has a liveness phase.
   [[nodiscard]] bool demands_liveness() const {
     return scenario_->liveness && spec_->coordination == Coordination::kKraft;

@@ -49,6 +49,8 @@ class Builder {
     scenario_.description = view_.text("description");
     scenario_.duration = view_.duration("duration");
     scenario_.warm_up = view_.latency("warm_up").value_or(engine::Quantiles());
+    scenario_.cold_start = view_.boolean("cold_start");
+    if (scenario_.cold_start) scenario_.warm_up = engine::Quantiles();
     scenario_.jmx = view_.duration("jmx");
     scenario_.stop_at_first_failover = view_.boolean("stop_at_first_failover");
     scenario_.replay = replay();
@@ -59,6 +61,7 @@ class Builder {
     check_cluster();
     for (const Coordination each : wanted_) scenario_.clusters.push_back(clusters_.build(each, problems_));
     scenario_.timer_phase = timer_phase();
+    check_cold_start();
     check_machines();
     check_upgrades(view_, scenario_.clusters, problems_);
     check_fuzzing();
@@ -93,10 +96,21 @@ class Builder {
     }
   }
 
+  void check_cold_start() {
+    if (!scenario_.cold_start) return;
+    const auto is_unsupported = [](const cluster::ClusterSpec& spec) {
+      return spec.coordination != Coordination::kKraft || !spec.topics.empty();
+    };
+    if (std::ranges::any_of(scenario_.clusters, is_unsupported)) {
+      view_.wrong(problems_, "cold_start", "expected only KRaft mode and no initial topics with a cold start");
+    }
+    if (view_.has("warm_up")) view_.wrong(problems_, "warm_up", "a cold start has no warm-up; remove one of the keys");
+  }
+
   /// A study of the Raft papers measures a cold start, so its timers are always fresh.
   [[nodiscard]] TimerPhase timer_phase() const {
     const auto is_study = [](const cluster::ClusterSpec& spec) { return spec.raft_paper.has_value(); };
-    if (std::ranges::any_of(scenario_.clusters, is_study)) return TimerPhase::kFixed;
+    if (scenario_.cold_start || std::ranges::any_of(scenario_.clusters, is_study)) return TimerPhase::kFixed;
     if (!view_.has("timer_phase")) {
       return default_timer_phase(view_.maybe_duration("warm_up").has_value(), view_.has("replay"));
     }
@@ -453,6 +467,7 @@ class Builder {
     const std::string core = view.text("core");
     scenario_.liveness = LivenessDemand{.after_last_fault = view.text("after") == "last_fault",
                                         .core = core == "all"        ? check::CorePolicy::kAll
+                                                : core == "running"  ? check::CorePolicy::kRunning
                                                 : core == "majority" ? check::CorePolicy::kMajority
                                                                      : check::CorePolicy::kAuto,
                                         .bound = view.maybe_duration("bound")};

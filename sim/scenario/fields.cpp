@@ -102,6 +102,9 @@ ObjectType scenario() {
                    "timers count from the start of the cluster, so a fault meets the same phase in every run. Defaults "
                    "to `fixed` if `warm_up` is a single duration or the file has a `replay` section, and otherwise to "
                    "`random`."},
+          {.name = "cold_start", .kind = Kind::kBoolean, .fallback = "false",
+           .what = "Makes time 0 the start of the processes, so that faults can affect the first election. The run "
+                   "then has no warm-up. Requires KRaft mode and a cluster without initial topics."},
           {.name = "jmx", .kind = Kind::kDuration, .fallback = "0s",
            .what = "Sampling interval of each node's Kafka metrics, for the `jmx` table. 0 disables sampling, unless "
                    "`no_alert` is used, which samples every second."},
@@ -746,9 +749,11 @@ ObjectType liveness() {
       .fields = {
           {.name = "after", .kind = Kind::kChoice, .choices = {"duration", "last_fault"}, .fallback = "duration",
            .what = "When to heal the core: at the end of the duration, or when the last fault ends."},
-          {.name = "core", .kind = Kind::kChoice, .choices = {"auto", "majority", "all"}, .fallback = "auto",
+          {.name = "core", .kind = Kind::kChoice, .choices = {"auto", "majority", "all", "running"},
+           .fallback = "auto",
            .what = "The nodes to heal. auto: a random set that is sufficient to serve; majority: a set that is no "
-                   "larger than necessary; all: every node."},
+                   "larger than necessary; all: every node; running: every node except the controllers that "
+                   "are down, unless the others need them."},
           {.name = "bound", .kind = Kind::kDuration, .min = 1,
            .what = "Time allowed for recovery. By default it is computed from the timeouts "
                    "(sim/check/liveness/liveness.hpp)."},

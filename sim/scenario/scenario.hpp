@@ -69,6 +69,7 @@ struct Scenario {
   std::optional<LivenessDemand> liveness;
   std::vector<check::Marker> sometimes;  // what a sweep must have met at least once
   engine::Quantiles warm_up{};         // the run's time 0 is this long after the cluster is ready
+  bool cold_start = false;             // time 0 is instead when the processes start
   TimerPhase timer_phase = TimerPhase::kFixed;
   Duration jmx{};                      // how often Kafka's own metrics are noted; 0: never
   Replay replay;

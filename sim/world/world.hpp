@@ -34,6 +34,7 @@
 #include "sim/engine/trace.hpp"
 #include "sim/world/event.hpp"
 #include "sim/world/happening.hpp"
+#include "sim/world/inspection.hpp"
 #include "sim/world/network.hpp"
 #include "sim/world/obstruction.hpp"
 #include "sim/world/payload.hpp"
@@ -255,6 +256,15 @@ class World {
   void mend(NodeId node);
   /// One direction of a link, without its cuts and damages.
   void mend(NodeId from, NodeId to);
+
+  // ---- inspection (inspection.cpp) ----
+  [[nodiscard]] std::optional<Time> next_event_time() const { return queue_.next_time(); }
+  /// In no particular order. Messages that wait for a connection or a retransmission are part of its version instead.
+  [[nodiscard]] std::vector<MessageInFlight> messages_in_flight() const;
+  [[nodiscard]] std::vector<ConnectionVersion> connection_versions() const;
+  [[nodiscard]] std::uint64_t process_version(NodeId node) const;
+  /// Of the writes for which a thread of the node waits.
+  [[nodiscard]] std::uint64_t disk_version(NodeId node) const;
 
   // ---- what the run was ----
   /// Entries taken from the event queue so far.

@@ -65,6 +65,12 @@ Core choose_core(CorePolicy policy, const std::vector<Candidate>& coordinators,
   for (const Candidate& each : coordinators) {
     if (each.sound) sound.push_back(&each);
   }
+  if (policy == CorePolicy::kRunning) {
+    Coordinators running = sound;
+    std::erase_if(running, [](const Candidate* each) { return !each->runs; });
+    if (find_leader(running) != running.end()) sound = running;
+    policy = CorePolicy::kAll;
+  }
   rng.shuffle(sound);
   const auto leader = find_leader(sound);
   Core core;

@@ -23,6 +23,7 @@ enum class CorePolicy : std::uint8_t {
   kAuto,      // drawn: from the smallest core that could serve to everybody
   kMajority,  // a smallest one, drawn
   kAll,       // everybody whose disk is sound
+  kRunning,   // the controllers that run, if they could serve; otherwise as kAll
 };
 
 struct Candidate {
@@ -31,6 +32,7 @@ struct Candidate {
   kraft::raft::OffsetAndEpoch end;    // of its log
   bool sound = true;                  // its disk has not lost what was synced on it
   bool holds_committed = false;       // every record that was ever committed is in its log
+  bool runs = true;                   // it has a process, or its supervisor is about to start one
 };
 
 struct Core {

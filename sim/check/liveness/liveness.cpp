@@ -181,7 +181,8 @@ std::vector<Candidate> candidates(const KraftCluster& cluster, const CommittedHi
                    .end = own.log.end(),
                    .sound = std::ranges::find(forgetful, host.id) == forgetful.end() && cluster.disk_is_sound(host) &&
                             !host.disk.misled() && !cluster.refuses_to_start(host),
-                   .holds_committed = committed.is_held_by(own.log, own.log.end_offset())});
+                   .holds_committed = committed.is_held_by(own.log, own.log.end_offset()),
+                   .runs = cluster.world().exists(host.id) || cluster.world().awaits_restart(host.id)});
   }
   return all;
 }
