@@ -71,6 +71,7 @@ BANS: tuple[Ban, ...] = (
          "real time is not part of a run", "the `now` that is passed in",
          exceptions={"sim/cli/progress.hpp": "shows progress",
                      "sim/cli/commands/shrink.cpp": "enforces a time limit",
+                     "sim/cli/commands/explore.cpp": "enforces a time limit",
                      "sim/cli/commands/swarm.cpp": "enforces a time limit",
                      "sim/cli/commands/storage.cpp": "dates the files of a real node",
                      "sim/external/machine/child_process.cpp": "waits for a process to exit",

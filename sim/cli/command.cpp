@@ -136,7 +136,8 @@ const std::vector<CommandGroup>& command_groups() {
   static const std::vector<CommandGroup> kGroups{
       {"Simulate", {run_command(), sweep_command(), merge_command(), check_command(), engine_command()}},
       {"Analyse", {assess_command(), compare_command(), tune_command(), explain_command(), diff_command()}},
-      {"Test", {init_command(), swarm_command(), shrink_command(), replay_command(), materialise_command()}},
+      {"Test",
+       {init_command(), swarm_command(), explore_command(), shrink_command(), replay_command(), materialise_command()}},
       {"Real clusters",
        {import_command(), incident_command(), calibrate_command(), plan_command(), quorum_command(), metadata_command(),
         log_command(), storage_command()}},

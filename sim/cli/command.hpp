@@ -81,6 +81,7 @@ struct CommandGroup {
 [[nodiscard]] Command tune_command();
 [[nodiscard]] Command explain_command();
 [[nodiscard]] Command swarm_command();
+[[nodiscard]] Command explore_command();
 [[nodiscard]] Command shrink_command();
 [[nodiscard]] Command replay_command();
 [[nodiscard]] Command materialise_command();

@@ -35,6 +35,12 @@ void Progress::set_total(std::uint64_t total) {
   total_ = total;
 }
 
+void Progress::print(const std::string& text) {
+  if (silent_) return;
+  const std::lock_guard lock(mutex_);
+  std::fputs(((drawn_ && live_ ? "\r\x1b[K" : "") + text + "\n").c_str(), stderr);
+}
+
 void Progress::update(std::uint64_t done, const std::string& note) {
   if (silent_) return;
   const std::lock_guard lock(mutex_);

@@ -20,6 +20,8 @@ class Progress {
 
   /// Any thread may call it, as often as it likes. `note` is shown at the end of the line.
   void update(std::uint64_t done, const std::string& note = {});
+  /// A finding that should not wait for the report. It gets a line of its own.
+  void print(const std::string& text);
   /// For work whose total becomes known as it proceeds.
   void set_total(std::uint64_t total);
 

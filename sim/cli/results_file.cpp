@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <stdexcept>
 #include <utility>
 #include <vector>
@@ -17,10 +19,19 @@ namespace {
 
 using scenario::Document;
 
-const char* kind_name(ResultsKind kind) { return kind == ResultsKind::kSwarm ? "swarm" : "sweep"; }
+constexpr std::array<std::string_view, 3> kKindNames{"sweep", "swarm", "exploration"};  // by ResultsKind
+
+std::string_view kind_name(ResultsKind kind) { return kKindNames.at(static_cast<std::size_t>(kind)); }
+
+std::string with_article(ResultsKind kind) {
+  return fmt::format("{} {}", kind == ResultsKind::kExploration ? "an" : "a", kind_name(kind));
+}
 
 ResultsOrigin parse_origin(const Document& json) {
-  ResultsOrigin origin{.kind = json.value("kind", "sweep") == "swarm" ? ResultsKind::kSwarm : ResultsKind::kSweep,
+  const std::string kind = json.value("kind", "sweep");
+  const auto known = std::ranges::find(kKindNames, kind);
+  if (known == kKindNames.end()) throw std::runtime_error(fmt::format("found results of the unknown kind '{}'", kind));
+  ResultsOrigin origin{.kind = static_cast<ResultsKind>(known - kKindNames.begin()),
                        .format = json.value("format", 1),
                        .build = json.at("kraftsim"),
                        .simulator = {}};
@@ -53,8 +64,8 @@ void expect_read(const std::string& path, const std::string& error) {
 
 void expect_kind(const std::string& path, ResultsKind found, ResultsKind expected) {
   if (found == expected) return;
-  throw OutputError(fmt::format("'{}' holds results of a {}, but those of a {} were expected", path, kind_name(found),
-                                kind_name(expected)));
+  throw OutputError(fmt::format("'{}' holds results of {}, but those of {} were expected", path, with_article(found),
+                                with_article(expected)));
 }
 
 enum class LastLine : std::uint8_t { kComplete, kLacksLineBreak, kTruncated };

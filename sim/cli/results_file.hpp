@@ -1,4 +1,4 @@
-// The file of --save, for a sweep or a swarm: a header line of JSON, then lines of results that are only appended.
+// The file of --save, for a sweep, a swarm or an exploration: a header line of JSON, then appended lines of results.
 // Results of different simulators are never mixed, but any later build can report on a file.
 #pragma once
 
@@ -13,7 +13,7 @@
 
 namespace kraftsim::cli {
 
-enum class ResultsKind : std::uint8_t { kSweep, kSwarm };
+enum class ResultsKind : std::uint8_t { kSweep, kSwarm, kExploration };
 
 /// What every header states.
 struct ResultsOrigin {

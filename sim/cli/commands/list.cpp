@@ -50,6 +50,7 @@ struct Area {
 };
 constexpr std::string_view kKafkaBugArea = "Known Kafka bugs (run with --engine kafka)";
 constexpr Area kAreas[] = {{"Demos", " demo "},
+                           {"Operations to explore", " operation "},
                            {"Controller failover", " controller crash election "},
                            {"Processes, pauses and clocks", " clock controllers gc process rack "},
                            {"Brokers and clients", " broker clients "},

@@ -1,8 +1,9 @@
-// `merge`: the report of a sweep or a swarm that was divided.
+// `merge`: the report of a sweep, a swarm or an exploration that was divided.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/cli/exit_code.hpp"
+#include "sim/cli/exploration_results.hpp"
 #include "sim/cli/runs_file.hpp"
 #include "sim/cli/swarm_results.hpp"
 #include "sim/cli/sweep_options.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 void merge_options(Options& options) {
   add_report_options(options);
+  add_html_option(options);
   options.add_options()("samples", boost::program_options::bool_switch(),
                         "include individual samples in JSON and CSV output");
   add_result_options(options, 3);
@@ -26,11 +28,23 @@ int report_missing(const std::vector<std::string>& missing, int code) {
   return code == kHeld && !missing.empty() ? kInconclusive : code;
 }
 
-int merge_swarm(const Arguments& arguments) {
+void expect_no_sweep_options(const Arguments& arguments, std::string_view found) {
   if (arguments.contains("table") || arguments.contains("metric") || flag(arguments, "samples") ||
       format(arguments) == Format::kCsv) {
-    throw UsageError("--table, --metric, --samples and --format csv: expected the files of a sweep, got a swarm's");
+    throw UsageError(
+        fmt::format("--table, --metric, --samples and --format csv: expected the files of a sweep, got {}", found));
   }
+}
+
+int merge_exploration(const Arguments& arguments) {
+  expect_no_sweep_options(arguments, "an exploration's");
+  const report::exploration::Report merged = merge_exploration_files(operands(arguments));
+  print_exploration(merged, arguments, output(arguments, "junit"), html(arguments));
+  return exit_code(verdict(merged));
+}
+
+int merge_swarm(const Arguments& arguments) {
+  expect_no_sweep_options(arguments, "a swarm's");
   const auto [facts, parts] = merge_swarm_files(operands(arguments));
   if (const ResultsOrigin origin = read_origin(operands(arguments).front());
       origin.simulator != report::simulator_id()) {
@@ -39,7 +53,7 @@ int merge_swarm(const Arguments& arguments) {
                                     origin.build));
   }
   std::vector<std::string> missing;
-  for (const scenario::SeedPositions& gap : parts.missing({0, facts.seeds.count()})) {
+  for (const scenario::Positions& gap : parts.missing({0, facts.seeds.count()})) {
     missing.push_back(line(facts.seeds.slice({gap.first, gap.end - 1})));
   }
   scenario::SwarmResult result = parts.sum();
@@ -75,8 +89,10 @@ int merge_sweep(const Arguments& arguments) {
 }
 
 int merge_main(const Arguments& arguments) {
-  const bool is_swarm = read_origin(operands(arguments).front()).kind == ResultsKind::kSwarm;
-  return is_swarm ? merge_swarm(arguments) : merge_sweep(arguments);
+  const ResultsKind kind = read_origin(operands(arguments).front()).kind;
+  if (kind == ResultsKind::kExploration) return merge_exploration(arguments);
+  if (arguments.contains("html")) throw UsageError("--html: expected the files of an exploration");
+  return kind == ResultsKind::kSwarm ? merge_swarm(arguments) : merge_sweep(arguments);
 }
 
 }  // namespace
@@ -84,7 +100,7 @@ int merge_main(const Arguments& arguments) {
 Command merge_command() {
   return {
       .name = "merge",
-      .summary = "combine the shards of a sweep or a swarm into one report",
+      .summary = "combine the shards of a sweep, swarm or exploration",
       .operands = "FILE...",
       .least = 1,
       .most = kManyFiles,
@@ -94,6 +110,8 @@ Command merge_command() {
           "not recorded.\n\n"
           "The files of 'kraftsim swarm --save' are merged in the same way. Each shard has already saved and\n"
           "shrunk its failing scenarios, so the merged report only gives the command that reproduces each.\n\n"
+          "For the files of 'kraftsim explore --save', the JSON output includes the failing scenarios, and\n"
+          "--html writes the report.\n\n"
           "Exit code 4 means that seeds are missing; they are listed on stderr.\n\n"
           "  kraftsim merge part-*.runs\n"
           "  kraftsim merge part-1.runs part-2.runs --format json > result.json",

@@ -51,3 +51,17 @@ def test_a_former_controller_that_overwrites_migration_is_named_as_the_cause(see
     (stall,) = [entry["text"] for entry in result["story"] if entry["kind"] == "move_stuck"]
     assert "a former controller overwrote /migration" in stall
     assert "kraft_metadata_offset in /migration is positive" in stall
+
+
+def test_a_rollback_to_outdated_leader_epochs_is_not_modelled():
+    scenario, seed = load(Path(__file__).with_name("rollback_to_outdated_zookeeper.json"))
+    result = run(scenario, "--seed", seed)
+    assert result["verdict"] == "inconclusive" and "ZooKeeper had missed updates" in result["detail"]
+
+
+@pytest.mark.parametrize("server", [1, 2, 3])
+def test_the_operator_repeats_a_deletion_that_an_expired_session_lost(server):
+    scenario = json.loads((ROOT / "scenarios/operation_migration_dual_write.json").read_text())
+    isolate = {"at": "5s", "partition": {"isolate": f"zookeeper:{server}", "for": "27s"}}
+    result = run(scenario | {"duration": "100s", "faults": [isolate]})
+    assert any("rollback is complete" in entry["text"] for entry in result["story"])

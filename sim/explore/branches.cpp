@@ -1,0 +1,170 @@
+// A run is started with an unlimited duration, which is set once the branch has settled. Nothing before that time
+// depends on the duration, so the saved scenario can state it from the start.
+#include "sim/explore/branches.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "sim/run/epoch_lockout.hpp"
+#include "sim/scenario/fault_text.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/scenario/replay_section.hpp"
+
+namespace kraftsim::explore {
+namespace {
+
+using scenario::Document;
+
+constexpr Duration kUnlimited = std::chrono::hours(24 * 3650);
+/// An expectation of recovery fails only after its time has passed.
+constexpr Duration kMargin = std::chrono::milliseconds(100);
+
+std::size_t expectations_per_run(const Document& document, const std::string& path) {
+  const scenario::Scenario read = scenario::read_text(scenario::text_of(document), path);
+  return static_cast<std::size_t>(std::ranges::count(read.expect, false, &scenario::Expectation::over_sweep));
+}
+
+/// A random core could restart the crashed node that the others must do without, so the default core is "running".
+/// The core of a scenario with faults of its own is kept, because it may leave some of them in place on purpose.
+void demand_liveness(Document& document, Duration settle) {
+  if (document["coordination"] == line(cluster::Coordination::kKraft)) {
+    const bool has_faults = !document["faults"].empty();
+    const bool keeps_core = document.contains("liveness") && (has_faults || document["liveness"]["core"] == "all");
+    if (!keeps_core) document["liveness"]["core"] = "running";
+    document["liveness"].erase("after");
+    return;
+  }
+  document.erase("liveness");
+  document["expect"].push_back({{"verdict", "live"}, {"within", scenario::duration_value(settle)}});
+}
+
+Document prepared(Document document, Duration settle) {
+  if (!document.contains("faults")) document["faults"] = Document::array();
+  document.erase("stop_at_first_failover");
+  document.erase("sometimes");
+  demand_liveness(document, settle);
+  scenario::start_replay_section(document, 1);
+  return document;
+}
+
+/// The permanent crashes, starting with the busiest node, and then the other placements in order of time.
+void put_severe_first(std::vector<Placement>& placements, const Catalog& catalog) {
+  std::vector<std::int64_t> permanent(catalog.candidates().size());  // placements by candidate
+  for (const Placement& placement : placements) {
+    if (catalog.of(placement).is_permanent()) ++permanent[placement.candidate];
+  }
+  std::ranges::stable_sort(placements, std::greater(),
+                           [&](const Placement& each) { return permanent[each.candidate]; });
+}
+
+}  // namespace
+
+Variant::Variant(Document document, const std::string& path, const Settings& settings)
+    : own_expectations_(expectations_per_run(document, path)),
+      settle_(settings.settle),
+      document_(prepared(std::move(document), settle_)),
+      scenario_(scenario::read_text(scenario::text_of(document_), path)),
+      catalog_(scenario_, document_, path, settings) {}
+
+/// A fault cannot be added to a run in which another one waits for a state of the migration.
+bool Variant::forks() const {
+  const auto awaits_migration = [](const cluster::Fault& fault) { return !fault.when.empty(); };
+  return !cluster::uses_external_engine(spec()) && std::ranges::none_of(scenario_.faults, awaits_migration);
+}
+
+Document Variant::document_of(const Branch& branch) const {
+  Document document = document_;
+  std::vector<std::string> labels;
+  for (const Placement& placement : branch.placements) {
+    document["faults"].push_back(scenario::parse_document(scenario::to_json(catalog_.fault(placement))));
+    labels.push_back(catalog_.label(placement));
+  }
+  if (!labels.empty()) {
+    document["description"] =
+        fmt::format("{} with faults from kraftsim explore: {}.", scenario_.name, fmt::join(labels, "; "));
+  }
+  document["duration"] = scenario::duration_value(branch.settled.at);
+  document["replay"]["seed"] = std::to_string(branch.run.seed);
+  return document;
+}
+
+Trunk::Trunk(const Variant& variant, std::uint64_t seed, std::vector<Placement> faults, bool is_checked_whole,
+             Stepper& stepper)
+    : variant_(&variant),
+      seed_(seed),
+      faults_(std::move(faults)),
+      is_checked_whole_(is_checked_whole),
+      stepper_(&stepper) {}
+
+scenario::Run Trunk::start(const std::vector<Placement>& faults) const {
+  scenario::Run run(variant_->scenario(), variant_->spec().coordination, seed_, {});
+  if (!stepper_->begin(run) || run.is_healing()) return run;
+  run.set_duration(kUnlimited);
+  for (const Placement& placement : faults) run.add(variant_->catalog().fault(placement));
+  return run;
+}
+
+Instants Trunk::instants(Window window, scenario::Positions wanted) const {
+  scenario::Run run = start(faults_);
+  if (run.is_over() || !run.began()) return {.placements = {}, .ended_early = true};
+  if (variant_->forks() || wanted.count() == 0)
+    return find_instants(run, variant_->catalog(), window, wanted, *stepper_);
+  Instants found = find_instants(run, variant_->catalog(), window, {0, UINT64_MAX}, *stepper_);
+  std::vector<Placement>& placements = found.placements;
+  put_severe_first(placements, variant_->catalog());
+  placements.resize(std::min<std::uint64_t>(placements.size(), wanted.end));
+  placements.erase(
+      placements.begin(),
+      placements.begin() + std::min<std::ptrdiff_t>(std::ssize(placements), static_cast<std::ptrdiff_t>(wanted.first)));
+  return found;
+}
+
+Settled Trunk::settle(scenario::Run& run, const std::vector<Placement>& faults, Duration earliest) const {
+  const Duration duration = variant_->scenario().duration;
+  if (run.is_over() || !run.began()) return {duration};
+  for (const Placement& placement : faults) {
+    earliest = std::max(earliest, placement.at + variant_->catalog().of(placement).lasts + kMargin);
+  }
+  const Duration limit = std::max(duration, earliest) + variant_->settle() + kMargin;
+  Settled settled = run_until_settled(run, variant_->spec(), earliest, limit, *stepper_);
+  // A violation has ended the run. A scenario is valid only if it lasts until its own later faults.
+  if (run.is_over()) settled.at = std::max(settled.at + kMargin, duration);
+  return settled;
+}
+
+Duration Trunk::recovery_time() const {
+  scenario::Run run = start(faults_);
+  return settle(run, faults_, Duration{}).at;
+}
+
+Branch Trunk::finish(scenario::Run run, std::vector<Placement> faults) const {
+  const Duration duration = variant_->scenario().duration;
+  const Duration planned = std::min(last_planned_operation(variant_->spec()) + kMargin, duration);
+  const Settled settled = settle(run, faults, is_checked_whole_ || faults.empty() ? duration : planned);
+  if (run.began() && !run.is_over()) run.set_duration(settled.at);
+  stepper_->finish(run);
+  Branch branch{std::move(faults), settled, run.result()};
+  const auto failed = std::ranges::find(branch.run.expect, std::optional(false), &scenario::ExpectationResult::held);
+  const bool is_liveness = std::cmp_equal(failed - branch.run.expect.begin(), variant_->own_expectations());
+  if (is_liveness) scenario::exempt_epoch_lockout(branch.run);
+  return branch;
+}
+
+Branch Trunk::finish() const { return finish(start(faults_), faults_); }
+
+Branch Trunk::branch(const Placement& placement) {
+  std::vector<Placement> faults = faults_;
+  faults.push_back(placement);
+  if (!variant_->forks()) return finish(start(faults), faults);
+  if (!run_) run_.emplace(start(faults_));
+  stepper_->run_to(*run_, placement.at - Duration(1));
+  scenario::Run fork = *run_;
+  fork.add(variant_->catalog().fault(placement));
+  return finish(std::move(fork), std::move(faults));
+}
+
+}  // namespace kraftsim::explore

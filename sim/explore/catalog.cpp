@@ -1,0 +1,197 @@
+// Faults of nodes are those of `swarm FILE`, and pass through the reader. Faults of links are built when they are
+// placed, because a large cluster has very many links.
+#include "sim/explore/catalog.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "sim/cluster/keys/keys.hpp"
+#include "sim/scenario/reader.hpp"
+#include "sim/swarm/domain_faults.hpp"
+
+namespace kraftsim::explore {
+namespace {
+
+using scenario::Document;
+using scenario::duration_value;
+using Need = Candidate::Need;
+using Trigger = Candidate::Trigger;
+
+constexpr std::string_view kCrash = "crash";
+constexpr std::string_view kCut = "cut";
+constexpr std::string_view kLostMessage = "lost_message";
+constexpr std::string_view kLateMessage = "late_message";
+constexpr std::array<std::string_view, 2> kDiskTypes{"stall_disk", "slow_disk"};
+constexpr Duration kQuickRestart = std::chrono::milliseconds(500);
+constexpr Duration kOneInstant{1};
+
+/// Long enough for the failure of any node to be detected, and for its successor to take over.
+Duration detection_time(const cluster::ClusterSpec& spec) {
+  Duration longest{};
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    if (spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id)) continue;
+    longest = std::max(longest, keys::kQuorumFetchTimeout.duration(node.config) * 5 / 2);
+    if (!spec.brokers.empty()) longest = std::max(longest, keys::kBrokerSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  if (spec.coordination == cluster::Coordination::kKraft) return longest;
+  longest = std::max<Duration>(longest, std::chrono::seconds(15));  // ZooKeeper's default syncLimit is 10 s
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    longest = std::max(longest, keys::kZookeeperSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  return longest;
+}
+
+bool is_selected(const Settings& settings, std::string_view type) {
+  if (settings.types.empty()) return std::ranges::count(default_fault_types(), type) > 0;
+  return std::ranges::count(settings.types, type) > 0;
+}
+
+/// Collects the candidates of nodes, each with its item of a scenario's "faults".
+class NodeFaults {
+ public:
+  NodeFaults(const scenario::Scenario& scenario, const Settings& settings, Duration length)
+      : spec_(scenario.clusters.front()),
+        settings_(settings),
+        length_(length),
+        allows_permanent_crash_(scenario.liveness && scenario.liveness->core == check::CorePolicy::kRunning &&
+                                spec_.coordinators.size() >= 3) {
+    for (const auto* nodes : {&spec_.coordinators, &spec_.brokers}) {
+      for (const cluster::NodeSpec& node : *nodes) add_faults_of(node.id);
+    }
+  }
+
+  /// The candidates with their actions.
+  [[nodiscard]] std::vector<Candidate> read(Document document, const std::string& path) && {
+    document["faults"] = std::move(items_);
+    const scenario::Scenario read = scenario::read_text(scenario::text_of(document), path);
+    ENSURE_EQ(read.faults.size(), candidates_.size());
+    for (std::size_t i = 0; i < candidates_.size(); ++i) {
+      candidates_[i].action = read.faults[i].action;  // the reader keeps the order of faults that have the same time
+      candidates_[i].lasts = cluster::length(candidates_[i].action);
+    }
+    return std::move(candidates_);
+  }
+
+ private:
+  void add_faults_of(NodeId node) {
+    const std::optional<NodeId> partner = cluster::partner_of(spec_, node);
+    scenario::FailureDomain domain{.targets = {scenario::numbered_target(node, spec_.coordination)},
+                                   .has_brokers = cluster::is_broker(node) || partner.has_value()};
+    if (partner && cluster::is_broker(node)) return;  // the faults of its controller name both
+    if (partner) domain.targets.push_back(scenario::numbered_target(*partner, spec_.coordination));
+    for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) {
+      if (!is_selected(settings_, type.name) || type.name == kCut || type.suitable({domain}, spec_).empty()) continue;
+      if (type.name == kCrash) {
+        add_crashes(node, targets_of(domain));
+        continue;
+      }
+      scenario::Dice dice(0, "explore");
+      const Trigger trigger = std::ranges::count(kDiskTypes, type.name) > 0 ? Trigger::kDisk : Trigger::kProcess;
+      add({.type = type.name, .trigger = trigger, .node = node}, type.generate(dice, targets_of(domain), length_));
+    }
+  }
+
+  void add_crashes(NodeId node, const Document& targets) {
+    const bool models_disks = spec_.coordination == cluster::Coordination::kKraft;
+    const auto crash = [&](Duration downtime, Document fields, Need need = Need::kNothing) {
+      fields["node"] = targets;
+      if (downtime > Duration{}) fields["restart_after"] = duration_value(downtime);
+      add({.type = kCrash, .need = need, .node = node}, std::move(fields));
+    };
+    const Document killed = models_disks ? Document{{"unsynced", "kept"}} : Document::object();
+    const Duration quick = std::min(kQuickRestart, length_);
+    crash(quick, killed);
+    if (models_disks) crash(quick, Document::object(), Need::kUnsyncedWrites);
+    if (length_ > quick) crash(length_, killed);
+    crash(length_, {{"machine", true}});
+    if (allows_permanent_crash_ && !cluster::is_broker(node)) crash({}, Document::object(), Need::kAllControllers);
+  }
+
+  void add(Candidate candidate, Document fields) {
+    items_.push_back({{"at", "0s"}, {std::string(candidate.type), std::move(fields)}});
+    candidates_.push_back(std::move(candidate));
+  }
+
+  const cluster::ClusterSpec& spec_;
+  const Settings& settings_;
+  Duration length_;
+  bool allows_permanent_crash_;
+  std::vector<Candidate> candidates_;
+  Document items_ = Document::array();  // one for each candidate
+};
+
+/// TCP retransmits a lost message. A late one delays the later messages of its connection too.
+std::array<Candidate, 3> link_candidates(Duration length) {
+  const cluster::BadLinkFault delay{.damage = {.latency = engine::Quantiles(length)}, .length = kOneInstant};
+  return {{{.type = kCut, .trigger = Trigger::kLink, .action = cluster::CutFault{.length = length}, .lasts = length},
+           {.type = kLostMessage,
+            .trigger = Trigger::kArrival,
+            .action = cluster::CutFault{.length = kOneInstant},
+            .lasts = kQuickRestart},
+           {.type = kLateMessage, .trigger = Trigger::kSend, .action = delay, .lasts = length}}};
+}
+
+}  // namespace
+
+std::vector<std::string_view> fault_types() {
+  std::vector<std::string_view> names;
+  for (const scenario::DomainFaultType& type : scenario::domain_fault_types()) names.push_back(type.name);
+  names.insert(names.end(), {kLostMessage, kLateMessage});
+  return names;
+}
+
+std::vector<std::string_view> default_fault_types() {
+  return {kCrash, "pause", "partition", kCut, "stall_disk", kLostMessage, kLateMessage};
+}
+
+Catalog::Catalog(const scenario::Scenario& scenario, const Document& document, const std::string& path,
+                 const Settings& settings)
+    : spec_(&scenario.clusters.front()),
+      length_(settings.length.value_or(detection_time(*spec_))),
+      skips_equivalent_(settings.skips_equivalent),
+      candidates_(NodeFaults(scenario, settings, length_).read(document, path)) {
+  for (Candidate& candidate : link_candidates(length_)) {
+    if (is_selected(settings, candidate.type)) candidates_.push_back(std::move(candidate));
+  }
+}
+
+bool Catalog::has(std::string_view type) const { return std::ranges::count(candidates_, type, &Candidate::type) > 0; }
+
+cluster::Target Catalog::end_of_link(NodeId node) const {
+  if (node == cluster::kClientNode) return {cluster::Target::Kind::kAllClients};
+  const std::optional<cluster::Target> target =
+      cluster::parse_target(scenario::numbered_target(node, spec_->coordination));
+  ENSURE(target.has_value());
+  return *target;  // NOLINT(bugprone-unchecked-optional-access): ENSURE has checked it
+}
+
+cluster::Fault Catalog::fault(const Placement& placement) const {
+  const kraft::Time at(placement.at);
+  cluster::Fault fault{.at = at, .action = of(placement).action, .latest = at};
+  if (of(placement).node != NodeId(-1)) return fault;
+  const auto set_ends = [&](auto& action) {
+    if constexpr (requires { action.both; }) {
+      action.from = {end_of_link(placement.from)};
+      action.to = {end_of_link(placement.to)};
+    }
+  };
+  visit(set_ends, fault.action);
+  return fault;
+}
+
+std::string Catalog::label(const Placement& placement) const {
+  const Candidate& candidate = of(placement);
+  if (candidate.trigger != Trigger::kSend && candidate.trigger != Trigger::kArrival) {
+    return line(fault(placement).action) + (candidate.is_permanent() ? " without restart" : "");
+  }
+  const std::string link = line(end_of_link(placement.from)) + " -> " + line(end_of_link(placement.to));
+  if (candidate.trigger == Trigger::kArrival) return "lose a message " + link;
+  return fmt::format("delay a message {} by {}", link, kraft::line(length_));
+}
+
+}  // namespace kraftsim::explore

@@ -1,0 +1,76 @@
+// Catalog: the faults that an exploration can place in one cluster. instants.hpp decides when.
+// Each is an ordinary fault of the scenario format, so every placement can be saved and replayed.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/explore/settings.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/support/document.hpp"
+
+namespace kraftsim::explore {
+
+using kraft::NodeId;
+
+/// The values of Settings::types, and those that are placed by default.
+[[nodiscard]] std::vector<std::string_view> fault_types();
+[[nodiscard]] std::vector<std::string_view> default_fault_types();
+
+struct Candidate {
+  /// The changes after which it is placed.
+  enum class Trigger : std::uint8_t { kProcess, kDisk, kLink, kSend, kArrival };
+  /// Without this, it is equivalent to another candidate, or cannot be survived.
+  enum class Need : std::uint8_t { kNothing, kUnsyncedWrites, kAllControllers };
+
+  std::string_view type;
+  Trigger trigger = Trigger::kProcess;
+  Need need = Need::kNothing;
+  NodeId node{-1};                // of a process or a disk
+  cluster::FaultAction action{};  // that of a link lacks its ends
+  Duration lasts{};               // until its effect is over
+
+  [[nodiscard]] bool is_permanent() const { return lasts == Duration{}; }
+};
+
+/// One candidate at one instant. Times count from time 0 of the scenario.
+struct Placement {
+  Duration at{};
+  Duration until{};  // a placement at any time before this finds the same state; equal to `at` for a single message
+  std::uint32_t candidate = 0;
+  NodeId from{-1};  // of a link; kClientNode stands for all clients
+  NodeId to{-1};
+};
+
+class Catalog {
+ public:
+  /// `scenario` is `document` as read from `path`, and has one metadata mode. It must outlive the catalog.
+  Catalog(const scenario::Scenario& scenario, const scenario::Document& document, const std::string& path,
+          const Settings& settings);
+
+  [[nodiscard]] const cluster::ClusterSpec& spec() const { return *spec_; }
+  /// Those of one node are adjacent, and those of links come last.
+  [[nodiscard]] const std::vector<Candidate>& candidates() const { return candidates_; }
+  [[nodiscard]] const Candidate& of(const Placement& placement) const { return candidates_.at(placement.candidate); }
+  [[nodiscard]] bool has(std::string_view type) const;
+  /// How long its faults last.
+  [[nodiscard]] Duration length() const { return length_; }
+  [[nodiscard]] bool skips_equivalent() const { return skips_equivalent_; }
+
+  [[nodiscard]] cluster::Fault fault(const Placement& placement) const;
+  /// The fault without its time: "pause controller:1 for 5s".
+  [[nodiscard]] std::string label(const Placement& placement) const;
+
+ private:
+  [[nodiscard]] cluster::Target end_of_link(NodeId node) const;
+
+  const cluster::ClusterSpec* spec_;
+  Duration length_;
+  bool skips_equivalent_;
+  std::vector<Candidate> candidates_;
+};
+
+}  // namespace kraftsim::explore

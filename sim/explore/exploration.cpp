@@ -1,0 +1,218 @@
+// Validates the settings and plans an exploration. search.cpp runs it.
+#include "sim/explore/exploration.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <stdexcept>
+#include <utility>
+
+#include "core/base/digest.hpp"
+#include "sim/cluster/recovery_spec.hpp"
+#include "sim/explore/search.hpp"
+#include "sim/external/releases.hpp"
+#include "sim/support/workers.hpp"
+#include "sim/swarm/mode_document.hpp"
+
+namespace kraftsim::explore {
+namespace {
+
+using scenario::duration_value;
+
+constexpr std::uint64_t kMostSeeds = 10'000;
+
+void expect_duration(const char* name, Duration value, Duration least) {
+  if (value >= least && value <= std::chrono::hours(6)) return;
+  throw std::invalid_argument(
+      fmt::format("{}: expected a duration from {} to 6h, got {}", name, duration_value(least), kraft::line(value)));
+}
+
+void check_settings(const Settings& settings, Duration duration) {
+  if (settings.depth != 1 && settings.depth != 2) {
+    throw std::invalid_argument(fmt::format("depth: expected 1 or 2, got {}", settings.depth));
+  }
+  expect_duration("settle", settings.settle, std::chrono::seconds(1));
+  if (settings.length) expect_duration("length", *settings.length, std::chrono::milliseconds(1));
+  const Duration to = settings.to.value_or(duration);
+  if (to > duration) {
+    throw std::invalid_argument(fmt::format("to: expected at most the scenario's duration ({}), got {}",
+                                            kraft::line(duration), kraft::line(to)));
+  }
+  if (settings.from < Duration{} || settings.from >= to) {
+    throw std::invalid_argument(
+        fmt::format("from: expected a time from 0s to before the end of the window ({}), got {}", kraft::line(to),
+                    kraft::line(settings.from)));
+  }
+  for (const std::string& type : settings.types) {
+    if (std::ranges::count(fault_types(), type) > 0) continue;
+    throw std::invalid_argument(
+        fmt::format("faults: expected some of {}, got '{}'", fmt::join(fault_types(), ", "), type));
+  }
+  for (const std::string& name : settings.metrics) {
+    const measure::Metric* const metric = measure::find_metric(name);
+    if (metric != nullptr && !metric->more_is_better) continue;
+    throw std::invalid_argument(fmt::format(
+        "metric: expected one of 'kraftsim list metrics' whose largest value is its worst, got '{}'", name));
+  }
+}
+
+std::vector<std::string> metric_names(const Settings& settings, const cluster::ClusterSpec& spec) {
+  std::vector<std::string> names;
+  for (const std::string& name : settings.metrics) {
+    const std::string current(measure::find_metric(name)->name);
+    if (std::ranges::count(names, current) == 0) names.push_back(current);
+  }
+  if (!names.empty()) return names;
+  names.emplace_back("unavailable_controller_longest");
+  if (!spec.topics.empty()) names.emplace_back("unavailable_partitions_longest");
+  const auto& clients = spec.workload.data_clients;
+  if (std::ranges::count(clients, false, &cluster::DataClients::reads) > 0)
+    names.emplace_back("unavailable_writing_longest");
+  if (std::ranges::count(clients, true, &cluster::DataClients::reads) > 0)
+    names.emplace_back("unavailable_reading_longest");
+  return names;
+}
+
+/// A disk fault is not placed where the model would not show its effect.
+std::vector<std::string> omitted_faults(const Catalog& catalog) {
+  std::vector<std::string> notes;
+  for (const std::string_view type : fault_types()) {
+    std::vector<NodeId> omitted;
+    const auto is_on = [&](NodeId node) {
+      return std::ranges::any_of(catalog.candidates(), [&](const Candidate& candidate) {
+        return candidate.type == type && (candidate.node == node || candidate.node == NodeId(-1));
+      });
+    };
+    for (const cluster::NodeSpec& broker : catalog.spec().brokers) {
+      if (!is_on(cluster::partner_of(catalog.spec(), broker.id).value_or(broker.id))) omitted.push_back(broker.id);
+    }
+    if (omitted.empty() || !catalog.has(type)) continue;
+    notes.push_back(fmt::format("{} is not placed on brokers, because its effect there is not modelled.", type));
+  }
+  return notes;
+}
+
+std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Variant>>& variants, bool has_property) {
+  std::vector<std::string> lengths;
+  for (const auto& variant : variants) {
+    const std::string mode = variants.size() > 1 ? " in " + line(variant->spec().coordination) + " mode" : "";
+    lengths.push_back(kraft::line(variant->catalog().length()) + mode);
+  }
+  const Variant& first = *variants.front();
+  std::vector<std::string> notes{
+      fmt::format("Faults last {}, unless they are named otherwise.", fmt::join(lengths, " and "))};
+  if (!first.scenario().faults.empty()) notes.back() += " The scenario's own faults are injected as well.";
+  for (std::string& note : omitted_faults(first.catalog())) notes.push_back(std::move(note));
+  const auto has_expectations = [](const auto& variant) { return variant->own_expectations() > 0; };
+  if (!has_property && std::ranges::none_of(variants, has_expectations)) {
+    notes.emplace_back(
+        "Only invariants and liveness are checked: the scenario has no expectation that applies to a "
+        "single run, so an outage that ends does not fail a placement.");
+  }
+  if (std::ranges::any_of(first.scenario().expect, &scenario::Expectation::over_sweep)) {
+    notes.emplace_back(R"(Expectations with "over": "sweep" are not evaluated.)");
+  }
+  for (std::string& assumed : cluster::describe_assumptions(first.spec())) notes.push_back(std::move(assumed));
+  return notes;
+}
+
+}  // namespace
+
+std::string seeds_text(const scenario::SeedList& seeds) {
+  return seeds.count() == 1 ? std::to_string(seeds.first) : line(seeds);
+}
+
+Exploration::Exploration(std::string_view text, std::string path, const scenario::ReadOptions& options,
+                         Settings settings)
+    : path_(std::move(path)),
+      only_(options.only),
+      settings_(std::move(settings)),
+      scenario_(scenario::read_text(text, path_, options)) {
+  check_settings(settings_, scenario_.duration);
+  for (const cluster::Coordination mode : scenario_.coordination) {
+    variants_.push_back(
+        std::make_unique<Variant>(scenario::mode_document(text, path_, options, mode), path_, settings_));
+  }
+  for (const std::string& type : settings_.types) {
+    if (std::ranges::all_of(variants_, [&](const auto& variant) { return variant->catalog().has(type); })) continue;
+    throw std::invalid_argument(
+        fmt::format("faults: the effect of '{}' is not modelled on any node of this cluster", type));
+  }
+}
+
+Exploration::~Exploration() = default;
+
+std::string Exploration::options_text() const {
+  std::string text = only_ ? " --coordination " + line(*only_) : "";
+  if (!settings_.types.empty()) text += fmt::format(" --faults {}", fmt::join(settings_.types, ","));
+  if (settings_.from > Duration{}) text += " --from " + duration_value(settings_.from);
+  if (settings_.to) text += " --to " + duration_value(*settings_.to);
+  if (settings_.length) text += " --length " + duration_value(*settings_.length);
+  if (settings_.settle != Settings().settle) text += " --settle " + duration_value(settings_.settle);
+  if (settings_.depth > 1) text += fmt::format(" --depth {}", settings_.depth);
+  for (const std::string& metric : settings_.metrics) text += " --metric " + metric;
+  if (!settings_.skips_equivalent) text += " --keep-equivalent";
+  if (settings_.allow_known_bugs) text += " --allow-known-bugs";
+  return settings_.stop_at_first ? text + " --stop-at-first" : text;
+}
+
+Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOptions& options) const {
+  Plan plan;
+  plan.name = scenario_.name;
+  plan.seeds = seeds_text(seeds);
+  plan.identity = fmt::format("{} {}{} {}", kraft::hex(scenario_.hash), plan.seeds, options_text(),
+                              options.property != nullptr ? options.property->name : "");
+  for (const auto& variant : variants_) {
+    plan.modes.push_back(line(variant->spec().coordination));
+    if (cluster::uses_external_engine(variant->spec()))
+      plan.engine_release = external::full_release(variant->spec().release);
+  }
+  for (const std::string_view type : fault_types()) {
+    if (variants_.front()->catalog().has(type)) plan.types.emplace_back(type);
+  }
+  plan.metrics = metric_names(settings_, variants_.front()->spec());
+  plan.from_ns = settings_.from.count();
+  plan.to_ns = settings_.to.value_or(scenario_.duration).count();
+  plan.depth = settings_.depth;
+  plan.allow_known_bugs = settings_.allow_known_bugs;
+  plan.stop_at_first = settings_.stop_at_first;
+  plan.notes = notes_on(variants_, options.property != nullptr);
+  for (std::uint64_t i = 0; i < seeds.count(); ++i) {
+    for (std::size_t mode = 0; mode < variants_.size(); ++mode)
+      plan.runs.push_back({.seed = seeds.at(i), .mode = mode});
+  }
+  return plan;
+}
+
+std::optional<Plan> Exploration::plan(const scenario::SeedList& seeds, const SearchOptions& options) const {
+  if (seeds.count() == 0 || seeds.count() > kMostSeeds) {
+    throw std::invalid_argument(fmt::format("seeds: expected at most {} seeds, got {}", kMostSeeds, line(seeds)));
+  }
+  Plan plan = empty_plan(seeds, options);
+  try {
+    scenario::Workers workers(plan.runs.size(), options.keep_going);
+    workers.work(options.jobs, [&](std::uint64_t number) {
+      PlannedRun& run = plan.runs[number];
+      Stepper stepper(options.keep_going);
+      const Trunk trunk(*variants_[run.mode], run.seed, {}, /*is_checked_whole=*/true, stepper);
+      const Instants instants = trunk.instants({Duration(plan.from_ns), Duration(plan.to_ns)});
+      run.placements = instants.count;
+      run.equivalent = instants.equivalent;
+      run.ended_early = instants.ended_early;
+      run.settles = !trunk.finish().settled.pending;
+    });
+    if (workers.interrupted()) return std::nullopt;
+  } catch (const Stopped&) {
+    return std::nullopt;
+  }
+  return plan;
+}
+
+SearchOutcome Exploration::run_missing(const Plan& plan, Parts& parts, scenario::Positions wanted,
+                                       const SearchOptions& options) const {
+  return search(variants_, plan, parts, wanted, options);
+}
+
+}  // namespace kraftsim::explore

@@ -1,0 +1,54 @@
+// Each type lists its members once, for both directions.
+#include "sim/explore/saved.hpp"
+
+#include "sim/swarm/saved_part.hpp"
+
+namespace kraftsim::scenario {
+
+static void to_json(Document& json, const SwarmFailure& failure) { json = saved_failure(failure); }
+static void from_json(const Document& json, SwarmFailure& failure) { failure = parse_failure(json); }
+
+}  // namespace kraftsim::scenario
+
+namespace kraftsim::explore {
+
+using scenario::Document;
+
+// NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE supports ordered_json only from version 3.12.
+#define KRAFTSIM_SAVED_MEMBERS(Type, ...)                                         \
+  static void to_json(Document& nlohmann_json_j, const Type& nlohmann_json_t) {   \
+    NLOHMANN_JSON_EXPAND(NLOHMANN_JSON_PASTE(NLOHMANN_JSON_TO, __VA_ARGS__))      \
+  }                                                                               \
+  static void from_json(const Document& nlohmann_json_j, Type& nlohmann_json_t) { \
+    NLOHMANN_JSON_EXPAND(NLOHMANN_JSON_PASTE(NLOHMANN_JSON_FROM, __VA_ARGS__))    \
+  }
+
+KRAFTSIM_SAVED_MEMBERS(Example, seed, faults, scenario)
+KRAFTSIM_SAVED_MEMBERS(Occurrences, runs, text, first)
+KRAFTSIM_SAVED_MEMBERS(FailingWindow, seed, after, from_ns, to_ns)
+KRAFTSIM_SAVED_MEMBERS(FailingFault, placements, width_ns, windows, has_more_windows)
+KRAFTSIM_SAVED_MEMBERS(FailureGroup, first, first_faults, placements, faults)
+KRAFTSIM_SAVED_MEMBERS(Point, at_ns, value, is_lower_bound, fault)
+KRAFTSIM_SAVED_MEMBERS(Worst, runs, lower_bounds, value, example, series)
+KRAFTSIM_SAVED_MEMBERS(Result, baselines, first_placements, second_placements, recoveries, passed, events, digest,
+                       by_type, failures, inconclusive, known_bugs, passed_with, not_modelled, decided, worst)
+KRAFTSIM_SAVED_MEMBERS(PlannedRun, seed, mode, placements, equivalent, ended_early, settles)
+KRAFTSIM_SAVED_MEMBERS(Plan, name, identity, seeds, modes, types, metrics, from_ns, to_ns, depth, allow_known_bugs,
+                       stop_at_first, engine_release, notes, runs)
+#undef KRAFTSIM_SAVED_MEMBERS
+
+Document saved_plan(const Plan& plan) { return plan; }
+
+Plan parse_plan(const Document& json) { return json.get<Plan>(); }
+
+std::string part_text(const Part& part) {
+  const Document json{{"first", part.positions.first}, {"end", part.positions.end}, {"result", part.result}};
+  return json.dump(-1, ' ', false, Document::error_handler_t::replace);
+}
+
+Part parse_part(std::string_view text) {
+  const Document json = scenario::parse_document(text);
+  return {{json.at("first"), json.at("end")}, json.at("result").get<Result>()};
+}
+
+}  // namespace kraftsim::explore

@@ -1,0 +1,21 @@
+// A plan and a part of an exploration as JSON, for the file of --save, an executor and a pickle.
+// Members are stored by name.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/explore/plan.hpp"
+#include "sim/support/document.hpp"
+
+namespace kraftsim::explore {
+
+[[nodiscard]] scenario::Document saved_plan(const Plan& plan);
+/// One line, without a line break.
+[[nodiscard]] std::string part_text(const Part& part);
+
+/// These throw std::exception for anything else.
+[[nodiscard]] Plan parse_plan(const scenario::Document& json);
+[[nodiscard]] Part parse_part(std::string_view text);
+
+}  // namespace kraftsim::explore

@@ -1,0 +1,28 @@
+// Tally: gives each finished branch its verdict, and counts it in a Result.
+// It does not change, so threads share it.
+#pragma once
+
+#include <vector>
+
+#include "sim/explore/branches.hpp"
+#include "sim/explore/result.hpp"
+#include "sim/measure/metrics.hpp"
+#include "sim/swarm/user_property.hpp"
+
+namespace kraftsim::explore {
+
+struct Tally {
+  const Variant* variant = nullptr;
+  Window window{};
+  std::vector<const measure::Metric*> metrics{};
+  const scenario::UserProperty* property = nullptr;
+  /// The run without a placed fault settles. Only then is it a finding that a branch does not.
+  bool expects_settling = false;
+
+  /// Applies the property and the settling rule to the verdict of the branch.
+  void evaluate(Branch& branch) const;
+  /// The branch has been evaluated.
+  void count(const Branch& branch, Result& result) const;
+};
+
+}  // namespace kraftsim::explore

@@ -1,0 +1,211 @@
+// A pass is a negative answer, so every placement that was not run or not decided is a doubt.
+#include "sim/report/exploration/report.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "core/base/digest.hpp"
+#include "sim/check/known_bugs.hpp"
+#include "sim/measure/metrics.hpp"
+
+namespace kraftsim::report::exploration {
+namespace {
+
+std::string placements_text(std::uint64_t count) { return count_text(count, "placement", "placements"); }
+
+std::optional<std::string_view> why_incomplete(Ending ending) {
+  switch (ending) {
+    case Ending::kComplete:
+    case Ending::kShardComplete:
+    case Ending::kFirstFailure: break;
+    case Ending::kBudget: return "The time budget was exhausted before all placements had run.";
+    case Ending::kInterrupted: return "The exploration was interrupted.";
+    case Ending::kEngineError: return "The Kafka engine failed.";
+    case Ending::kPartsMissing: return "Some placements have not been run.";
+  }
+  return std::nullopt;
+}
+
+std::string example_text(const Report& report, const explore::Example& example) {
+  const std::string file = report.file_of(example.scenario);
+  return run_text(example.seed, example.faults) + (file.empty() ? "" : " (" + file + ")");
+}
+
+/// Windows can be microseconds wide, so their start has more digits than other times.
+std::string window_text(const explore::FailingWindow& window) {
+  constexpr std::int64_t kMicrosPerSecond = 1'000'000;
+  const std::int64_t micros = window.from_ns / 1000;
+  const std::string width =
+      window.to_ns > window.from_ns ? duration_text(window.to_ns - window.from_ns) + " from" : "at";
+  return fmt::format("{} {}.{:06} s, seed {}", width, micros / kMicrosPerSecond, micros % kMicrosPerSecond,
+                     window.seed);
+}
+
+}  // namespace
+
+std::string Report::file_of(const std::string& scenario) const {
+  const auto found = files.find(scenario);
+  return found == files.end() ? std::string() : found->second;
+}
+
+Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
+                 Ending if_incomplete) {
+  Report report{.plan = plan, .result = parts.sum()};
+  if (parts.count_missing(wanted) > 0) {
+    report.ending = if_incomplete;
+  } else if (plan.stop_at_first && report.result.has_fatal_failure(plan.allow_known_bugs)) {
+    report.ending = Ending::kFirstFailure;
+  } else if (wanted.count() < plan.positions()) {
+    report.ending = Ending::kShardComplete;
+  }
+  return report;
+}
+
+std::vector<std::string> doubts(const Report& report) {
+  const explore::Result& result = report.result;
+  std::vector<std::string> all;
+  if (const auto why = why_incomplete(report.ending)) all.emplace_back(*why);
+  for (const auto& [reason, alike] : result.inconclusive) {
+    all.push_back(fmt::format("Inconclusive in {}: {}. The first is {}.", count_text(alike.runs, "run", "runs"),
+                              alike.text, example_text(report, alike.first)));
+  }
+  if (const auto run = std::ranges::find(report.plan.runs, true, &explore::PlannedRun::ended_early);
+      run != report.plan.runs.end()) {
+    all.push_back(fmt::format("Without a placed fault, the run of seed {} ends before the window does.", run->seed));
+  }
+  if (report.ending != Ending::kComplete) return all;
+  if (result.passed == 0) all.emplace_back("No placement passed.");
+  for (const auto& [expectation, runs] : result.decided) {
+    if (runs == 0) all.push_back(fmt::format("No run had a value for the expectation '{}'.", expectation));
+  }
+  return all;
+}
+
+scenario::Verdict verdict(const Report& report) {
+  if (report.result.has_fatal_failure(report.plan.allow_known_bugs)) return scenario::Verdict::kViolated;
+  return doubts(report).empty() ? scenario::Verdict::kHeld : scenario::Verdict::kInconclusive;
+}
+
+std::string headline(const Report& report) {
+  const explore::Result& result = report.result;
+  std::string text = fmt::format("{}: {} passed, {} failed, {} inconclusive", placements_text(result.placements()),
+                                 count_text(result.passed), count_text(result.failed()),
+                                 count_text(result.placements() - result.passed - result.failed()));
+  const auto needs_no_fault = [](const auto& each) { return each.second.first_faults.empty(); };
+  if (std::ranges::any_of(result.failures, needs_no_fault)) text += "; the scenario also fails without a placed fault";
+  return text + ".";
+}
+
+std::vector<std::string> coverage(const Report& report) {
+  const explore::Plan& plan = report.plan;
+  const explore::Result& result = report.result;
+  const bool has_all = result.first_placements == plan.placements();
+  const bool has_one_seed = plan.runs.size() == plan.modes.size();
+  std::vector<std::string> all{fmt::format(
+      "Covered: {} {} of {} from {} to {}, with {} {} in {} mode{}. Another {} would have found a node or link "
+      "in "
+      "the same state, and were skipped.",
+      has_all ? "all" : count_text(result.first_placements) + " of the", placements_text(plan.placements()),
+      fmt::join(plan.types, ", "), kraft::line(kraft::Duration(plan.from_ns)), kraft::line(kraft::Duration(plan.to_ns)),
+      has_one_seed ? "seed" : "seeds", plan.seeds, fmt::join(plan.modes, " and "),
+      plan.engine_release.empty() ? "" : " on Apache Kafka " + plan.engine_release, count_text(plan.equivalent()))};
+  if (plan.depth > 1) {
+    all.push_back(fmt::format(
+        "Depth 2: {} of a second fault, which cover the whole recovery from {} of the {} first faults.",
+        placements_text(result.second_placements), count_text(result.recoveries), count_text(plan.placements())));
+  }
+  if (report.ending == Ending::kShardComplete)
+    all.emplace_back("This is one shard; 'kraftsim merge' gives the whole result.");
+  if (report.ending == Ending::kFirstFailure) all.emplace_back("The search stopped at its first failure.");
+  all.push_back(fmt::format(
+      "{} over the instants of these seeds' runs, not over the order of messages or the timing after a fault. Other "
+      "seeds vary those.",
+      report.ending == Ending::kComplete ? "The search is exhaustive" : "A complete search is exhaustive"));
+  all.insert(all.end(), plan.notes.begin(), plan.notes.end());
+  return all;
+}
+
+std::vector<std::string> caveats(const Report& report) {
+  const explore::Result& result = report.result;
+  const auto runs = [](const explore::Occurrences& these) { return count_text(these.runs, "run", "runs"); };
+  std::vector<std::string> all;
+  for (const auto& [kind, loss] : result.passed_with) {
+    all.push_back(
+        fmt::format("{} passed with {}. The first is {}.", runs(loss), loss.text, example_text(report, loss.first)));
+  }
+  for (const auto& known : result.known_bugs) {
+    const auto is_its_failure = [&](const auto& each) { return each.second.first.known_bug == known.first; };
+    if (std::ranges::any_of(result.failures, is_its_failure)) continue;
+    all.push_back(fmt::format("{} triggered the {}, which fails no run. The first is {}.", runs(known.second),
+                              check::bug_label(known.first), example_text(report, known.second.first)));
+  }
+  for (const auto& [mechanism, gap] : result.not_modelled) {
+    all.push_back(fmt::format("Not modelled in {}, for example: {}", runs(gap), gap.text));
+  }
+  return all;
+}
+
+std::vector<const explore::FailureGroup*> failures(const explore::Result& result) {
+  std::vector<const explore::FailureGroup*> groups;
+  groups.reserve(result.failures.size());
+  for (const auto& [cause, group] : result.failures) groups.push_back(&group);
+  std::ranges::stable_partition(groups,
+                                [](const explore::FailureGroup* group) { return group->first.known_bug.empty(); });
+  return groups;
+}
+
+std::string cause_text(const explore::Plan& plan, const explore::FailureGroup& group) {
+  const scenario::SwarmFailure& failure = group.first;
+  std::string text = failure.expectation.empty() ? failure.invariant : "expected " + failure.expectation;
+  if (!failure.known_bug.empty()) text += "; " + check::bug_label(failure.known_bug);
+  if (!failure.is_fatal(plan.allow_known_bugs)) text += " (allowed)";
+  return plan.modes.size() > 1 ? fmt::format("{}, in {} mode", text, line(failure.coordination)) : text;
+}
+
+std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults) {
+  if (faults.empty()) return fmt::format("seed {}, without a placed fault", seed);
+  return fmt::format("seed {}, {}", seed, fmt::join(faults, "; then "));
+}
+
+std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group) {
+  std::vector<std::pair<std::string, explore::FailingFault>> faults(group.faults.begin(), group.faults.end());
+  std::ranges::stable_sort(faults, std::greater(), [](const auto& each) { return each.second.width_ns; });
+  std::vector<std::vector<std::string>> rows{{"fault", "placements", "total width", "first window"}};
+  for (const auto& [label, fault] : faults) {
+    const explore::FailingWindow& first = fault.windows.at(0);
+    rows.push_back({(first.after.empty() ? "" : "second: ") + label, count_text(fault.placements),
+                    fault.width_ns > 0 ? duration_text(fault.width_ns) : "-", window_text(first)});
+  }
+  return rows;
+}
+
+std::string value_text(const std::string& metric, std::int64_t value, bool is_lower_bound) {
+  const measure::Metric* const known = measure::find_metric(metric);
+  const bool is_duration = known != nullptr && known->unit == measure::Unit::kNanoseconds;
+  const bool has_unit = known != nullptr && known->unit == measure::Unit::kPartitionNanoseconds;
+  const std::string number = is_duration || has_unit ? duration_text(value) : std::to_string(value);
+  return (is_lower_bound ? "at least " : "") + number + (has_unit ? " summed over partitions" : "");
+}
+
+std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result) {
+  std::vector<std::pair<std::string, const std::string*>> all;
+  const auto add = [&](std::string_view kind, const std::string& scenario) {
+    if (std::ranges::any_of(all, [&](const auto& each) { return *each.second == scenario; })) return;
+    kraft::Digest digest;
+    digest.add(scenario);
+    all.emplace_back(fmt::format("{}_{}.json", kind, kraft::hex(digest.value()).substr(0, 8)), &scenario);
+  };
+  for (const explore::FailureGroup* group : failures(result)) add("failure", group->first.scenario);
+  for (const auto& [reason, alike] : result.inconclusive) add("inconclusive", alike.first.scenario);
+  for (const auto& [kind, loss] : result.passed_with) add("warning", loss.first.scenario);
+  for (const auto& [name, bug] : result.known_bugs) add("known_bug", bug.first.scenario);
+  for (const auto& [mode, metrics] : result.worst) {
+    for (const auto& [metric, worst] : metrics) add("worst", worst.example.scenario);
+  }
+  return all;
+}
+
+}  // namespace kraftsim::report::exploration

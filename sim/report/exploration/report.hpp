@@ -1,0 +1,73 @@
+// The report of an exploration: its verdict, and the sentences that all formats share.
+// It is made from the plan and the result alone, so `merge` can print it too.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/explore/plan.hpp"
+#include "sim/report/build.hpp"
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::report::exploration {
+
+enum class Ending : std::uint8_t {
+  kComplete,
+  kShardComplete,
+  kFirstFailure,  // --stop-at-first
+  kBudget,
+  kInterrupted,
+  kEngineError,
+  kPartsMissing,
+};
+
+struct Report {
+  explore::Plan plan;
+  explore::Result result;
+  Ending ending = Ending::kComplete;
+  std::string command{};              // that repeats the exploration
+  std::string kafka_home_argument{};  // " --kafka-home DIR", which a command for a saved scenario needs too
+  std::int64_t wall_ns = 0;
+  std::map<std::string, std::string> files{};  // by the text of a scenario, the path at which it was saved
+
+  /// Empty if the scenario was not saved.
+  [[nodiscard]] std::string file_of(const std::string& scenario) const;
+};
+
+/// Sums up the parts. `if_incomplete` is the ending if any of the `wanted` positions are missing.
+[[nodiscard]] Report report_of(const explore::Plan& plan, const explore::Parts& parts, scenario::Positions wanted,
+                               Ending if_incomplete);
+
+/// Why the absence of failures proves nothing; empty if it does.
+[[nodiscard]] std::vector<std::string> doubts(const Report& report);
+/// Violated if a failure is not allowed, and otherwise inconclusive if there are doubts.
+[[nodiscard]] scenario::Verdict verdict(const Report& report);
+/// "25 of 1,203 placements failed, for 1 cause."
+[[nodiscard]] std::string headline(const Report& report);
+/// What was covered, and what was not.
+[[nodiscard]] std::vector<std::string> coverage(const Report& report);
+/// Data loss, known bugs and gaps of the model in runs that did not fail.
+[[nodiscard]] std::vector<std::string> caveats(const Report& report);
+
+/// Those that no known Kafka bug explains come first.
+[[nodiscard]] std::vector<const explore::FailureGroup*> failures(const explore::Result& result);
+/// The invariant or expectation, and the known bug.
+[[nodiscard]] std::string cause_text(const explore::Plan& plan, const explore::FailureGroup& group);
+/// "seed 1, at 1.5s: pause controller:1 for 5s".
+[[nodiscard]] std::string run_text(std::uint64_t seed, const std::vector<std::string>& faults);
+/// A header, then a row for each failing fault, with the widest windows first.
+[[nodiscard]] std::vector<std::vector<std::string>> window_rows(const explore::FailureGroup& group);
+/// "at least 3.100 s".
+[[nodiscard]] std::string value_text(const std::string& metric, std::int64_t value, bool is_lower_bound);
+/// Every scenario that the report refers to, with the name of a file for it. The name depends only on the content.
+[[nodiscard]] std::vector<std::pair<std::string, const std::string*>> scenarios(const explore::Result& result);
+
+[[nodiscard]] std::string text(const Build& build, const Report& report, const Paint& paint);
+[[nodiscard]] std::string json(const Build& build, const Report& report);
+[[nodiscard]] std::string page(const Build& build, const Report& report);
+[[nodiscard]] std::string junit_xml(const Report& report);
+
+}  // namespace kraftsim::report::exploration
