@@ -50,6 +50,7 @@ void bind_run(pybind11::module_& module);
 void bind_sweep(pybind11::module_& module);
 void bind_shrink(pybind11::module_& module);
 void bind_explain(pybind11::module_& module);
+void bind_explore(pybind11::module_& module);
 void bind_swarm(pybind11::module_& module);
 void bind_simulation(pybind11::module_& module);
 

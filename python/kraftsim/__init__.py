@@ -29,6 +29,8 @@ from .commands import (Calibration, ImportedCluster, MigrationPlan, Replay, Repo
 from .comparison import Comparison, Difference, compare
 from .engine import EngineError
 from .explaining import Explanation, explain
+from .explorations import Exploration, FailingWindow, FailureGroup, WorstInstant
+from .exploring import explore
 from .failures import CheckFailed, NotHeld
 from .incidents import Incident, InferredFault, LeaderChange, incident
 from .merging import merge
@@ -51,4 +53,5 @@ __all__ = ["Column", "Comparison", "Diagnostic", "Difference", "Explanation", "I
            "run", "shrink", "swarm", "sweep", "Calibration", "ImportedCluster", "MigrationPlan", "Replay", "Report",
            "RunDiff", "Tuning", "calibrate", "diff", "explain_sweep", "import_cluster", "plan_migration", "replay",
            "tune", "CheckFailed", "AssessedFailure", "Assessment", "FailureImpact", "Suggestion", "assess",
-           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "incident", "spec", "seconds"]
+           "EngineError", "engine", "Incident", "InferredFault", "LeaderChange", "incident", "spec", "seconds",
+           "Exploration", "FailingWindow", "FailureGroup", "WorstInstant", "explore"]

@@ -6,12 +6,12 @@ The choice becomes part of the Scenario, so that everything derived from a resul
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, nullcontext
 from typing import Any, NamedTuple
 
 from . import _core
 from .engine import EngineError
-from .kafka_home import Directory, selected
+from .kafka_home import Directory, KafkaHome, selected
 from .scenarios import Scenario, Source, load_for
 
 UNUSED_KAFKA_HOME = 'kafka_home: every controller runs the native engine; also pass engine="kafka"'
@@ -90,9 +90,27 @@ def engine_for(*planned: Planned) -> Iterator[None]:
     """Makes the engine of these runs ready, if they need one. Raises EngineError if it is unavailable."""
     with ExitStack() as stack:
         for one in planned:
-            if release := one.release:
-                stack.enter_context(selected(one.scenario._home))
-                _core.prepare_engine(release)
+            stack.enter_context(ready(one.release, one.scenario._home))
+        yield
+
+
+def given_scenario(
+    source: Source, coordination: str | None, engine: str | None, kafka: str | None, kafka_home: Directory | None
+) -> Planned:
+    """The scenario of a search on the chosen engine, with the modes that it runs in."""
+    scenario = load_for(source, coordination)
+    if kafka is not None:
+        scenario = scenario.with_({"/kafka": kafka})
+    [scenario] = choose([all_modes(scenario, coordination)], engine, kafka_home)
+    return all_modes(scenario, coordination)
+
+
+@contextmanager
+def ready(release: str | None, home: KafkaHome | None) -> Iterator[None]:
+    """Runs of this release, if there is one, can start inside the block."""
+    with selected(home) if release else nullcontext():
+        if release:
+            _core.prepare_engine(release)
         yield
 
 

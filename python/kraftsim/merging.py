@@ -1,10 +1,12 @@
-"""Combines the parts of a sweep or of a swarm."""
+"""Combines the parts of a sweep, a swarm or an exploration."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import overload
 
+from .explorations import Exploration
+from .exploring import merge_explorations
 from .swarms import Swarm, merge_swarms
 from .sweeps import Sweep, merge_sweeps
 
@@ -13,11 +15,13 @@ from .sweeps import Sweep, merge_sweeps
 def merge(sweeps: Iterable[Sweep]) -> Sweep: ...
 @overload
 def merge(sweeps: Iterable[Swarm]) -> Swarm: ...
-def merge(sweeps: Iterable[Sweep] | Iterable[Swarm]) -> Sweep | Swarm:
-    """Combines parts of one sweep or one swarm: shards, or an interrupted result and its remaining runs.
+@overload
+def merge(sweeps: Iterable[Exploration]) -> Exploration: ...
+def merge(sweeps: Iterable[Sweep] | Iterable[Swarm] | Iterable[Exploration]) -> Sweep | Swarm | Exploration:
+    """Combines parts of one sweep, swarm or exploration: shards, or an interrupted result and its remaining runs.
 
-    The result's `missing` lists any runs that are still absent. Raises ValueError if the parts belong to different
-    sweeps or swarms, or overlap. Only a part of a swarm that adds no run at all is ignored.
+    The `missing` of a sweep or swarm lists any runs that are still absent. Raises ValueError if the parts belong to
+    different searches, or overlap. Only a part of a swarm or exploration that adds no run at all is ignored.
     """
     parts = list(sweeps)
     if not parts:
@@ -26,5 +30,7 @@ def merge(sweeps: Iterable[Sweep] | Iterable[Swarm]) -> Sweep | Swarm:
         return merge_sweeps(of_sweep)
     if len(of_swarm := [part for part in parts if isinstance(part, Swarm)]) == len(parts):
         return merge_swarms(of_swarm)
+    if len(explored := [part for part in parts if isinstance(part, Exploration)]) == len(parts):
+        return merge_explorations(explored)
     kinds = dict.fromkeys(type(part).__name__ for part in parts)
-    raise ValueError(f"sweeps: expected only sweeps or only swarms, got {' and '.join(kinds)}")
+    raise ValueError(f"sweeps: expected only sweeps, only swarms or only explorations, got {' and '.join(kinds)}")

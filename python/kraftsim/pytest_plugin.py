@@ -163,6 +163,11 @@ class Session:
             seeds, options = self._all_seeds, {"shard": self._shard, **options}  # so that it knows that it is incomplete
         return kraftsim.sweep(scenario, self.seeds if seeds is None else seeds, **{"jobs": self._jobs, **options})
 
+    def explore(self, scenario: kraftsim.scenarios.Source, seeds: Any = None, **options: Any) -> kraftsim.Exploration:
+        """Calls `kraftsim.explore`, by default with the first seed of this pytest session or shard."""
+        chosen = self.seeds[:1] or self._all_seeds[:1] if seeds is None else seeds
+        return kraftsim.explore(scenario, chosen, **{"jobs": self._jobs, **options})
+
     def keep(self, item: pytest.Item, failure: kraftsim.NotHeld) -> None:
         """Looks for a smaller scenario that fails in the same way, and writes down what there is to see. Of a folder that
         cannot be written the failure itself tells."""

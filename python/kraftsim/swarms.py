@@ -3,19 +3,18 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from . import _core, elsewhere, engine_choice
 from .arguments import SECOND_NS, Duration, in_seconds, nanoseconds
 from .engine import EngineError
 from .failures import requested_replay
-from .kafka_home import Directory, KafkaHome, argument, locate, selected
+from .kafka_home import Directory, KafkaHome, argument, locate
 from .plan import Gap, Stretch, shard_gaps, stretches
 from .properties import Predicate, Property
 from .results import Interrupted
-from .scenarios import Scenario, Source, load_for
+from .scenarios import Scenario, Source
 from .simulate import checked_jobs
 from .spec import Mode
 from .sweeps import Unfinished
@@ -89,13 +88,6 @@ class _Plan(NamedTuple):
         """The swarm without runs."""
         return _core.PartialSwarm((self.seeds, self.coordination, self.engine.name, self.engine.release,
                                    self.engine.search, self.stop_at_first, self.allow_known_bugs))
-
-    @contextmanager
-    def engine_ready(self) -> Iterator[None]:
-        with selected(self.engine.home) if self.engine.release else nullcontext():
-            if self.engine.release:
-                _core.prepare_engine(self.engine.release)
-            yield
 
     def parts_of(self, swarm: Swarm) -> list[str]:
         """Raises ValueError unless the swarm has this plan."""
@@ -280,7 +272,7 @@ def swarm(seeds: Iterable[int] | str | None = None, *, seconds: Duration | None 
         chosen = _choose_engine(coordination, engine, kafka, kafka_home)
         settings = ""
     else:
-        planned = _given_scenario(scenario, coordination, engine, kafka, kafka_home)
+        planned = engine_choice.given_scenario(scenario, coordination, engine, kafka, kafka_home)
         given = planned.scenario
         search = _Search(given.text, given.path, coordination, overlap, nanoseconds("settle", settle, SECOND_NS),
                          [faults] if isinstance(faults, str) else list(faults), keep_faults)
@@ -331,7 +323,7 @@ def merge_swarms(swarms: list[Swarm]) -> Swarm:
 def _run(plan: _Plan, partial: _core.PartialSwarm, wanted: Gap, jobs: int, seconds: float | None,
          checked: Property | None, tell: Callable[[int, int], object] | None) -> None:
     """Adds the missing runs to `partial`. Raises what interrupts it."""
-    with plan.engine_ready():
+    with engine_choice.ready(plan.engine.release, plan.engine.home):
         stopped = partial.run(wanted.first, wanted.last, jobs, seconds, tell,
                               checked.for_core(plan.engine.home) if checked else None)
     if stopped:
@@ -368,16 +360,6 @@ def _ascending(ranges: Iterable[Stretch]) -> list[Stretch]:
             first, last = joined[-1][0], max(joined.pop()[1], last)
         joined.append((first, last))
     return joined
-
-
-def _given_scenario(source: Source, coordination: str | None, engine: str | None, kafka: str | None,
-                    kafka_home: Directory | None) -> engine_choice.Planned:
-    """The given scenario on the chosen engine, with the modes that it runs in."""
-    scenario = load_for(source, coordination)
-    if kafka is not None:
-        scenario = scenario.with_({"/kafka": kafka})
-    [scenario] = engine_choice.choose([engine_choice.all_modes(scenario, coordination)], engine, kafka_home)
-    return engine_choice.all_modes(scenario, coordination)
 
 
 def _choose_engine(coordination: str, engine: str | None, kafka: str | None, kafka_home: Directory | None) -> _Engine:

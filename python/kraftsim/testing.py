@@ -8,6 +8,7 @@ from typing import TypeVar, Union
 
 from . import _core
 from .commands import replay
+from .explorations import Exploration
 from .failures import CheckFailed, NotHeld, PropertyFailed, SweepNotHeld, requested_replay  # noqa: F401
 from .properties import Predicate, Property
 from .results import Run
@@ -15,19 +16,20 @@ from .simulate import run as run_once
 from .swarms import Swarm
 from .sweeps import Sweep
 
-Result = TypeVar("Result", bound=Union[Run, Sweep, Swarm])
+Result = TypeVar("Result", bound=Union[Run, Sweep, Swarm, Exploration])
 
 
 def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | None = None) -> Result:
-    """Raises CheckFailed, an AssertionError, unless a run, sweep or swarm satisfies all invariants and expectations.
+    """Raises CheckFailed, an AssertionError, unless a run, sweep, swarm or exploration satisfies all invariants and
+    expectations.
 
     - holds: your own property, as a function of a Run. The check fails if it returns a false value or raises
       AssertionError. A function without a return value, like a test, fails only by raising.
     - fails: the same with the opposite result, as `shrink` takes it.
 
     For a sweep, the error reports the first failing run, and each run is repeated to evaluate a property. Expectations
-    with `"over": "sweep"` must also pass, which is not possible for a single shard. A swarm gets its property from
-    `swarm`. Returns its argument, so that calls can be chained: `check(kraftsim.run(scenario)).failovers`.
+    with `"over": "sweep"` must also pass, which is not possible for a single shard. A swarm or exploration gets its
+    property from `swarm` or `explore`. Returns its argument, so that calls can be chained: `check(kraftsim.run(scenario)).failovers`.
 
     An inconclusive run also fails, except in a swarm with a run that passed. To skip such runs in a property test, use
     `hypothesis.assume(run.verdict != "inconclusive")`.
@@ -39,6 +41,10 @@ def check(result: Result, holds: Predicate | None = None, *, fails: Predicate | 
         if checked:
             raise TypeError("a swarm keeps no runs; pass the property to kraftsim.swarm")
         _check_swarm(result)
+    elif isinstance(result, Exploration):
+        if checked:
+            raise TypeError("an exploration keeps no runs; pass the property to kraftsim.explore")
+        _check_exploration(result)
     elif isinstance(result, Run):
         if result.verdict != "held":
             raise NotHeld(result)
@@ -67,6 +73,19 @@ def _check_swarm(swarm: Swarm) -> None:
     if swarm._property and first.invariant == _core.PROPERTY_FAILURE:
         raise PropertyFailed(run, swarm._property, first.detail, others)
     raise NotHeld(run, others)
+
+
+def _check_exploration(exploration: Exploration) -> None:
+    __tracebackhide__ = True
+    if exploration.verdict == "inconclusive":
+        raise AssertionError("\n".join(["Inconclusive:", *exploration.doubts]))
+    for first in (group for group in exploration.failures if not group.allowed):
+        run = replay(first.scenario).run
+        placed = "; then ".join(first.faults) or "without a placed fault"
+        others = f", {placed}; {first.placements:,} of {exploration.placements:,} placements failed for this cause"
+        if exploration._property and first.invariant == _core.PROPERTY_FAILURE:
+            raise PropertyFailed(run, exploration._property, first.detail, others)
+        raise NotHeld(run, others)
 
 
 def _check_sweep(result: Sweep) -> None:
