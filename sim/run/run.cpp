@@ -74,6 +74,11 @@ void blame_assumption(RunResult& result, std::string detail) {
   result.detail = std::move(detail);
 }
 
+bool has_active_controller(const cluster::ControlPlane& plane) {
+  return std::ranges::any_of(plane.node_states(cluster::ControlPlane::Counts::kSkip),
+                             &cluster::ControlPlane::NodeState::is_active_controller);
+}
+
 }  // namespace
 
 std::string line(Verdict verdict) {
@@ -141,9 +146,7 @@ void Run::set_duration(Duration duration) {
 }
 
 bool Run::has_recovered() const {
-  if (!strokes_.over() || load_.awaits_quorum_change()) return false;
-  const auto nodes = plane_->node_states(cluster::ControlPlane::Counts::kSkip);
-  if (std::ranges::none_of(nodes, &cluster::ControlPlane::NodeState::is_active_controller)) return false;
+  if (!strokes_.over() || load_.awaits_quorum_change() || !has_active_controller(*plane_)) return false;
   // An idle cluster in a migration may commit nothing.
   return spec_->coordination == Coordination::kMigration || recovery_.live_at(*plane_);
 }
@@ -405,7 +408,10 @@ void Run::observe() {
       judge_.answered(*done, observation.at, *plane_);
     }
     if (holds_alternative<cluster::CommitAdvanced>(observation.fact)) {
-      recovery_.committed(*plane_, began_ && strokes_.over());
+      // In a migration, the ensemble and the quorum also commit while no controller is active.
+      const bool is_quiet = began_ && strokes_.over();
+      recovery_.committed(*plane_, is_quiet && (spec_->coordination != Coordination::kMigration ||
+                                                has_active_controller(*plane_)));
     }
   }
 }
@@ -444,7 +450,8 @@ RunResult Run::result() const {
     recovery = *live_at - *strokes_.last_end();
   }
   // A KRaft leader commits even if nobody asks for anything, and an idle ensemble is judged by its state.
-  const bool would_commit = recovery_.commits() || spec_->coordination != Coordination::kMigration;
+  const bool would_commit =
+      spec_->coordination != Coordination::kMigration || recovery_.commits() || !has_active_controller(*plane_);
   const Duration watched = would_commit && strokes_.over() ? world.now() - *strokes_.last_end() : Duration{};
   const Verdict verdict = result.verdict;
   judge_expectations(*scenario_, recovery, watched, result);

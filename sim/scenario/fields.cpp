@@ -706,7 +706,8 @@ std::vector<ObjectType> expectation_objects() {
   expectation.fields.push_back({.name = "verdict", .kind = Kind::kChoice, .choices = {"live"},
                                 .what = "\"live\": a record is committed, and every running voter that can reach the "
                                         "leader has caught up. An idle ZooKeeper-mode cluster commits nothing; it is "
-                                        "live once its controller could commit a change."});
+                                        "live once its controller could commit a change. In a migration, a controller "
+                                        "must also be active."});
   expectation.fields.push_back({.name = "within", .kind = Kind::kDuration, .fallback = "30s", .min = 1,
                                 .what = "Deadline for the verdict."});
   expectation.fields.push_back({.name = "after", .kind = Kind::kChoice, .choices = {"last_fault"},
