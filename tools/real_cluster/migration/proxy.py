@@ -4,10 +4,11 @@ from __future__ import annotations
 import socket
 import threading
 
-# What the request holds whose answer is lost. Each is written by the controller's migration client.
+# What the request holds whose answer is lost.
 REQUESTS = {
     "claim": b"kraftControllerEpoch",    # of /controller, which it takes
     "change": b"kraft_metadata_offset",  # of /migration: how far ZooKeeper has KRaft's metadata
+    "isr": b'"isr":[',                  # of a partition's state
 }
 
 
