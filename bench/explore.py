@@ -40,7 +40,9 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "idle.json").write_text(json.dumps(SCENARIO))
         program = os.path.abspath(arguments.program)
-        rounds = [[measure(program, Path(folder), window) for window in arguments.windows] for _ in range(arguments.rounds)]
+        rounds = [
+            [measure(program, Path(folder), window) for window in arguments.windows] for _ in range(arguments.rounds)
+        ]
     for window, runs in zip(arguments.windows, zip(*rounds, strict=True), strict=True):
         rates = [placements / cpu_seconds for placements, cpu_seconds, _ in runs]
         print(

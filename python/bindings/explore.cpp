@@ -18,13 +18,14 @@ namespace {
 namespace py = pybind11;
 
 /// A scenario's text and path, a metadata mode, and the members of explore::Settings.
-using ExploreArguments = std::tuple<std::string, std::string, std::optional<std::string>, std::vector<std::string>,
-                                    std::int64_t, std::optional<std::int64_t>, std::optional<std::int64_t>,
-                                    std::int64_t, std::int64_t, std::vector<std::string>, bool, bool>;
+using ExploreArguments =
+    std::tuple<std::string, std::string, std::optional<std::string>, std::vector<std::string>, std::int64_t,
+               std::optional<std::int64_t>, std::optional<std::int64_t>, std::optional<std::int64_t>, std::int64_t,
+               std::int64_t, std::vector<std::string>, bool, bool>;
 
 explore::Exploration exploration_of(const ExploreArguments& arguments) {
-  const auto& [text, path, mode, types, from, to, length, settle, depth, metrics, allow_known_bugs, stop_at_first] =
-      arguments;
+  const auto& [text, path, mode, types, from, to, length, step, settle, depth, metrics, allow_known_bugs,
+               stop_at_first] = arguments;
   scenario::ReadOptions options;
   if (mode) options.only = scenario::choose(scenario::read_text(text, path), mode);
   explore::Settings settings{.types = types,
@@ -36,6 +37,7 @@ explore::Exploration exploration_of(const ExploreArguments& arguments) {
                              .stop_at_first = stop_at_first};
   if (to) settings.to = kraft::Duration(*to);
   if (length) settings.length = kraft::Duration(*length);
+  if (step) settings.step = kraft::Duration(*step);
   return {text, path, options, settings};
 }
 

@@ -81,7 +81,9 @@ class Exploration:
         self._result: dict[str, Any] = json.loads(result)
 
     def _scenario(self, example: dict[str, Any]) -> Scenario:
-        return Scenario(json.dumps(example["scenario"]), self._planned.path, home=self._planned.home)
+        # It is in no file, but its relative paths start from the folder of the given scenario.
+        path = os.path.join(os.path.dirname(self._planned.path), "<explore>")
+        return Scenario(json.dumps(example["scenario"]), path, home=self._planned.home)
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the output of `kraftsim explore --format json`."""
@@ -110,7 +112,11 @@ class Exploration:
         """One group for each cause. Those that no known Kafka bug explains come first."""
         return [
             FailureGroup(
-                *(one[key] for key in ("invariant", "known_bug", "allowed", "coordination", "placements")),
+                invariant=one["invariant"],
+                known_bug=one["known_bug"],
+                allowed=one["allowed"],
+                coordination=one["coordination"],
+                placements=one["placements"],
                 windows=[
                     FailingWindow(each["fault"], int(each["seed"]), each["from_ns"], each["width_ns"], each["after"])
                     for each in one["windows"]

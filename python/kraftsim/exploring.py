@@ -38,6 +38,7 @@ def explore(  # noqa: PLR0913
     depth: int = 1,
     seconds: Duration | None = None,
     length: Duration | None = None,
+    step: Duration | None = None,
     settle: Duration = 60,
     metrics: Sequence[str] = (),
     holds: Predicate | None = None,
@@ -63,13 +64,15 @@ def explore(  # noqa: PLR0913
     - depth: with 2, a second fault is also placed during the recovery from the first.
     - seconds: the time budget. Default: none, or 60 at depth 2.
     - length: how long a fault lasts. Default: longer than the cluster needs to detect a failure.
+    - step: also place faults this often between events, which matters for the length of an outage.
     - settle: the simulated time to recover, beyond the faults and the scenario's duration.
     - metrics: those for which to find the worst instant. Default: the longest outages.
     - holds, fails: your own property, as for `check`. It is evaluated on each run that passed, from several threads.
     - stop_at_first, allow_known_bugs, engine, kafka, kafka_home: as for `swarm`.
     - coordination: one metadata mode. Default: each mode of the scenario.
     - jobs, progress, executor, shard: as for `sweep`. An executor must be able to send the property to its workers.
-    - resume: an earlier exploration with the same scenario and options. Only the missing placements are run.
+    - resume: an earlier exploration with the same scenario and options. Only the missing placements are run. A property
+      is identified by its name, so do not resume after changing its code.
 
     A bare number is a duration in seconds. `kraftsim.check(exploration)` reports the first failure. Raises ValueError
     for an invalid argument, and whatever the property raises other than AssertionError. Ctrl-C raises Interrupted, an
@@ -80,9 +83,10 @@ def explore(  # noqa: PLR0913
     requested_replay.check(checked)
     budget = _BUDGET_AT_DEPTH_2 if seconds is None and depth > 1 else in_seconds("seconds", seconds)
     chosen = engine_choice.given_scenario(scenario, coordination, engine, kafka, kafka_home)
+    times = {"start": start, "end": end, "length": length, "step": step}
     arguments = (
         *(chosen.scenario.text, chosen.scenario.path, coordination, _names(faults)),
-        *(_optional_ns(name, value) for name, value in (("start", start), ("end", end), ("length", length))),
+        *(_optional_ns(name, value) for name, value in times.items()),
         *(nanoseconds("settle", settle, SECOND_NS), depth, _names(metrics), allow_known_bugs, stop_at_first),
     )
     began = time.monotonic_ns()
@@ -197,7 +201,10 @@ def _run_elsewhere(  # noqa: PLR0913
 ) -> None:
     """The same on an executor. Positions of depth 2 take far longer, so they are divided as a point of their own."""
     began, done = time.monotonic(), 0
-    depths = [(wanted.first, min(wanted.last, partial.first_recovery)), (max(wanted.first, partial.first_recovery), wanted.last)]
+    depths = [
+        (wanted.first, min(wanted.last, partial.first_recovery)),
+        (max(wanted.first, partial.first_recovery), wanted.last),
+    ]
     gaps = [Gap(point, *gap) for point, positions in enumerate(depths) for gap in partial.missing(*positions)]
 
     def collect(unit: Gap, parts: list[str]) -> None:

@@ -808,7 +808,8 @@ class Expectation(SpecObject):
     - most: For a count metric, the maximum for the whole run: {"metric": "records_lost", "most": 0}.
     - no_alert: An alert rule that must not fire.
     - verdict: "live": a record is committed, and every running voter that can reach the leader has caught up. An
-      idle ZooKeeper-mode cluster commits nothing; it is live once its controller could commit a change.
+      idle ZooKeeper-mode cluster commits nothing; it is live once its controller could commit a change. In a
+      migration, a controller must also be active.
     - within: Deadline for the verdict. Default: "30s".
     - after: The event from which `within` is measured. Default: "last_fault".
     """

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import json
+import os
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
@@ -106,7 +107,8 @@ class _EngineFailure(Failure):
     @property
     def scenario(self) -> Scenario:
         if search := self._engine.search:
-            return Scenario(_core.draw_faults(self.seed, search), search.path, home=self._engine.home)
+            path = os.path.join(os.path.dirname(search.path), f"<swarm seed {self.seed}>")  # for relative paths
+            return Scenario(_core.draw_faults(self.seed, search), path, home=self._engine.home)
         text = _core.draw(self.seed, self.coordination, self._engine.name, self._engine.release)
         return Scenario(text, f"<swarm seed {self.seed}>", home=self._engine.home)
 

@@ -46,8 +46,9 @@ ResultsOrigin parse_origin(const Document& json) {
 /// Calls `parse` and turns what it throws into an error with file and line.
 void at_line(const std::string& path, std::size_t number, const std::function<void()>& parse) {
   const auto error = [&](std::string_view reason) {
-    return OutputError(fmt::format("{}:{}: expected {} written by 'kraftsim sweep --save' or 'swarm --save': {}", path,
-                                   number, number == 1 ? "a header" : "a run", reason));
+    return OutputError(
+        fmt::format("{}:{}: expected {} written by 'kraftsim sweep --save', 'swarm --save' or 'explore --save': {}",
+                    path, number, number == 1 ? "a header" : "a run", reason));
   };
   try {
     parse();

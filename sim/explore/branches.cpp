@@ -9,6 +9,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/check.hpp"
 #include "sim/run/epoch_lockout.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/scenario/reader.hpp"
@@ -157,11 +158,19 @@ Branch Trunk::finish(scenario::Run run, std::vector<Placement> faults) const {
 Branch Trunk::finish() const { return finish(start(faults_), faults_); }
 
 Branch Trunk::branch(const Placement& placement) {
+  if (variant_->forks()) {
+    if (!run_) run_.emplace(start(faults_));
+    stepper_->run_to(*run_, placement.at - Duration(1));
+  }
+  return branch_later(placement, placement.at);
+}
+
+Branch Trunk::branch_later(Placement placement, Duration at) const {
+  ENSURE(at >= placement.at);
+  placement.at = at;
   std::vector<Placement> faults = faults_;
   faults.push_back(placement);
-  if (!variant_->forks()) return finish(start(faults), faults);
-  if (!run_) run_.emplace(start(faults_));
-  stepper_->run_to(*run_, placement.at - Duration(1));
+  if (!run_) return finish(start(faults), faults);
   scenario::Run fork = *run_;
   fork.add(variant_->catalog().fault(placement));
   return finish(std::move(fork), std::move(faults));

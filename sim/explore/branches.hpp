@@ -63,6 +63,8 @@ class Trunk {
   [[nodiscard]] Branch finish() const;
   /// Placements must come in the order of `instants`.
   [[nodiscard]] Branch branch(const Placement& placement);
+  /// The last placement once more, at a later time before its `until`.
+  [[nodiscard]] Branch branch_later(Placement placement, Duration at) const;
 
  private:
   /// A new run that has begun, unless it is over.

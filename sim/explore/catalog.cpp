@@ -30,25 +30,18 @@ constexpr std::array<std::string_view, 2> kDiskTypes{"stall_disk", "slow_disk"};
 constexpr Duration kQuickRestart = std::chrono::milliseconds(500);
 constexpr Duration kOneInstant{1};
 
-/// Long enough for the failure of any node to be detected, and for its successor to take over.
-Duration detection_time(const cluster::ClusterSpec& spec) {
-  Duration longest{};
-  for (const cluster::NodeSpec& node : spec.coordinators) {
-    if (spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id)) continue;
-    longest = std::max(longest, keys::kQuorumFetchTimeout.duration(node.config) * 5 / 2);
-    if (!spec.brokers.empty()) longest = std::max(longest, keys::kBrokerSessionTimeout.duration(node.config) * 3 / 2);
-  }
-  if (spec.coordination == cluster::Coordination::kKraft) return longest;
-  longest = std::max<Duration>(longest, std::chrono::seconds(15));  // ZooKeeper's default syncLimit is 10 s
-  for (const cluster::NodeSpec& node : spec.brokers) {
-    longest = std::max(longest, keys::kZookeeperSessionTimeout.duration(node.config) * 3 / 2);
-  }
-  return longest;
-}
-
 bool is_selected(const Settings& settings, std::string_view type) {
   if (settings.types.empty()) return std::ranges::count(default_fault_types(), type) > 0;
   return std::ranges::count(settings.types, type) > 0;
+}
+
+/// A fault that waits for a node, as a rolling restart does, would wait for ever for one that stays down.
+bool allows_permanent_crash(const scenario::Scenario& scenario) {
+  const auto waits_for_nodes = [](const cluster::Fault& fault) {
+    return fault.condition || holds_alternative<cluster::RollingRestartFault>(fault.action);
+  };
+  return scenario.liveness && scenario.liveness->core == check::CorePolicy::kRunning &&
+         scenario.clusters.front().coordinators.size() >= 3 && std::ranges::none_of(scenario.faults, waits_for_nodes);
 }
 
 /// Collects the candidates of nodes, each with its item of a scenario's "faults".
@@ -58,8 +51,7 @@ class NodeFaults {
       : spec_(scenario.clusters.front()),
         settings_(settings),
         length_(length),
-        allows_permanent_crash_(scenario.liveness && scenario.liveness->core == check::CorePolicy::kRunning &&
-                                spec_.coordinators.size() >= 3) {
+        allows_permanent_crash_(allows_permanent_crash(scenario)) {
     for (const auto* nodes : {&spec_.coordinators, &spec_.brokers}) {
       for (const cluster::NodeSpec& node : *nodes) add_faults_of(node.id);
     }
@@ -149,10 +141,26 @@ std::vector<std::string_view> default_fault_types() {
   return {kCrash, "pause", "partition", kCut, "stall_disk", kLostMessage, kLateMessage};
 }
 
+Duration detection_time(const cluster::ClusterSpec& spec) {
+  Duration longest{};
+  for (const cluster::NodeSpec& node : spec.coordinators) {
+    if (spec.coordination == cluster::Coordination::kZookeeper || cluster::is_of_ensemble(node.id)) continue;
+    longest = std::max(longest, keys::kQuorumFetchTimeout.duration(node.config) * 5 / 2);
+    if (!spec.brokers.empty()) longest = std::max(longest, keys::kBrokerSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  if (spec.coordination == cluster::Coordination::kKraft) return longest;
+  longest = std::max<Duration>(longest, std::chrono::seconds(15));  // ZooKeeper's default syncLimit is 10 s
+  for (const cluster::NodeSpec& node : spec.brokers) {
+    longest = std::max(longest, keys::kZookeeperSessionTimeout.duration(node.config) * 3 / 2);
+  }
+  return longest;
+}
+
 Catalog::Catalog(const scenario::Scenario& scenario, const Document& document, const std::string& path,
                  const Settings& settings)
     : spec_(&scenario.clusters.front()),
       length_(settings.length.value_or(detection_time(*spec_))),
+      step_(settings.step),
       skips_equivalent_(settings.skips_equivalent),
       candidates_(NodeFaults(scenario, settings, length_).read(document, path)) {
   for (Candidate& candidate : link_candidates(length_)) {

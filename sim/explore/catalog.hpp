@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,9 @@ using kraft::NodeId;
 /// The values of Settings::types, and those that are placed by default.
 [[nodiscard]] std::vector<std::string_view> fault_types();
 [[nodiscard]] std::vector<std::string_view> default_fault_types();
+
+/// Long enough for the failure of any node to be detected, and for its successor to take over.
+[[nodiscard]] Duration detection_time(const cluster::ClusterSpec& spec);
 
 struct Candidate {
   /// The changes after which it is placed.
@@ -58,6 +62,7 @@ class Catalog {
   [[nodiscard]] bool has(std::string_view type) const;
   /// How long its faults last.
   [[nodiscard]] Duration length() const { return length_; }
+  [[nodiscard]] std::optional<Duration> step() const { return step_; }
   [[nodiscard]] bool skips_equivalent() const { return skips_equivalent_; }
 
   [[nodiscard]] cluster::Fault fault(const Placement& placement) const;
@@ -69,6 +74,7 @@ class Catalog {
 
   const cluster::ClusterSpec* spec_;
   Duration length_;
+  std::optional<Duration> step_;
   bool skips_equivalent_;
   std::vector<Candidate> candidates_;
 };

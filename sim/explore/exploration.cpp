@@ -35,6 +35,7 @@ void check_settings(const Settings& settings, Duration duration) {
   }
   expect_duration("settle", settings.settle, std::chrono::seconds(1));
   if (settings.length) expect_duration("length", *settings.length, std::chrono::milliseconds(1));
+  if (settings.step) expect_duration("step", *settings.step, std::chrono::microseconds(10));
   const Duration to = settings.to.value_or(duration);
   if (to > duration) {
     throw std::invalid_argument(fmt::format("to: expected at most the scenario's duration ({}), got {}",
@@ -76,8 +77,12 @@ std::vector<std::string> metric_names(const Settings& settings, const cluster::C
 }
 
 /// A disk fault is not placed where the model would not show its effect.
-std::vector<std::string> omitted_faults(const Catalog& catalog) {
+std::vector<std::string> omitted_faults(const Catalog& catalog, const Settings& settings) {
   std::vector<std::string> notes;
+  for (const std::string_view type : default_fault_types()) {
+    if (!settings.types.empty() || catalog.has(type)) continue;
+    notes.push_back(fmt::format("{} is not placed, because its effect on these nodes is not modelled.", type));
+  }
   for (const std::string_view type : fault_types()) {
     std::vector<NodeId> omitted;
     const auto is_on = [&](NodeId node) {
@@ -94,7 +99,16 @@ std::vector<std::string> omitted_faults(const Catalog& catalog) {
   return notes;
 }
 
-std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Variant>>& variants, bool has_property) {
+std::string timing_note(const Catalog& catalog) {
+  if (const std::optional<Duration> step = catalog.step()) {
+    return fmt::format("Between events, faults were placed every {}.", kraft::line(*step));
+  }
+  return "Times between two events were not tried. A fault there finds the same state, but meets the timers at "
+         "another point, so its outage can be longer; --step adds such times.";
+}
+
+std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Variant>>& variants, const Settings& settings,
+                                  bool has_property) {
   std::vector<std::string> lengths;
   for (const auto& variant : variants) {
     const std::string mode = variants.size() > 1 ? " in " + line(variant->spec().coordination) + " mode" : "";
@@ -102,9 +116,10 @@ std::vector<std::string> notes_on(const std::vector<std::unique_ptr<const Varian
   }
   const Variant& first = *variants.front();
   std::vector<std::string> notes{
-      fmt::format("Faults last {}, unless they are named otherwise.", fmt::join(lengths, " and "))};
+      timing_note(first.catalog()),
+      fmt::format("Faults last {}, except for quick restarts and lost messages.", fmt::join(lengths, " and "))};
   if (!first.scenario().faults.empty()) notes.back() += " The scenario's own faults are injected as well.";
-  for (std::string& note : omitted_faults(first.catalog())) notes.push_back(std::move(note));
+  for (std::string& note : omitted_faults(first.catalog(), settings)) notes.push_back(std::move(note));
   const auto has_expectations = [](const auto& variant) { return variant->own_expectations() > 0; };
   if (!has_property && std::ranges::none_of(variants, has_expectations)) {
     notes.emplace_back(
@@ -150,6 +165,7 @@ std::string Exploration::options_text() const {
   if (settings_.from > Duration{}) text += " --from " + duration_value(settings_.from);
   if (settings_.to) text += " --to " + duration_value(*settings_.to);
   if (settings_.length) text += " --length " + duration_value(*settings_.length);
+  if (settings_.step) text += " --step " + duration_value(*settings_.step);
   if (settings_.settle != Settings().settle) text += " --settle " + duration_value(settings_.settle);
   if (settings_.depth > 1) text += fmt::format(" --depth {}", settings_.depth);
   for (const std::string& metric : settings_.metrics) text += " --metric " + metric;
@@ -178,7 +194,7 @@ Plan Exploration::empty_plan(const scenario::SeedList& seeds, const SearchOption
   plan.depth = settings_.depth;
   plan.allow_known_bugs = settings_.allow_known_bugs;
   plan.stop_at_first = settings_.stop_at_first;
-  plan.notes = notes_on(variants_, options.property != nullptr);
+  plan.notes = notes_on(variants_, settings_, options.property != nullptr);
   for (std::uint64_t i = 0; i < seeds.count(); ++i) {
     for (std::size_t mode = 0; mode < variants_.size(); ++mode)
       plan.runs.push_back({.seed = seeds.at(i), .mode = mode});

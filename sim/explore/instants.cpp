@@ -72,7 +72,15 @@ class Scout {
     for (const world::MessageInFlight& message : messages_) {
       if (!has_left(message, now)) next = std::min(next, message.departs - kNextInstant);
     }
+    if (const std::optional<Duration> step = catalog_.step()) {
+      next = std::min(next, zero_ + window_.from + (steps_until(now + kNextInstant) + 1) * *step - kNextInstant);
+    }
     return next - zero_;
+  }
+
+  [[nodiscard]] std::int64_t steps_until(Duration at) const {
+    const std::optional<Duration> step = catalog_.step();
+    return step ? (at - window_.from) / *step : 0;
   }
 
   /// The shell of a migration's operator is a node of the world, but no target of a fault.
@@ -152,6 +160,7 @@ class Scout {
 
   /// Without a version, the fault cannot be placed now.
   void place_if_changed(Placement placement, std::optional<std::uint64_t> version) {
+    if (version) *version += static_cast<std::uint64_t>(steps_until(placement.at));
     const std::tuple key(placement.candidate, placement.from, placement.to);
     if (const auto last = last_.find(key); last != last_.end()) {
       if (last->second.version == version && catalog_.skips_equivalent()) {

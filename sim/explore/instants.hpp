@@ -2,7 +2,8 @@
 //
 // The subject of a fault of a node is its process, its connections and the messages in flight from and to it. That of
 // a cut is the connections and messages of the link, and that of a disk fault the pending writes. Between two changes,
-// all placements of a fault find the same state, so only the first is kept.
+// all placements of a fault find the same state, so only the first is kept. With a step, each multiple of it counts
+// as a change too.
 #pragma once
 
 #include <cstdint>

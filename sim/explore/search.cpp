@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <mutex>
 #include <utility>
 
@@ -15,6 +16,7 @@ namespace {
 using scenario::Positions;
 
 constexpr std::uint64_t kBatch = 32'768;  // placements; finding a batch costs one run
+constexpr Duration kWindowPrecision = std::chrono::milliseconds(1);
 
 class Search {
  public:
@@ -55,9 +57,34 @@ class Search {
   }
 
   /// A property that raises an exception stops the search, and its run must not count as passed.
-  void count(const Tally& tally, Branch branch, Result& result) const {
+  [[nodiscard]] Branch evaluated(const Tally& tally, Branch branch) const {
     tally.evaluate(branch);
     if (!keep_going_()) throw Stopped();
+    return branch;
+  }
+
+  /// The time until which the fault of a failed branch fails. The state is the same until the next placement, but the
+  /// timers are not, so a longer interval is bisected.
+  [[nodiscard]] Duration end_of_failure(const Tally& tally, const Trunk& trunk, const Branch& failed) const {
+    const Placement& placement = failed.placements.back();
+    const auto fails = [&](Duration at) {
+      return evaluated(tally, trunk.branch_later(placement, at)).run.invariant == failed.run.invariant;
+    };
+    Duration failing = placement.at;
+    Duration passing = placement.until - Duration(1);
+    if (passing - failing <= kWindowPrecision || fails(passing)) return placement.until;
+    while (passing - failing > kWindowPrecision) {
+      const Duration middle = failing + (passing - failing) / 2;
+      (fails(middle) ? failing : passing) = middle;
+    }
+    return failing + Duration(1);
+  }
+
+  void count(const Tally& tally, Trunk& trunk, const Placement& placement, Result& result) const {
+    Branch branch = evaluated(tally, trunk.branch(placement));
+    if (branch.run.verdict == scenario::Verdict::kViolated) {
+      branch.placements.back().until = end_of_failure(tally, trunk, branch);
+    }
     tally.count(branch, result);
   }
 
@@ -101,7 +128,11 @@ class Search {
     Stepper stepper(keep_going_);
     if (!location.placement) {
       Part part{{positions.first, positions.first + 1}, {}};
-      if (completes([&] { count(tally_of(run), trunk_of(run, {}, stepper).finish(), part.result); })) deliver(part);
+      const Tally tally = tally_of(run);
+      const auto count_baseline = [&] {
+        tally.count(evaluated(tally, trunk_of(run, {}, stepper).finish()), part.result);
+      };
+      if (completes(count_baseline)) deliver(part);
       return part.positions.end;
     }
     const std::uint64_t first = *location.placement;
@@ -127,7 +158,7 @@ class Search {
       Part part{{offset + first, offset + first}, {}};
       completes([&] {
         for (std::uint64_t i = first; i < std::min<std::uint64_t>(first + step, batch.size()); ++i) {
-          count(tally, trunk.branch(batch[i]), part.result);
+          count(tally, trunk, batch[i], part.result);
           ++part.positions.end;
           if (ends_search(part.result)) break;
         }
@@ -167,7 +198,7 @@ class Search {
     for (std::uint64_t start = 0; has_more; start += kBatch) {
       const std::vector<Placement> batch = trunk.instants(recovery, {start, start + kBatch}).placements;
       for (const Placement& second : batch) {
-        count(tally, trunk.branch(second), result);
+        count(tally, trunk, second, result);
         if (ends_search(result)) return;
       }
       has_more = batch.size() == kBatch;

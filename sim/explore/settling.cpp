@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "sim/explore/catalog.hpp"
+
 namespace kraftsim::explore {
 namespace {
 
@@ -14,21 +16,28 @@ bool has_endless_load(const cluster::Workload& workload) {
   return !workload.administration.empty() || std::ranges::any_of(workload.create_topics, is_endless);
 }
 
+/// A broker that has not found the new controller after this long has been fenced, which is checked by itself.
+bool awaits_brokers(const measure::Measures& measures, kraft::Time now, const cluster::ClusterSpec& spec) {
+  if (measures.unfinished.brokers.empty() || measures.failovers.empty()) return false;
+  const measure::Failover& last = measures.failovers.back();
+  return now < last.fault_at + last.at(measure::Phase::kActive).value_or(Duration{}) + detection_time(spec);
+}
+
 std::optional<Unsettled> pending_in(const measure::Measures& measures, const world::World& world,
-                                    const cluster::Workload& workload) {
+                                    const cluster::ClusterSpec& spec) {
   const auto is_open = [&](measure::Kind kind) {
     return std::ranges::any_of(measures.events, [&](const auto& entry) { return entry.kind == kind && entry.open; });
   };
   const measure::Unfinished& unfinished = measures.unfinished;
   if (unfinished.established || unfinished.ensemble_failover) return Unsettled::kQuorum;
   const auto runs_fenced = [&](const measure::Fenced& fenced) { return !fenced.to && world.exists(fenced.broker); };
-  if (is_open(measure::Kind::kBrokersFenced) || unfinished.silent_broker || !unfinished.brokers.empty() ||
-      measures.recovery.log_recovery_open || measures.recovery.catch_up_open ||
-      std::ranges::any_of(measures.fencings, runs_fenced)) {
+  if (is_open(measure::Kind::kBrokersFenced) || unfinished.silent_broker ||
+      awaits_brokers(measures, world.now(), spec) || measures.recovery.log_recovery_open ||
+      measures.recovery.catch_up_open || std::ranges::any_of(measures.fencings, runs_fenced)) {
     return Unsettled::kBrokers;
   }
   const auto lasts = [&](const measure::Missed& outage) {
-    return !outage.to && (outage.what != measure::Missed::What::kChanges || has_endless_load(workload));
+    return !outage.to && (outage.what != measure::Missed::What::kChanges || has_endless_load(spec.workload));
   };
   if (unfinished.recent_fault || (measures.availability && measures.availability->is_open()) ||
       std::ranges::any_of(measures.missed, lasts) ||
@@ -51,7 +60,7 @@ std::optional<Unsettled> pending_in(const measure::Measures& measures, const wor
 std::optional<Unsettled> pending_in(const scenario::Run& run, const cluster::ClusterSpec& spec) {
   if (!run.has_recovered()) return Unsettled::kQuorum;
   if (spec.brokers.empty()) return std::nullopt;
-  return pending_in(run.result().measures, run.plane().world(), spec.workload);
+  return pending_in(run.result().measures, run.plane().world(), spec);
 }
 
 }  // namespace

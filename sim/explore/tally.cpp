@@ -44,6 +44,7 @@ class Counter {
 
   [[nodiscard]] std::vector<std::string> faults() const {
     std::vector<std::string> texts;
+    texts.reserve(branch_.placements.size());
     for (const Placement& placement : branch_.placements) {
       texts.push_back(fmt::format("at {}: {}", kraft::line(placement.at), catalog_.label(placement)));
     }

@@ -33,7 +33,7 @@ struct SwarmFailure {
   std::string detail;
   Time violated_at{};
   std::uint64_t digest = 0;
-  std::string known_bug{};  // the known Kafka bug that ended the run; empty if the violation is unexplained
+  std::string known_bug{};    // the known Kafka bug that ended the run; empty if the violation is unexplained
   std::string expectation{};  // the first that failed, if that is the violation
   Coordination coordination{};
   std::string scenario{};  // the JSON that replays it
@@ -63,12 +63,12 @@ struct SwarmResult {
   std::uint64_t violated = 0;
   std::uint64_t events = 0;
   Duration simulated{};
-  std::uint64_t digest = 0;                           // of all runs' digests, whatever their order
+  std::uint64_t digest = 0;  // of all runs' digests, whatever their order
   struct Alike {
     std::uint64_t runs = 0;
     std::uint64_t seed = 0;  // of the first of them
   };
-  std::map<std::string, Alike> inconclusive;  // by reason
+  std::map<std::string, Alike> inconclusive;          // by reason
   std::map<std::string, std::uint64_t> faults;        // runs by kind of fault they had
   check::MarkerCounts markers{};                      // runs that met each
   std::vector<SwarmFailure> failures;                 // by seed
@@ -107,7 +107,7 @@ struct SwarmOptions {
   bool stop_at_first = false;  // the lowest seed that is violated: it and all before it count
   std::function<bool()> keep_going;
   SwarmEngine engine = SwarmEngine::kNative;
-  std::string release{};  // empty for the newest; see swarm_usage_error
+  std::string release{};                // empty for the newest; see swarm_usage_error
   const FaultSearch* search = nullptr;  // if set, it decides the scenarios, metadata modes and engine
   bool allow_known_bugs = false;        // a violation that a known Kafka bug explains neither fails nor stops it
   const UserProperty* property = nullptr;

@@ -59,7 +59,7 @@ def test_parts_of_different_swarms_are_not_mixed() -> None:
             kraftsim.merge([part, other])
     with pytest.raises(ValueError, match="in another part too"):
         kraftsim.merge([part, kraftsim.swarm("1-4")])
-    with pytest.raises(ValueError, match="only sweeps or only swarms"):
+    with pytest.raises(ValueError, match="only sweeps, only swarms or"):
         kraftsim.merge([part, kraftsim.sweep(kraftsim.Scenario(duration="1s"), "1")])
 
 

@@ -5,10 +5,9 @@ import pickle
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+import kraftsim
 import pytest
 from interrupts import interrupt_until_partial_result
-
-import kraftsim
 
 DEADLOCK = {"start": 5, "end": "5020ms", "faults": ["crash"], "seeds": "6-7"}
 QUORUM = {
@@ -45,6 +44,7 @@ def test_a_failure_carries_its_scenario(deadlock):
     assert failure.known_bug == "two_voter_deadlock" and deadlock.known_bugs == {failure.known_bug: failure.placements}
     assert kraftsim.replay(failure.scenario).run.invariant == failure.invariant
     assert all(window.width_ns > 0 for window in failure.windows)
+    assert failure.scenario.path.endswith("<explore>")  # so pytest saves it instead of naming the given file
     with pytest.raises(kraftsim.CheckFailed, match=r"LeaderElected(.|\n)*placements failed for this cause"):
         kraftsim.check(deadlock)
 
@@ -98,12 +98,16 @@ def test_the_plot_shows_the_worst_instant():
     found = kraftsim.explore(QUORUM, faults=["crash", "pause"], end="600ms")
     [axes] = found.plot().axes
     assert [points.get_label() for points in axes.collections] == ["crash", "pause"]
-    assert max(y for points in axes.collections for _, y in points.get_offsets()) == kraftsim.seconds(found.worst().value)
+    assert max(y for points in axes.collections for _, y in points.get_offsets()) == kraftsim.seconds(
+        found.worst().value
+    )
     with pytest.raises(KeyError, match="unavailable_controller_longest"):
         found.worst("records_lost")
 
 
-@pytest.mark.parametrize("options, name", [({"start": 3}, "start"), ({"end": 3}, "end"), ({"metrics": ["joy"]}, "metrics")])
+@pytest.mark.parametrize(
+    "options, name", [({"start": 3}, "start"), ({"end": 3}, "end"), ({"metrics": ["joy"]}, "metrics")]
+)
 def test_an_error_names_the_argument(options, name):
     with pytest.raises(ValueError, match=f"^{name}: expected"):
         kraftsim.explore(QUORUM, **options)

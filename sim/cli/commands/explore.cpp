@@ -47,6 +47,7 @@ void add_options(Options& options) {
       "with 2, also place a second fault during the recovery from the first");
   add_duration_option(options, "for", "", "time budget, such as 10m (default: none, or 1m with --depth 2)");
   add_duration_option(options, "length", "", "how long a fault lasts (default: longer than the failure detection)");
+  add_duration_option(options, "step", "", "also place faults this often between events (default: only after events)");
   add_duration_option(options, "settle", "60s", "simulated time to recover, beyond the faults and the duration");
   add_metric_option(options,
                     "report the worst instant for this metric; may be repeated (default: the longest outages)");
@@ -86,6 +87,7 @@ explore::Settings settings_of(const Arguments& arguments) {
                              .allow_known_bugs = flag(arguments, "allow-known-bugs"),
                              .stop_at_first = flag(arguments, "stop-at-first")};
   if (arguments.contains("length")) settings.length = duration(arguments, "length");
+  if (arguments.contains("step")) settings.step = duration(arguments, "step");
   for (const measure::Metric* metric : chosen_metrics(arguments)) settings.metrics.emplace_back(metric->name);
   return settings;
 }

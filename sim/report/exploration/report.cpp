@@ -105,13 +105,15 @@ std::vector<std::string> coverage(const Report& report) {
   const bool has_all = result.first_placements == plan.placements();
   const bool has_one_seed = plan.runs.size() == plan.modes.size();
   std::vector<std::string> all{fmt::format(
-      "Covered: {} {} of {} from {} to {}, with {} {} in {} mode{}. Another {} would have found a node or link "
-      "in "
-      "the same state, and were skipped.",
+      "Covered: {} {} of {} from {} to {}, with {} {} in {} mode{}.",
       has_all ? "all" : count_text(result.first_placements) + " of the", placements_text(plan.placements()),
       fmt::join(plan.types, ", "), kraft::line(kraft::Duration(plan.from_ns)), kraft::line(kraft::Duration(plan.to_ns)),
       has_one_seed ? "seed" : "seeds", plan.seeds, fmt::join(plan.modes, " and "),
-      plan.engine_release.empty() ? "" : " on Apache Kafka " + plan.engine_release, count_text(plan.equivalent()))};
+      plan.engine_release.empty() ? "" : " on Apache Kafka " + plan.engine_release)};
+  if (plan.equivalent() > 0) {
+    all.back() += fmt::format(" Another {} would have found a node or link in the same state, and were skipped.",
+                              count_text(plan.equivalent()));
+  }
   if (plan.depth > 1) {
     all.push_back(fmt::format(
         "Depth 2: {} of a second fault, which cover the whole recovery from {} of the {} first faults.",
@@ -132,6 +134,7 @@ std::vector<std::string> caveats(const Report& report) {
   const explore::Result& result = report.result;
   const auto runs = [](const explore::Occurrences& these) { return count_text(these.runs, "run", "runs"); };
   std::vector<std::string> all;
+  all.reserve(result.passed_with.size());
   for (const auto& [kind, loss] : result.passed_with) {
     all.push_back(
         fmt::format("{} passed with {}. The first is {}.", runs(loss), loss.text, example_text(report, loss.first)));

@@ -57,6 +57,11 @@ std::string worst_text(const Report& report) {
       }
       const explore::Worst& worst = of_mode->second.at(metric);
       text += fmt::format("{}: {}\n", title, value_text(metric, worst.value, worst.lower_bounds > 0));
+      if (worst.lower_bounds > 0) {
+        text +=
+            labelled("bound", fmt::format("in {} of {}, it had not ended when the run did, or was not measured in full",
+                                          count_text(worst.lower_bounds), count_text(worst.runs, "run", "runs")));
+      }
       text += labelled("first", run_text(worst.example.seed, worst.example.faults));
       text += command_line(report, "replay", worst.example.scenario) + "\n";
     }

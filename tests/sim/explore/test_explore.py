@@ -71,6 +71,52 @@ def test_a_window_is_where_the_fault_fails():
     assert codes == [0, 1, 1, 1, 0]
 
 
+def test_a_window_ends_where_a_timer_ends_the_failure():
+    scenario = QUORUM | {"expect": [{"metric": "unavailable_controller_longest", "max": {"below": "1800ms"}}]}
+    [failure] = explore(scenario, "--faults", "pause", "--to", "1s", code=1)["failures"]
+    assert len({window["fault"] for window in failure["windows"]}) == 1
+    for window in failure["windows"]:
+        last = window["from_ns"] + window["width_ns"] - 1
+        moved = ("--set", f"/faults/0/at={last}ns", "--set", "/duration=10s")
+        assert command("run", failure["file"], "--seed", "1", *moved).returncode == 1
+
+
+def test_a_step_adds_the_times_between_events():
+    options = ("--faults", "pause", "--to", "1s")
+    at_events, stepped = explore(QUORUM, *options), explore(QUORUM, *options, "--step", "50ms")
+    times = {point["at_ns"] for point in stepped["worst"][0]["points"]}
+    assert len(times & set(range(0, SECOND, SECOND // 20))) >= 15
+    assert 0 < stepped["placements"] - at_events["placements"] <= 3 * 19
+    assert stepped["worst"][0]["value"] >= at_events["worst"][0]["value"]
+    assert "were not tried" in " ".join(at_events["coverage"]) and "every 50ms" in " ".join(stepped["coverage"])
+
+
+def test_a_controller_that_succeeds_itself_settles():
+    scenario = {"duration": "2s", "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}}}
+    assert explore(scenario, "--faults", "crash", "--from", "1s", "--to", "1001ms")["doubts"] == []
+
+
+def test_no_controller_stays_down_if_a_fault_waits_for_one():
+    condition = {"node": "controller:1", "state": "caught_up", "timeout": "1m"}
+    fault = {"at": "1s", "when": condition, "crash": {"node": "controller:2", "restart_after": "1s"}}
+    scenario = QUORUM | {"duration": "10s", "faults": [fault]}
+    options = ("--faults", "crash", "--to", "1ns")
+    assert explore(scenario, *options)["placements"] == explore(QUORUM, *options)["placements"] - 3
+
+
+def test_a_default_type_that_cannot_be_placed_is_named():
+    cluster = {"combined": True, "controllers": {"count": 3}, "brokers": {"count": 3}, "topics": [{"partitions": 1}]}
+    report = explore({"duration": "2s", "cluster": cluster}, "--to", "1ns")
+    assert any(sentence.startswith("stall_disk is not placed") for sentence in report["coverage"])
+
+
+def test_a_migration_without_an_active_controller_is_not_live():
+    report = explore("operation_migration_dual_write", "--faults", "cut", "--from", "8s", "--to", "8000001us", code=1)
+    [failure] = report["failures"]
+    timeline = command("run", failure["file"], "--seed", "1").stdout
+    assert failure["invariant"] == "Expectation" and "no active controller until the end" in timeline
+
+
 def test_a_failure_replays_shrinks_and_explains():
     [failure] = explore(REMOVE_LEADER, *REMOVAL, code=1)["failures"]
     assert json.loads(Path(failure["file"]).read_text()) == failure["scenario"]
@@ -225,6 +271,7 @@ def test_the_page_plots_each_type_and_escapes_names():
         (["--to", "3s"], "--to: expected at most the scenario's duration (2s)"),
         (["--from", "1s", "--to", "1s"], "--from: expected a time"),
         (["--from", "soon"], "--from:"),
+        (["--step", "1ns"], "--step: expected a duration from 10us"),
         (["--depth", "3"], "--depth: expected 1 or 2"),
         (["--metric", "joy"], "--metric"),
         (["--seeds", "1-99999"], "--seeds: expected at most"),
