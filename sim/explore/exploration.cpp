@@ -101,7 +101,8 @@ std::vector<std::string> omitted_faults(const Catalog& catalog, const Settings& 
 
 std::string timing_note(const Catalog& catalog) {
   if (const std::optional<Duration> step = catalog.step()) {
-    return fmt::format("Between events, faults were placed every {}.", kraft::line(*step));
+    return fmt::format("Between events, any faults of nodes, links and disks were placed every {}.",
+                       kraft::line(*step));
   }
   return "Times between two events were not tried. A fault there finds the same state, but meets the timers at "
          "another point, so its outage can be longer; --step adds such times.";

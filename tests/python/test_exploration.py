@@ -111,3 +111,12 @@ def test_the_plot_shows_the_worst_instant():
 def test_an_error_names_the_argument(options, name):
     with pytest.raises(ValueError, match=f"^{name}: expected"):
         kraftsim.explore(QUORUM, **options)
+
+
+def test_the_scenario_of_a_swarm_failure_does_not_name_the_given_file(tmp_path):
+    given = tmp_path / "given.json"
+    limit = {"metric": "unavailable_controller_longest", "max": {"below": "1ms"}}
+    given.write_text(json.dumps(QUORUM | {"duration": "20s", "expect": [limit]}))
+    failure = kraftsim.swarm("1-20", scenario=given, faults=["crash"]).failures[0]
+    assert failure.scenario.path == str(tmp_path / f"<swarm seed {failure.seed}>")
+    assert kraftsim.replay(failure.scenario).run.digest == failure.digest
