@@ -65,6 +65,7 @@ def explore(  # noqa: PLR0913
     - seconds: the time budget. Default: none, or 60 at depth 2.
     - length: how long a fault lasts. Default: longer than the cluster needs to detect a failure.
     - step: also place faults this often between events, which matters for the length of an outage.
+      Default: 10 ms if the scenario has expectations. A property does not set it.
     - settle: the simulated time to recover, beyond the faults and the scenario's duration.
     - metrics: those for which to find the worst instant. Default: the longest outages.
     - holds, fails: your own property, as for `check`. It is evaluated on each run that passed, from several threads.

@@ -20,7 +20,7 @@ struct Branch {
 };
 
 /// Always has a liveness check: `liveness` in KRaft mode, and otherwise an expectation. It does not change, so threads
-/// share it.
+/// share it. With expectations of its own, it has a step by default.
 class Variant {
  public:
   /// `document` is from scenario::mode_document. Throws ScenarioError.

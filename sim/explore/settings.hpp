@@ -20,7 +20,7 @@ struct Settings {
   Duration from{};
   std::optional<Duration> to{};      // none: the scenario's duration
   std::optional<Duration> length{};  // of a fault; none: derived from the cluster's timeouts
-  std::optional<Duration> step{};    // faults of nodes and links are also placed this often; none: only after changes
+  std::optional<Duration> step{};    // faults of nodes and links are also placed this often; none: see Variant
   Duration settle = std::chrono::seconds(60);  // the time to recover, after the faults and the scenario's duration
   std::int64_t depth = 1;                      // faults per run, 1 or 2
   std::vector<std::string> metrics{};          // empty: the longest outages

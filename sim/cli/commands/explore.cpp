@@ -47,7 +47,8 @@ void add_options(Options& options) {
       "with 2, also place a second fault during the recovery from the first");
   add_duration_option(options, "for", "", "time budget, such as 10m (default: none, or 1m with --depth 2)");
   add_duration_option(options, "length", "", "how long a fault lasts (default: longer than the failure detection)");
-  add_duration_option(options, "step", "", "also place faults this often between events (default: only after events)");
+  add_duration_option(options, "step", "",
+                      "also place faults this often between events (default: 10ms with expectations)");
   add_duration_option(options, "settle", "60s", "simulated time to recover, beyond the faults and the duration");
   add_metric_option(options,
                     "report the worst instant for this metric; may be repeated (default: the longest outages)");

@@ -73,7 +73,7 @@ def test_a_window_is_where_the_fault_fails():
 
 def test_a_window_ends_where_a_timer_ends_the_failure():
     scenario = QUORUM | {"expect": [{"metric": "unavailable_controller_longest", "max": {"below": "1800ms"}}]}
-    [failure] = explore(scenario, "--faults", "pause", "--to", "1s", code=1)["failures"]
+    [failure] = explore(scenario, "--faults", "pause", "--to", "1s", "--step", "1s", code=1)["failures"]
     assert len({window["fault"] for window in failure["windows"]}) == 1
     for window in failure["windows"]:
         last = window["from_ns"] + window["width_ns"] - 1
@@ -89,6 +89,13 @@ def test_a_step_adds_the_times_between_events():
     assert 0 < stepped["placements"] - at_events["placements"] <= 3 * 19
     assert stepped["worst"][0]["value"] >= at_events["worst"][0]["value"]
     assert "were not tried" in " ".join(at_events["coverage"]) and "every 50ms" in " ".join(stepped["coverage"])
+
+
+def test_a_limit_is_also_checked_between_events():
+    scenario = QUORUM | {"expect": [{"metric": "unavailable_controller_longest", "max": {"below": "2500ms"}}]}
+    del scenario["warm_up"]
+    assert explore(scenario, "--faults", "crash,pause", "--step", "2s")["failures"] == []
+    assert explore(scenario, "--faults", "crash,pause", code=1)["failures"][0]["invariant"] == "Expectation"
 
 
 def test_a_controller_that_succeeds_itself_settles():
@@ -167,7 +174,7 @@ def test_the_worst_instant_is_the_maximum_and_replays():
 
 
 def test_an_expectation_fails_exactly_if_the_worst_instant_exceeds_it():
-    options = ("--faults", "pause", "--to", "600ms")
+    options = ("--faults", "pause", "--to", "600ms", "--step", "10ms")
     worst = explore(QUORUM, *options)["worst"][0]["value"]
 
     def limited(limit):
