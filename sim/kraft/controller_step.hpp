@@ -25,6 +25,9 @@ struct ControllerStep {
   kraft::Time wake_at = kraft::kNever;
   std::vector<kraft::records::MetadataRecords> writes{};  // only in a cluster with an external engine
   std::vector<world::PayloadRef> responses{};             // each is a KraftPayload with an Rpc
+
+  /// After a pause, a request can reach the queue before the controller's thread runs. A later step then handles it.
+  [[nodiscard]] bool has_only_queued_request() const { return arrival && wake_at <= *arrival; }
 };
 
 }  // namespace kraftsim::kraft_host

@@ -152,7 +152,15 @@ void ControllerAudit::follow(const kraft_host::ControllerStep& step, const kraft
   }
   if (term.sessions) add(term.sessions->check(step, body, response), findings);
   if (term.elections) add(term.elections->check(step), findings);
-  if (term.model) predict(step, body, response, process, findings);
+  const bool had_queued_requests = std::exchange(term.has_queued_requests, step.has_only_queued_request());
+  if (term.model && (had_queued_requests || term.has_queued_requests)) {
+    // The records of such a step cannot be attributed to one request or task.
+    if (body != nullptr && holds_alternative<kraft::node::BrokerHeartbeatRequest>(*body)) {
+      term.model->lose_track_of_heartbeats();
+    }
+  } else if (term.model) {
+    predict(step, body, response, process, findings);
+  }
   for (const kraft::records::MetadataRecords& records : step.writes) {
     stale_.update(*step.before, records);
     if (term.model) term.model->observe(*step.before, records);

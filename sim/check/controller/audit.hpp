@@ -47,6 +47,7 @@ class ControllerAudit {
     std::optional<BrokerSessions> sessions;  // both are dropped when the clock is set back
     std::optional<PeriodicElections> elections;
     std::optional<kraft::differential::ReferenceModel> model;
+    bool has_queued_requests = false;  // that the controller's thread has not handled yet
   };
   struct Process {
     std::uint64_t incarnation = 0;

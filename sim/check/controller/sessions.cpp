@@ -18,7 +18,14 @@ BrokerSessions::BrokerSessions(const kraft::node::ControllerConfig& config,
 
 std::optional<Finding> BrokerSessions::check(const kraft_host::ControllerStep& step, const kraft::node::Body* request,
                                              const kraft::node::Body* response) {
-  std::optional<Finding> finding = check_fenced(step, request);
+  if (const auto* heartbeat = request == nullptr ? nullptr : get_if<kraft::node::BrokerHeartbeatRequest>(request)) {
+    const kraft::metadata::Broker* broker = step.before->brokers.find(heartbeat->broker_id);
+    if (heartbeat->want_fence || heartbeat->want_shut_down || (broker != nullptr && broker->in_controlled_shutdown)) {
+      leaving_.push_back(heartbeat->broker_id);
+    }
+  }
+  std::optional<Finding> finding = check_fenced(step);
+  if (!step.has_only_queued_request()) leaving_.clear();
   const auto* registration = request == nullptr ? nullptr : get_if<kraft::node::BrokerRegistrationRequest>(request);
   if (!finding && registration != nullptr && response != nullptr &&
       kraft::node::error_of(*response) == kraft::Error::kDuplicateBrokerRegistration) {
@@ -44,18 +51,14 @@ void BrokerSessions::note_contact(const kraft_host::ControllerStep& step, const 
 }
 
 /// Finds a broker that the step has fenced, or replaced by another incarnation, without that broker's request.
-std::optional<Finding> BrokerSessions::check_fenced(const kraft_host::ControllerStep& step,
-                                                    const kraft::node::Body* request) {
+std::optional<Finding> BrokerSessions::check_fenced(const kraft_host::ControllerStep& step) {
   if (step.before->brokers == step.after->brokers) return std::nullopt;
-  const auto* heartbeat = request == nullptr ? nullptr : get_if<kraft::node::BrokerHeartbeatRequest>(request);
   for (const auto& [id, before] : step.before->brokers) {
     const kraft::metadata::Broker* after = step.after->brokers.find(id);
     if (before.fenced || after == nullptr || !after->fenced) continue;
     fencing_.reset();
-    const bool may_leave = heartbeat != nullptr && heartbeat->broker_id == id &&
-                           (heartbeat->want_fence || heartbeat->want_shut_down || before.in_controlled_shutdown);
     const kraft::Time contact = contacts_[id].earliest;
-    if (may_leave || contact <= step.now - timeout_) continue;
+    if (std::ranges::count(leaving_, id) > 0 || contact <= step.now - timeout_) continue;
     return Finding{
         .card = &kHonoured,
         .detail = *failure("n", step.node, after->epoch == before.epoch ? " fenced" : " replaced", " broker ", id,

@@ -4,6 +4,7 @@
 
 #include <boost/container/flat_map.hpp>
 #include <optional>
+#include <vector>
 
 #include "core/node/config.hpp"
 #include "core/node/message.hpp"
@@ -46,14 +47,14 @@ class BrokerSessions {
   };
 
   void note_contact(const kraft_host::ControllerStep& step, const kraft::node::Body& request);
-  [[nodiscard]] std::optional<Finding> check_fenced(const kraft_host::ControllerStep& step,
-                                                    const kraft::node::Body* request);
+  [[nodiscard]] std::optional<Finding> check_fenced(const kraft_host::ControllerStep& step);
   [[nodiscard]] std::optional<Finding> check_duplicate(const kraft_host::ControllerStep& step, kraft::NodeId broker);
   [[nodiscard]] std::optional<Finding> check_silent(const kraft_host::ControllerStep& step);
 
   kraft::Duration timeout_;
   kraft::Duration heartbeat_timeout_;
   boost::container::flat_map<kraft::NodeId, Contact> contacts_;
+  std::vector<kraft::NodeId> leaving_;  // whose heartbeats may get them fenced when the controller next runs
   kraft::Time next_scan_{};
   Overdue fencing_;
   bool has_had_contact_ = false;  // with any broker

@@ -6,7 +6,7 @@ Kafka 4.4.0 fenced exactly one of three brokers after 14 of 24 pauses, and none 
 from collections import Counter
 
 import pytest
-from scenario_cli import samples
+from scenario_cli import on_scenario, samples
 
 
 def fenced(seeds, **keys):
@@ -29,3 +29,20 @@ def test_it_fences_one_broker_in_some_runs_and_none_in_the_others(engine, reques
 
 def test_before_kafka_4_it_fences_every_broker():
     assert fenced(5, kafka="3.9.2") == {3: 5}
+
+
+@pytest.mark.engine
+def test_a_request_that_is_queued_before_the_controller_resumes_violates_no_invariant(kafka_engine):
+    kafka_engine("4.4.0")
+    scenario = {
+        "duration": "8s",
+        "engine": "kafka",
+        "kafka": "4.4.0",
+        "cluster": {"controllers": {"count": 1}, "brokers": {"count": 2}},
+        "workload": [{"create_topics": {"every": "1s"}}],
+        "faults": [
+            {"at": "1s", "pause": {"node": "controller:1", "for": "2600ms"}},
+            {"between": ["1s", "3s"], "stop": {"node": "broker:1"}},
+        ],
+    }
+    assert "violated" not in on_scenario("sweep", scenario, "--seeds", "1-12", "--quiet")
