@@ -41,6 +41,7 @@ class Controller {
   void step(Time now, Input&& input, metadata::ApplyCache& cache, Effects& effects);
   /// Moves the next run of each periodic task, which changes `wake_at`.
   void reschedule(Time now, const NextRun& next_run);
+  void set_rng(const Rng& placement_rng) { placement_rng_ = placement_rng; }
 
   // ---- views ----
   [[nodiscard]] const Ref<metadata::Image>& committed_image() const { return loader_.image(); }

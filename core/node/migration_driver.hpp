@@ -135,6 +135,7 @@ class MigrationDriver {
   /// `ids` draws the ids of rules of access, which have none in ZooKeeper.
   MigrationDriver(const MigrationConfig& config, NodeId self, Rng ids, Time now)
       : config_(config), self_(self), ids_(ids), poll_at_(now), image_(share<metadata::Image>()) {}
+  void set_rng(const Rng& ids) { ids_ = ids; }
 
   void step(Time now, MigrationInput&& input, MigrationEffects& effects);
 

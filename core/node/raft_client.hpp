@@ -57,6 +57,11 @@ class BasicRaftClient {
   {
     replica_.reschedule(now, next_run);
   }
+  void set_rng(const Rng& rng)
+    requires std::same_as<Replica, raft::Replica>
+  {
+    replica_.set_rng(rng);
+  }
 
   [[nodiscard]] const Replica& replica() const { return replica_; }
 

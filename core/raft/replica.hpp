@@ -44,6 +44,8 @@ class Replica {
   void reschedule(Time now, const NextRun& next_run) {
     kraft::reschedule(next_clean_, "log cleaning", config_.clean_interval, now, next_run);
   }
+  /// The host supplies the randomness, and may replace it between steps.
+  void set_rng(const Rng& rng) { rng_ = rng; }
 
   // ---- views ----
   [[nodiscard]] const Config& config() const { return config_; }

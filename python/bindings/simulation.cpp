@@ -141,10 +141,14 @@ void bind_simulation(py::module_& module) {
              return live.away([&](Simulation& simulation, const auto& stop) { return simulation.inject(fault, stop); });
            },
            py::arg("fault"))
-      .def("fork", [](Live& live) {
-        if (!live.see().uses_external_engine()) return Live(live);
-        return Live(live.away([](Simulation& simulation, const auto& stop) { return Simulation(simulation, stop); }));
-      })
+      .def("fork",
+           [](Live& live, std::optional<std::uint64_t> seed) {
+             if (!seed && !live.see().uses_external_engine()) return Live(live);
+             return Live(live.away([&](Simulation& simulation, const auto& stop) {
+               return seed ? simulation.fork(*seed, stop) : Simulation(simulation, stop);
+             }));
+           },
+           py::arg("seed"))
       .def("so_far",
            [](const Live& live, const ScenarioPtr& scenario) {
              return report::run_json(report::this_build(), *scenario, {live.see().so_far()});

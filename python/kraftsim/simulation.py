@@ -223,14 +223,22 @@ class Simulation:
         """
         return self._told(self._live.inject(json.dumps(_with_targets(plain(fault)), allow_nan=False)))
 
-    def fork(self) -> Simulation:
-        """Returns an independent copy of the simulation. Both continue with the same random number sequence.
+    def fork(self, seed: int | None = None) -> Simulation:
+        """Returns an independent copy of the simulation.
+
+            sim.run_until("10s")
+            runs = [sim.fork(seed=seed).finish() for seed in range(100)]
+
+        - seed: the copy draws other random numbers from now on, and its scenario records that under "reseed". Values
+          that were already drawn, such as a running election timeout, remain. At time 0 the copy also repeats the
+          warm-up, so it is an independent run. Default: both continue with the same random number sequence.
 
         On the Kafka engine the copy replays the run so far in another JVM, which takes as long as the run has taken.
         """
+        seed = None if seed is None else checked(seed)
         other = object.__new__(Simulation)
         with engine_for(one_mode(self._scenario, self.coordination)):
-            other._scenario, other.seed, other._live = self._scenario, self.seed, self._live.fork()
+            other._scenario, other.seed, other._live = self._scenario, self.seed, self._live.fork(seed)
         other._panels = []
         return other
 

@@ -757,6 +757,19 @@ class Dns(SpecObject):
 
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)
+class Reseed(SpecObject):
+    """A time from which the run draws other random numbers. Values that were drawn earlier, such as a running election
+    timeout or the time of a fault with `between`, remain.
+
+    - at: The time. At 0 the warm-up is reseeded too, which gives an independent run.
+    - seed: The seed, as a string. It is combined with the run's seed.
+    """
+
+    at: Duration
+    seed: str
+
+
+@dataclass(frozen=True, kw_only=True, repr=False, eq=False)
 class Condition(SpecObject):
     """The event or condition that a fault waits for.
 
@@ -1951,6 +1964,7 @@ class ScenarioFields(TypedDict, total=False):
       requires the cluster to recover (kraft only).
     - sometimes: Coverage markers that a sweep must hit at least once. Otherwise the sweep is inconclusive (kraft
       only).
+    - reseed: Times at which all random streams are reseeded. `Simulation.fork(seed=...)` records them.
     - replay: The run that this file reproduces with `kraftsim replay`.
     """
 
@@ -1983,8 +1997,9 @@ class ScenarioFields(TypedDict, total=False):
     expect: Sequence[Expectation]
     liveness: Liveness
     sometimes: Sequence[Literal["split_vote", "pre_vote_denied", "vote_denied", "vote_denied_stale_log", "vote_repeated", "check_quorum_resignation", "leader_without_majority", "stale_leader_fenced", "truncation", "diverging_fetch", "restart_as_resigned", "restart_as_candidate", "unsynced_lost", "voters_changed", "voter_change_refused", "voter_change_inherited", "voter_change_rolled_back", "leader_removed_itself", "vote_by_observer", "auto_joined", "wiped_voter_replaced", "log_cut", "below_log_start", "snapshot_fetched", "snapshot_in_chunks", "snapshot_gone", "snapshot_during_voter_change", "snapshot_changed_voters"]]
+    reseed: Sequence[Reseed]
     replay: Replay
 
 
 _SCENARIO_KEYS = {"schema": "$schema"}
-_SCENARIO_CLASSES = {"migration": "Migration", "cluster": "Cluster", "deployment": "Deployment", "network": "Network", "disk": "Disk", "pauses": "Pauses", "recovery": "Recovery", "raft_paper": "RaftPaper", "workload": "Workload", "faults": "Fault", "expect": "Expectation", "liveness": "Liveness", "replay": "Replay"}
+_SCENARIO_CLASSES = {"migration": "Migration", "cluster": "Cluster", "deployment": "Deployment", "network": "Network", "disk": "Disk", "pauses": "Pauses", "recovery": "Recovery", "raft_paper": "RaftPaper", "workload": "Workload", "faults": "Fault", "expect": "Expectation", "liveness": "Liveness", "reseed": "Reseed", "replay": "Replay"}

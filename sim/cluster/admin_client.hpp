@@ -22,6 +22,7 @@
 #include "sim/cluster/metadata_message.hpp"
 #include "sim/cluster/reason.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::cluster {
 
@@ -69,6 +70,7 @@ class AdminClient {
   /// Refreshes the metadata and closes connections as needed.
   [[nodiscard]] Due poll(world::World& world);
   [[nodiscard]] Time wake_at() const;
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   struct State {

@@ -222,6 +222,8 @@ class ControlPlane {
   virtual void begin_warm_up(Duration /*length*/) {}
   /// Moves the selected periodic timers of the running processes and of the clients.
   virtual void apply_phases(TimerPhases& phases) = 0;
+  /// Reseeds the streams of the nodes, the clients and the world.
+  virtual void reseed(const engine::Reseed& reseed) = 0;
 
   /// What was observed since the last call; empties the list.
   virtual void take_observations(std::vector<Observation>& out) = 0;

@@ -13,6 +13,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/periodic.hpp"
 #include "core/base/time.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::cluster {
 
@@ -39,6 +40,7 @@ class TimerPhases {
   [[nodiscard]] kraft::Duration longest_heartbeat() const { return longest_heartbeat_; }
   /// For the periodic tasks of a node. This object must outlive the result.
   [[nodiscard]] kraft::NextRun tasks(kraft::NodeId node, std::size_t index = 0) const;
+  void reseed(const engine::Reseed& reseed) { reseed.apply(seed_); }
 
  private:
   /// Uniform, positive and at most the period.

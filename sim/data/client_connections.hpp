@@ -11,6 +11,7 @@
 #include "core/base/rng.hpp"
 #include "sim/data/client_effects.hpp"
 #include "sim/data/config.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/happening.hpp"
 
 namespace kraftsim::data {
@@ -53,6 +54,7 @@ class ClientConnections {
   void lost(Endpoint endpoint);
   /// The process has ended.
   void clear() { connections_.clear(); }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   enum class State : std::uint8_t { kClosed, kConnecting, kReady };

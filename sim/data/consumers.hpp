@@ -14,6 +14,7 @@
 #include "sim/data/client_metadata.hpp"
 #include "sim/data/client_reasons.hpp"
 #include "sim/data/group_member.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::data {
 
@@ -33,6 +34,7 @@ class Consumers {
   [[nodiscard]] Time wake_at() const;
 
   void reschedule(Time now, const kraft::NextRun& next_run) { metadata_.reschedule(now, next_run); }
+  void reseed(const engine::Reseed& reseed) { connections_.reseed(reseed); }
 
  private:
   struct Partition {

@@ -361,4 +361,14 @@ void DataPlane::partition_created(world::World& world, PartitionIndex partition)
   }
 }
 
+void DataPlane::reseed(const engine::Reseed& reseed) {
+  for (Client& client : clients_) {
+    if (auto* const producers = get_if<Producers>(&client)) {
+      producers->reseed(reseed);
+    } else {
+      get<Consumers>(client).reseed(reseed);
+    }
+  }
+}
+
 }  // namespace kraftsim::data

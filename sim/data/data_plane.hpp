@@ -26,6 +26,7 @@
 #include "sim/data/partitions_in_use.hpp"
 #include "sim/data/producers.hpp"
 #include "sim/data/replica_manager.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/world.hpp"
 
 namespace kraftsim::cluster {
@@ -106,6 +107,7 @@ class DataPlane {
   [[nodiscard]] std::vector<cluster::Fact> take_facts() { return std::exchange(facts_, {}); }
   /// The timeouts and rejections that brokers encountered as leaders or followers, by broker.
   [[nodiscard]] std::vector<std::pair<NodeId, cluster::Reason>> take_reasons() { return std::exchange(reasons_, {}); }
+  void reseed(const engine::Reseed& reseed);
 
  private:
   struct Broker {

@@ -17,6 +17,7 @@
 #include "sim/data/client_reasons.hpp"
 #include "sim/data/message.hpp"
 #include "sim/data/producer_buffer.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::data {
 
@@ -40,6 +41,8 @@ class Producers {
     kraft::reschedule(next_write_, "write", these_.every, now, next_run);
     metadata_.reschedule(now, next_run);
   }
+  void reseed(const engine::Reseed& reseed) { connections_.reseed(reseed); }
+
  private:
   struct Written {
     Time at{};

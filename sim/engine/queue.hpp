@@ -21,6 +21,7 @@
 #include "core/base/check.hpp"
 #include "core/base/rng.hpp"
 #include "core/base/time.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::engine {
 
@@ -107,6 +108,9 @@ class EventQueue {
   /// Events still to come, cancelled ones not counted.
   [[nodiscard]] std::size_t pending() const { return pending_; }
   [[nodiscard]] EventId last_id() const { return last_id_; }
+  void reseed(const Reseed& reseed) {
+    if (ties_) reseed.apply(*ties_);
+  }
 
  private:
   struct Key {

@@ -18,6 +18,7 @@
 #include "core/node/message.hpp"
 #include "sim/cluster/admin_client.hpp"
 #include "sim/cluster/control_plane.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/kraft/host.hpp"
 #include "sim/world/payload.hpp"
 
@@ -65,6 +66,7 @@ class Clients {
   void give_up_quorum_changes(Effects& effects);
   /// Ends the operation, if it is still open; `error` is empty for success.
   void finish(std::uint64_t id, const std::string& error, Effects& effects);
+  void reseed(const engine::Reseed& reseed) { admin_.reseed(reseed); }
 
  private:
   void ask(Time now, std::uint64_t id, NodeId broker, const std::vector<Host>& hosts, Effects& effects);

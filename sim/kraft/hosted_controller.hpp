@@ -25,6 +25,10 @@ class HostedController {
   void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
     if (native_) native_->reschedule(now, next_run);
   }
+  /// An external controller is reseeded with its Raft client.
+  void reseed(std::uint64_t seed) {
+    if (native_) native_->set_rng(kraft::Rng(seed));
+  }
 
   [[nodiscard]] const kraft::Ref<kraft::metadata::Image>& committed_image() const {
     return native_ ? native_->committed_image() : external_->state().committed_image;

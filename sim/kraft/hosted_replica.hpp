@@ -28,6 +28,9 @@ class HostedReplica {
   void reschedule(kraft::Time now, const kraft::NextRun& next_run) {
     if (native_) native_->reschedule(now, next_run);
   }
+  void reseed(kraft::Time now, std::uint64_t seed) {
+    native_ ? native_->set_rng(kraft::Rng(seed)) : external_->reseed(now, seed);
+  }
   /// nullptr for an external client.
   [[nodiscard]] const kraft::raft::Replica* native_replica() const { return native_ ? &own() : nullptr; }
   /// nullptr for a native client.

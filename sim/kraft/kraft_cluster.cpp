@@ -774,4 +774,18 @@ std::vector<std::string> KraftCluster::describe() const {
   return lines;
 }
 
+void KraftCluster::reseed(const engine::Reseed& reseed) {
+  for (Host& host : hosts_) {
+    host.service.reseed(reseed);
+    reseed.apply(host.start_rng);
+    if (!host.process.raft) continue;
+    host.process.raft->reseed(world_->local_now(host.id), host.start_rng.next());
+    if (auto* const controller = get_if<HostedController>(&host.process.above))
+      controller->reseed(host.start_rng.next());
+  }
+  clients_.reseed(reseed);
+  if (world_.is_own()) world_->reseed(reseed);
+  if (data_.is_own()) data_->reseed(reseed);
+}
+
 }  // namespace kraftsim::kraft_host

@@ -98,6 +98,7 @@ class KraftCluster final : public cluster::ControlPlane {
   void give_up_quorum_changes() override;
   [[nodiscard]] bool ready() const override;
   void apply_phases(cluster::TimerPhases& phases) override;
+  void reseed(const engine::Reseed& reseed) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 

@@ -11,6 +11,7 @@
 #include "core/node/message.hpp"
 #include "sim/cluster/spec.hpp"
 #include "sim/engine/quantiles.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::kraft_host {
 
@@ -50,6 +51,7 @@ class ServiceTimer {
   [[nodiscard]] kraft::Duration sample(Service service, std::int64_t count) {
     return count == 0 ? kraft::Duration{} : sample(service) * count;
   }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   std::array<engine::Quantiles, kServices> times_;

@@ -158,6 +158,17 @@ void MigrationCluster::apply_phases(cluster::TimerPhases& phases) {
   phases_ = phases;
 }
 
+void MigrationCluster::reseed(const engine::Reseed& reseed) {
+  world_.reseed(reseed);
+  data_.reseed(reseed);
+  kraft_.reseed(reseed);
+  zookeeper_.reseed(reseed);
+  for (auto& [id, driver] : drivers_) driver.reseed(reseed);
+  shell_.reseed(reseed);
+  operator_.reseed(reseed);
+  if (phases_) phases_->reseed(reseed);
+}
+
 void MigrationCluster::randomise_restarted_timers() {
   if (!phases_) return;
   phases_ = phases_->after_restarts();

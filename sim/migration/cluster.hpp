@@ -108,6 +108,7 @@ class MigrationCluster final : public cluster::ControlPlane, private Parts {
   [[nodiscard]] bool ready() const override { return zookeeper_.ready(); }
   void begin_warm_up(Duration length) override { operator_.postpone(length); }
   void apply_phases(cluster::TimerPhases& phases) override;
+  void reseed(const engine::Reseed& reseed) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 

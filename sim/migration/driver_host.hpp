@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/node/migration_driver.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/migration/names.hpp"
 #include "sim/migration/session.hpp"
 #include "sim/zookeeper/channels.hpp"
@@ -60,6 +61,12 @@ class DriverHost {
   [[nodiscard]] bool has_lost_answers() const { return session_.has_lost_answers(); }
   /// nullptr: it takes no part, or is down.
   [[nodiscard]] const kraft::node::MigrationDriver* driver() const { return driver_ ? &*driver_ : nullptr; }
+  void reseed(const engine::Reseed& reseed) {
+    reseed.apply(seed_);
+    costs_.reseed(reseed);
+    session_.reseed(reseed);
+    if (driver_) driver_->set_rng(kraft::Rng::stream(seed_, self_.value(), "migration.later ids"));
+  }
 
  private:
   struct RequestBatch;

@@ -11,6 +11,7 @@
 #include "core/base/rng.hpp"
 #include "sim/cluster/node_restart.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::migration {
 
@@ -50,6 +51,7 @@ class Operator {
   [[nodiscard]] bool is_done() const { return tasks_.empty(); }
   /// From the rollback's removal of the KRaft controllers until a second attempt starts new ones.
   [[nodiscard]] bool has_deprovisioned() const { return has_deprovisioned_; }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   void add_roll(const cluster::ClusterSpec& spec, Mode mode, const std::string& how);

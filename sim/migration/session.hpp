@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/reseed.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/effects.hpp"
 #include "sim/zookeeper/requests.hpp"
@@ -39,6 +40,10 @@ class Session {
   [[nodiscard]] std::optional<std::vector<zookeeper::Result>> take_answers() { return std::exchange(answers_, {}); }
   /// The session expired before that.
   [[nodiscard]] bool take_loss() { return std::exchange(lost_, false); }
+  void reseed(const engine::Reseed& reseed) {
+    reseed.apply(seed_);
+    if (client_) client_->reseed(reseed);
+  }
 
  private:
   void absorb(Time now, zookeeper::ClientEffects& client, zookeeper::Effects& fx);

@@ -12,6 +12,7 @@
 #include "sim/cluster/admin_callers.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace kraftsim::scenario {
@@ -36,6 +37,7 @@ class ClientLoad {
   [[nodiscard]] bool awaits_quorum_change() const { return !quorum_changes_.empty(); }
   /// For an operation that is built elsewhere.
   [[nodiscard]] std::uint64_t next_operation() { return ++operations_; }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   /// The call of one client, and those of its rivals.

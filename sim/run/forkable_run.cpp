@@ -44,6 +44,12 @@ void ForkableRun::add(const cluster::Fault& fault) {
   if (history_) record({.kind = Call::Kind::kAddFault, .fault = std::make_shared<const cluster::Fault>(fault)});
 }
 
+void ForkableRun::add(const Reseeding& reseeding) {
+  expect_intact();
+  run_.add(reseeding);
+  if (history_) record({.kind = Call::Kind::kReseed, .reseeding = reseeding});
+}
+
 void ForkableRun::trace() {
   expect_intact();
   run_.trace();
@@ -82,6 +88,7 @@ Run ForkableRun::replay(const History& history, const Stop& stop) {
       switch (call.kind) {
         case Call::Kind::kStep: replayed.step_until(call.until); break;
         case Call::Kind::kAddFault: replayed.add(*call.fault); break;
+        case Call::Kind::kReseed: replayed.add(call.reseeding); break;
         case Call::Kind::kTrace: replayed.trace(); break;
         case Call::Kind::kTakeTrace: static_cast<void>(replayed.take_trace()); break;
       }

@@ -36,16 +36,18 @@ class ForkableRun {
   // As in Run.
   bool step_until(Time until);
   void add(const cluster::Fault& fault);
+  void add(const Reseeding& reseeding);
   void trace();
   [[nodiscard]] std::vector<engine::TraceEntry> take_trace();
 
  private:
   struct Call {
-    enum class Kind : std::uint8_t { kStep, kAddFault, kTrace, kTakeTrace };
+    enum class Kind : std::uint8_t { kStep, kAddFault, kReseed, kTrace, kTakeTrace };
     Kind kind{};
     Time until{};
     std::uint64_t repeats = 1;
     std::shared_ptr<const cluster::Fault> fault{};
+    Reseeding reseeding{};
   };
   struct History {
     const Scenario* scenario = nullptr;

@@ -61,6 +61,14 @@ std::unique_ptr<cluster::ControlPlane> build(const cluster::ClusterSpec& spec, s
   return std::make_unique<zookeeper::ZookeeperCluster>(spec, world);
 }
 
+/// The warm-up determines the roles and the timer phases, so a reseeding at time 0 applies before it.
+std::uint64_t initial_seed(const Scenario& scenario, std::uint64_t seed) {
+  for (const Reseeding& reseeding : scenario.reseed) {
+    if (reseeding.at == Time{}) engine::Reseed(reseeding.seed).apply(seed);
+  }
+  return seed;
+}
+
 /// An expectation that was judged before the end, or without its disks, names nothing that was broken.
 void end_inconclusive(RunResult& result, std::string detail) {
   result.verdict = Verdict::kInconclusive;
@@ -94,12 +102,13 @@ Run::Run(const Scenario& scenario, Coordination coordination, std::uint64_t seed
     : scenario_(&scenario),
       spec_(&scenario.spec(coordination)),
       seed_(seed),
-      plane_(build(*spec_, seed, options)),
+      stream_seed_(initial_seed(scenario, seed)),
+      plane_(build(*spec_, stream_seed_, options)),
       recorder_(*spec_),
       judge_(*spec_),
-      strokes_(scenario.faults, *spec_, seed),
-      pauses_(*spec_, seed),
-      load_(*spec_, seed),
+      strokes_(scenario.faults, *spec_, stream_seed_),
+      pauses_(*spec_, stream_seed_),
+      load_(*spec_, stream_seed_),
       verdict_only_(options.verdict_only),
       has_mistakes_(!cluster::mistakes_in_files(*spec_).empty()),
       ends_at_(Time{} + (has_mistakes_ ? kMistakenStartLimit : kStartLimit)) {
@@ -135,7 +144,7 @@ void Run::continue_as(const Scenario& variant) {
   scenario_ = &variant;
   if (!variant.expect.empty()) plane_->world().note_obstructions();
   ends_at_ = *began_ + variant.duration;
-  Strokes strokes(variant.faults, *spec_, seed_);
+  Strokes strokes(variant.faults, *spec_, stream_seed_);
   strokes.begin_in_place_of(strokes_, plane_->world());
   strokes_ = std::move(strokes);
 }
@@ -153,7 +162,7 @@ bool Run::has_recovered() const {
 
 void Run::begin() {
   world::World& world = plane_->world();
-  const Time start = world.now() + begin_warm_up(*scenario_, *spec_, seed_, *plane_);
+  const Time start = world.now() + begin_warm_up(*scenario_, *spec_, stream_seed_, *plane_);
   if (scenario_->timer_phase == TimerPhase::kRandom) schedule(world, start, Due::kTaskPhases, 0);
   began_ = start;
   ends_at_ = start + scenario_->duration;
@@ -167,14 +176,45 @@ void Run::begin() {
   pauses_.begin(world);
   page_caches_.begin(*spec_, *plane_);
   disk_growth_from_ = start;
-  load_.begin(world, start, task_phases(*scenario_, *spec_, seed_));
-  supervisor_.begin(world, start, seed_);
+  load_.begin(world, start, task_phases(*scenario_, *spec_, stream_seed_));
+  supervisor_.begin(world, start, stream_seed_);
+  for (const Reseeding& reseeding : scenario_->reseed) {
+    if (reseeding.at > Time{}) add(reseeding);
+  }
+}
+
+void Run::add(const Reseeding& reseeding) {
+  ENSURE(began_ && reseeding.at > Time{});
+  ENSURE_GT(reseeding.at.time_since_epoch(), plane_->world().now() - *began_);
+  reseedings_.insert(std::ranges::upper_bound(reseedings_, reseeding.at, {}, &Reseeding::at), reseeding);
+  plan_next_reseeding();
+}
+
+void Run::plan_next_reseeding() {
+  reseed_after_ =
+      reseedings_.empty() ? kraft::kNever : *began_ + reseedings_.front().at.time_since_epoch() - Duration(1);
+}
+
+/// A reseeding is not an event, so adding one to a run in progress leaves the numbers of all events as they are.
+bool Run::go_on_reseeding(Time until) {
+  while (reseed_after_ < until) {
+    if (go_on_measuring(reseed_after_)) return true;
+    const engine::Reseed reseed(reseedings_.front().seed);
+    reseed.apply(stream_seed_);
+    plane_->reseed(reseed);
+    strokes_.reseed(reseed);
+    load_.reseed(reseed);
+    reseedings_.erase(reseedings_.begin());
+    plan_next_reseeding();
+  }
+  return go_on_measuring(until);
 }
 
 bool Run::step_until(Time until) {
   observations_.clear();
   if (is_over()) return false;
   try {
+    if (reseed_after_ < until) return go_on_reseeding(until);
     return disk_growth_from_ < until || next_sample() < until ? go_on_measuring(until) : go_on(until);
   } catch (const BrokenAssumption& broken) {
     broken_assumption_ = broken.what();
@@ -264,7 +304,7 @@ void Run::finish_safety() {
   if (over_) return;
   supervisor_.detach(plane_->world());
   strokes_.watchers().abandon(*plane_, recorder_);
-  if (const auto until = healing_.begin(*scenario_, seed_, *plane_, judge_)) {
+  if (const auto until = healing_.begin(*scenario_, stream_seed_, *plane_, judge_)) {
     ends_at_ = *until;
     recorder_.healed(healing_.result()->core, plane_->world().now());
   }
@@ -293,7 +333,7 @@ void Run::due(Due what, std::size_t value) {
     return;
   }
   if (what == Due::kTaskPhases) {
-    cluster::TimerPhases phases = task_phases(*scenario_, *spec_, seed_);
+    cluster::TimerPhases phases = task_phases(*scenario_, *spec_, stream_seed_);
     plane_->apply_phases(phases);
     return;
   }

@@ -73,6 +73,8 @@ class Run {
   /// One more fault, after time 0 and with a time that is still to come. The run goes on as if the scenario had had it
   /// from the start.
   void add(cluster::Fault fault) { strokes_.add(plane_->world(), std::move(fault)); }
+  /// As if the scenario had had it from the start. Its time is after time 0 and still to come.
+  void add(const Reseeding& reseeding);
   /// Whether a run of `variant` would have processed the same events so far. It is assumed that ties are not shuffled
   /// and that no fault was added.
   [[nodiscard]] bool can_continue_as(const Scenario& variant) const;
@@ -127,6 +129,9 @@ class Run {
   // What few events need is kept out of `step_until` and `go_on`, which run for every event.
   /// As `go_on`, and takes the measurements that are due before `until`.
   [[gnu::noinline]] bool go_on_measuring(Time until);
+  /// As `go_on_measuring`, and reseeds the streams at the times before `until`.
+  [[gnu::noinline]] bool go_on_reseeding(Time until);
+  void plan_next_reseeding();
   /// No event comes by `until` or by the end of the run. Returns as `go_on` does.
   [[gnu::noinline]] bool ran_out_of_events(Time until);
   [[gnu::noinline]] void note_name_failures();
@@ -149,6 +154,7 @@ class Run {
   const Scenario* scenario_;
   const cluster::ClusterSpec* spec_;
   std::uint64_t seed_;
+  std::uint64_t stream_seed_;  // of the streams that are created from now on
   Plane plane_;
   measure::Recorder recorder_;
   Judge judge_;
@@ -166,6 +172,8 @@ class Run {
   std::optional<Time> began_;
   Time ends_at_;
   Time disk_growth_from_ = kraft::kNever;  // time 0, until it has been reached
+  std::vector<Reseeding> reseedings_;      // those still to come, in order of time
+  Time reseed_after_ = kraft::kNever;      // the last instant before the first of them
   std::uint64_t at_once_ = 0;  // events since the clock last went on
   std::uint64_t process_changes_ = 0;
   bool over_ = false;

@@ -28,6 +28,12 @@ Simulation::Source open_ended(Simulation::Source source) {
   return source;
 }
 
+/// Adds an item to a list of the scenario that has `size` items, and may then be absent.
+Override appended(std::string_view list, std::size_t size, const std::string& item) {
+  if (size == 0) return {fmt::format("/{}", list), "[" + item + "]"};
+  return {fmt::format("/{}/{}", list, size), item};
+}
+
 /// About the fault alone, wherever it was put to be read.
 ScenarioError mistake(std::string pointer, std::string message, std::string suggestion = {}) {
   return ScenarioError({{"<fault>", 0, 0, std::move(pointer), std::move(message), std::move(suggestion)}});
@@ -54,6 +60,9 @@ Simulation::Simulation(Source source, std::uint64_t seed, const std::optional<st
     : source_(open_ended(std::move(source))),
       scenario_(std::make_shared<const Scenario>(read(source_))),
       faults_(scenario_->faults.size()),
+      reseedings_(scenario_->reseed.size()),
+      seed_(seed),
+      engine_log_(engine_log),
       coordination_(choose(*scenario_, coordination)),
       run_(*scenario_, coordination_, seed, {.keep_going = {}, .engine_log = engine_log}) {
   while (!run_->began()) {
@@ -68,10 +77,27 @@ Simulation::Simulation(const Simulation& other, const Stop& stop)
     : source_(other.source_),
       scenario_(other.scenario_),
       faults_(other.faults_),
+      reseedings_(other.reseedings_),
+      seed_(other.seed_),
+      engine_log_(other.engine_log_),
       coordination_(other.coordination_),
       run_(other.run_, stop),
       next_(other.next_),
       wall_(other.wall_) {}
+
+Simulation Simulation::fork(std::uint64_t seed, const Stop& stop) const {
+  if (is_over()) return {*this, stop};  // nothing is drawn any more
+  const Duration now = std::max(Duration{}, next_ - zero());
+  Source source = source_;
+  source.overrides.push_back(
+      appended("reseed", reseedings_, Document{{"at", duration_value(now)}, {"seed", std::to_string(seed)}}.dump()));
+  if (now == Duration{}) return {std::move(source), seed_, line(coordination_), stop, engine_log_};
+  Simulation other(*this, stop);
+  other.source_ = std::move(source);
+  ++other.reseedings_;
+  other.run_.add(Reseeding{.at = Time(now), .seed = seed});
+  return other;
+}
 
 void Simulation::run_to(Time until, const Stop& stop) {
   const auto began = std::chrono::steady_clock::now();
@@ -137,8 +163,7 @@ std::string Simulation::inject(const std::string& text, const Stop& stop) {
     throw mistake("/at", fmt::format("{} is in the past; the current time is {}",
                                      kraft::line(fault.at.time_since_epoch()), kraft::line(next_ - zero())));
   }
-  source_.overrides.push_back(faults_ == 0 ? Override{"/faults", "[" + written + "]"}
-                                           : Override{fmt::format("/faults/{}", faults_), written});
+  source_.overrides.push_back(appended("faults", faults_, written));
   ++faults_;
   run_.add(fault);
   if (fault.condition) return fmt::format("when {}: {}", line(*fault.condition), line(fault.action));

@@ -39,6 +39,8 @@ class Simulation {
   /// A fork. On an external engine it replays the run so far, and throws EngineError if `stop` ends the replay.
   Simulation(const Simulation& other, const Stop& stop = {});
   Simulation(Simulation&&) = default;
+  /// A fork that draws other random numbers from now on; its source records that. At time 0 it repeats the warm-up.
+  [[nodiscard]] Simulation fork(std::uint64_t seed, const Stop& stop = {}) const;
 
   /// Everything before this moment has happened; what is put in next strikes at it.
   [[nodiscard]] std::int64_t time_ns() const { return (next_ - zero()).count(); }
@@ -89,6 +91,9 @@ class Simulation {
   Source source_;
   std::shared_ptr<const Scenario> scenario_;  // as it was at the beginning; copies share it
   std::size_t faults_;                        // so many are in the source now
+  std::size_t reseedings_;                    // likewise
+  std::uint64_t seed_;
+  external::LogLevel engine_log_;
   Coordination coordination_;
   ForkableRun run_;
   Time next_{};

@@ -8,6 +8,7 @@
 
 #include "core/base/rng.hpp"
 #include "sim/cluster/faults/fault_plan.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/measure/recorder.hpp"
 #include "sim/run/fault_watchers.hpp"
 #include "sim/world/world.hpp"
@@ -52,6 +53,7 @@ class Strokes {
   [[nodiscard]] const std::vector<cluster::Fault>& executed() const { return executed_; }
   /// See RunResult::armed_faults.
   [[nodiscard]] const std::vector<cluster::Fault>& armed() const { return armed_; }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   struct Stroke {

@@ -13,11 +13,11 @@ auto warm_up_settings(const Scenario& scenario) {
                duration,                                          // Run::can_continue_as checks it
                coordination, clusters,                            // compared for one metadata mode
                faults, expect, liveness, sometimes,               // read from the first fault on
-               warm_up, cold_start, timer_phase, jmx,             // compared
+               warm_up, cold_start, timer_phase, jmx, reseed,     // compared
                replay,                                            // the caller passes the seed and the options
                stop_at_first_failover,                            // read after the last fault
                warnings] = scenario;
-  return std::tie(warm_up, cold_start, timer_phase, jmx);
+  return std::tie(warm_up, cold_start, timer_phase, jmx, reseed);
 }
 
 }  // namespace

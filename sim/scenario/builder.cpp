@@ -54,6 +54,10 @@ class Builder {
     scenario_.jmx = view_.duration("jmx");
     scenario_.stop_at_first_failover = view_.boolean("stop_at_first_failover");
     scenario_.replay = replay();
+    for (const ObjectView& each : view_.objects("reseed")) {
+      scenario_.reseed.push_back({.at = Time(each.duration("at")), .seed = seed_of(each)});
+    }
+    std::ranges::stable_sort(scenario_.reseed, {}, &Reseeding::at);
     scenario_.coordination = wanted_;
     check_release();
     check_pauses(view_.object("pauses"));
@@ -119,16 +123,20 @@ class Builder {
 
   [[nodiscard]] Replay replay() {
     const ObjectView view = view_.object("replay");
-    Replay result{1, view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
-                  view.text("property")};
+    return {seed_of(view), view.boolean("shuffle_ties"), view.text("invariant"), view.text("digest"),
+            view.text("property")};
+  }
+
+  [[nodiscard]] std::uint64_t seed_of(const ObjectView& view) {
+    std::uint64_t seed = 1;
     const Value* stated = view.find("seed");
-    if (stated == nullptr || stated->kind != Value::Kind::kString) return result;
+    if (stated == nullptr || stated->kind != Value::Kind::kString) return seed;
     const std::string& text = stated->text;
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), result.seed);
+    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), seed);
     if (error != std::errc() || stop != text.data() + text.size()) {
       view.wrong(problems_, "seed", fmt::format("expected a non-negative integer, got '{}'", shown(text)));
     }
-    return result;
+    return seed;
   }
 
   // ---- nodes ----

@@ -155,9 +155,22 @@ ObjectType scenario() {
           {.name = "sometimes", .kind = Kind::kChoice, .shape = Shape::kList, .choices = markers(),
            .what = "Coverage markers that a sweep must hit at least once. Otherwise the sweep is inconclusive (kraft "
                    "only)."},
+          {.name = "reseed", .kind = Kind::kObject, .shape = Shape::kList, .of = "reseed",
+           .what = "Times at which all random streams are reseeded. `Simulation.fork(seed=...)` records them."},
           {.name = "replay", .kind = Kind::kObject, .of = "replay",
            .what = "The run that this file reproduces with `kraftsim replay`."},
       }};
+}
+
+ObjectType reseed() {
+  return {.name = "reseed",
+          .what = "A time from which the run draws other random numbers. Values that were drawn earlier, such as a "
+                  "running election timeout or the time of a fault with `between`, remain.",
+          .fields = {
+              {.name = "at", .kind = Kind::kDuration, .required = true,
+               .what = "The time. At 0 the warm-up is reseeded too, which gives an independent run."},
+              {.name = "seed", .required = true, .what = "The seed, as a string. It is combined with the run's seed."},
+          }};
 }
 
 ObjectType replay() {
@@ -774,7 +787,8 @@ const std::vector<ObjectType>& object_types() {
     std::vector<ObjectType> types{scenario(), profile(),    cluster_object(), controllers(), zookeeper(),
                                   brokers(),  node(),       machine(),        node_clock(),  topics(),
                                   network(),  link(),       connection(),     disk_object(), raft_paper(),
-                                  liveness(), replay(),   migration(),   pauses_object(), dns()};
+                                  liveness(), replay(),   migration(),   pauses_object(), dns(),
+                                  reseed()};
     for (auto more : {workload_objects(), fault_objects(), expectation_objects(), supervision_objects(),
                       recovery_objects(), deployment_objects(), partition_change_objects()}) {
       for (ObjectType& type : more) types.push_back(std::move(type));

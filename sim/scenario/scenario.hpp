@@ -47,6 +47,13 @@ struct Replay {
   std::string property{};  // the Python predicate that the run failed; empty: none
 };
 
+/// From this time on, every random stream continues with another sequence. At time 0 that includes the warm-up.
+struct Reseeding {
+  Time at{};
+  std::uint64_t seed = 0;
+  friend bool operator==(const Reseeding&, const Reseeding&) = default;
+};
+
 /// After the faults: heal a core for good, and demand that it serves.
 struct LivenessDemand {
   bool after_last_fault = false;  // not at the end of the duration
@@ -72,6 +79,7 @@ struct Scenario {
   bool cold_start = false;             // time 0 is instead when the processes start
   TimerPhase timer_phase = TimerPhase::kFixed;
   Duration jmx{};                      // how often Kafka's own metrics are noted; 0: never
+  std::vector<Reseeding> reseed;       // in order of time
   Replay replay;
   bool stop_at_first_failover = false; // election studies: end the run once its last fault's failover is over
   std::vector<Diagnostic> warnings;    // of settings that contradict each other (warnings.hpp)

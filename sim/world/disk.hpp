@@ -9,6 +9,7 @@
 
 #include "core/base/digest.hpp"
 #include "core/base/rng.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/profile.hpp"
 
 namespace kraftsim::world {
@@ -65,6 +66,12 @@ class Disk {
     for (const Layer* layer : {&own_, &extra_}) {
       for (const std::uint64_t word : layer->write_rng.state()) digest.add(word);
       for (const std::uint64_t word : layer->fsync_rng.state()) digest.add(word);
+    }
+  }
+  void reseed(const engine::Reseed& reseed) {
+    for (Layer* const layer : {&own_, &extra_}) {
+      reseed.apply(layer->write_rng);
+      reseed.apply(layer->fsync_rng);
     }
   }
 

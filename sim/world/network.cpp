@@ -265,4 +265,14 @@ void Network::add_streams_to(kraft::Digest& digest) const {
   for (const Connection& each : connections_.items()) add_stream(digest, each.rng);
 }
 
+void Network::reseed(const engine::Reseed& reseed) {
+  reseed.apply(seed_);
+  for (Link& link : links_.items()) {
+    reseed.apply(link.latency);
+    reseed.apply(link.loss);
+  }
+  for (auto& [index, damaged] : damaged_) reseed.apply(damaged.rng);
+  for (Connection& connection : connections_.items()) reseed.apply(connection.rng);
+}
+
 }  // namespace kraftsim::world

@@ -18,6 +18,7 @@
 
 #include "core/base/digest.hpp"
 #include "core/base/rng.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/event.hpp"
 #include "sim/world/happening.hpp"
 #include "sim/world/pair_table.hpp"
@@ -206,6 +207,7 @@ class Network {
   void forget_last_damage() { last_damage_ = {}; }
 
   void add_streams_to(kraft::Digest& digest) const;
+  void reseed(const engine::Reseed& reseed);
 
  private:
   static std::uint32_t link_index(const Connection& connection, Direction direction) {

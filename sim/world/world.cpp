@@ -587,4 +587,11 @@ void World::note(NodeId node, std::string text) {
               .text = std::move(text)});
 }
 
+void World::reseed(const engine::Reseed& reseed) {
+  reseed.apply(seed_);
+  queue_.reseed(reseed);
+  network_.reseed(reseed);
+  processes_.for_each([&](const Process& process) { processes_.at(process.node).disk.reseed(reseed); });
+}
+
 }  // namespace kraftsim::world

@@ -31,6 +31,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/engine/queue.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/engine/trace.hpp"
 #include "sim/world/event.hpp"
 #include "sim/world/happening.hpp"
@@ -279,6 +280,7 @@ class World {
   void note(NodeId node, std::string text);
   /// The event being dealt with; 0 between two calls of `advance` the last of which returned nullptr.
   [[nodiscard]] EventId current_event() const { return current_; }
+  void reseed(const engine::Reseed& reseed);
 
  private:
   // ---- the event loop: true if something was told ----

@@ -8,6 +8,7 @@
 
 #include "core/base/periodic.hpp"
 #include "sim/cluster/admin_client.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/zookeeper/effects.hpp"
 
 namespace kraftsim::zookeeper {
@@ -30,6 +31,7 @@ class AdminClient {
   }
   [[nodiscard]] Time wake_at() const { return calls_.wake_at(); }
   void reschedule(const kraft::NextRun& next_run) { calls_.reschedule(next_run); }
+  void reseed(const engine::Reseed& reseed) { calls_.reseed(reseed); }
 
  private:
   void finish(std::uint64_t operation, const std::string& error, Effects& fx);

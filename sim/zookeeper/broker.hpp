@@ -21,6 +21,7 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/controller.hpp"
@@ -117,6 +118,12 @@ class Broker {
   }
   [[nodiscard]] std::uint64_t fingerprint() const;
   [[nodiscard]] std::string describe() const;
+  void reseed(const engine::Reseed& reseed) {
+    reseed.apply(seed_);
+    costs_.reseed(reseed);
+    controller_.reseed(reseed);
+    if (client_) client_->reseed(reseed);
+  }
 
  private:
   enum class Life : std::uint8_t {

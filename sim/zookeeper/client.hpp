@@ -17,6 +17,7 @@
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
 #include "sim/cluster/reason.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/happening.hpp"
 #include "sim/zookeeper/packet.hpp"
 
@@ -82,6 +83,7 @@ class Client {
   /// The server that the present socket is to, or is being made to; -1: none.
   [[nodiscard]] NodeId server() const { return can_submit() ? hosts_[host_] : NodeId(-1); }
   [[nodiscard]] std::int64_t socket() const { return socket_; }
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   enum class State : std::uint8_t { kIdle, kSleeping, kConnecting, kConnected };

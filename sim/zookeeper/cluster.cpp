@@ -815,4 +815,13 @@ std::vector<std::string> ZookeeperCluster::describe() const {
   return lines;
 }
 
+void ZookeeperCluster::reseed(const engine::Reseed& reseed) {
+  for (auto& [id, server] : servers_) server.reseed(reseed);
+  for (auto& [id, broker] : brokers_) broker.reseed(reseed);
+  sessions_.reseed(reseed);
+  admin_.reseed(reseed);
+  if (world_.is_own()) world_->reseed(reseed);
+  if (data_.is_own()) data_->reseed(reseed);
+}
+
 }  // namespace kraftsim::zookeeper

@@ -73,6 +73,7 @@ class ZookeeperCluster final : public cluster::ControlPlane {
   void reinstall(NodeId node, const cluster::NodeChange& change) override;
   [[nodiscard]] bool ready() const override { return ready_; }
   void apply_phases(cluster::TimerPhases& phases) override;
+  void reseed(const engine::Reseed& reseed) override;
   void take_observations(std::vector<cluster::Observation>& out) override;
   [[nodiscard]] std::vector<std::string> describe() const override;
 

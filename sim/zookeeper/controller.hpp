@@ -29,6 +29,7 @@
 #include "core/base/variant.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/observation.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/zookeeper/channels.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/dense_map.hpp"
@@ -107,6 +108,7 @@ class Controller {
   /// Its JMX metrics.
   [[nodiscard]] cluster::ControlPlane::MetadataCounts counts() const;
   [[nodiscard]] std::string describe() const;
+  void reseed(const engine::Reseed& reseed) { costs_.reseed(reseed); }
 
  private:
   // ---- what it knows (ControllerContext) ----

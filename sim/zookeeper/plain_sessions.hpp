@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/cluster/timer_phases.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/world/world.hpp"
 #include "sim/zookeeper/client.hpp"
 #include "sim/zookeeper/effects.hpp"
@@ -30,6 +31,10 @@ class PlainSessions {
   [[nodiscard]] std::size_t connected() const { return connected_; }
   /// How often a session has expired so far.
   [[nodiscard]] std::int64_t expired() const { return expired_; }
+  void reseed(const engine::Reseed& reseed) {
+    reseed.apply(seed_);
+    for (Client& client : clients_) client.reseed(reseed);
+  }
 
  private:
   /// One that writes: at a time of its own, and while it waits for the answer at none.

@@ -9,6 +9,7 @@
 
 #include "core/base/rng.hpp"
 #include "sim/cluster/spec.hpp"
+#include "sim/engine/reseed.hpp"
 
 namespace kraftsim::zookeeper {
 
@@ -54,6 +55,7 @@ class ServiceCosts {
   /// What `times` does not name takes no time.
   ServiceCosts(const cluster::ServiceTimes& times, kraft::Rng rng);
   [[nodiscard]] kraft::Duration take(Service service, std::int64_t count = 1);
+  void reseed(const engine::Reseed& reseed) { reseed.apply(rng_); }
 
  private:
   std::array<engine::Quantiles, kServices> times_;

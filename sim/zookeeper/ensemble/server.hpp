@@ -26,6 +26,7 @@
 
 #include "core/base/rng.hpp"
 #include "core/base/variant.hpp"
+#include "sim/engine/reseed.hpp"
 #include "sim/zookeeper/config.hpp"
 #include "sim/zookeeper/dense_map.hpp"
 #include "sim/zookeeper/effects.hpp"
@@ -85,6 +86,10 @@ class Server {
   /// One word that differs when the server does.
   [[nodiscard]] std::uint64_t fingerprint() const;
   [[nodiscard]] std::string describe() const;
+  void reseed(const engine::Reseed& reseed) {
+    reseed.apply(rng_);
+    costs_.reseed(reseed);
+  }
 
  private:
   // ---- roles ----

@@ -51,6 +51,7 @@ class FakePlane final : public ControlPlane {
   void configure(NodeId, const ConfigValues&) override {}
   [[nodiscard]] bool ready() const override { return true; }
   void apply_phases(TimerPhases&) override {}
+  void reseed(const kraftsim::engine::Reseed&) override {}
   void take_observations(std::vector<Observation>&) override {}
   [[nodiscard]] std::vector<std::string> describe() const override { return {}; }
 

@@ -64,6 +64,21 @@ def test_a_fork_replays_the_injected_faults() -> None:
     assert run.digest == simulation.finish().digest == kraftsim.run(run.scenario).digest
 
 
+def test_a_reseeded_fork_gets_other_election_timeouts_from_kafka() -> None:
+    faults = [{"at": "500ms", "crash": {"node": "majority"}}]
+    scenario = CRASH | {"duration": "6s", "cluster": {"brokers": {"count": 0}}, "faults": faults}
+    simulation = kraftsim.Simulation(scenario, engine="kafka")
+    simulation.run_until("1s")
+
+    def last_round(run: kraftsim.Run) -> int:
+        return run.to_dict()["runs"][0]["failovers"][0]["rounds"][-1]["at_ns"]
+
+    runs = [simulation.fork(seed=seed).finish() for seed in (1, 2, 3)]
+    # The simulator's own streams move a round by much less than this.
+    assert max(map(last_round, runs)) - min(map(last_round, runs)) > 50_000_000
+    assert kraftsim.run(runs[0].scenario).digest == runs[0].digest
+
+
 def test_explain_finds_the_fault() -> None:
     counts: list[tuple[int, int]] = []
     explanation = kraftsim.explain(

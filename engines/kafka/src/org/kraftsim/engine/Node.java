@@ -34,6 +34,7 @@ class Node<T> {
   private final Effects effects;
   private final NodeClock clock = new NodeClock();
   private final Expirations expirations = new Expirations(clock);
+  final RandomStreams streams = new RandomStreams();
   private final Random raftRandom;
   private final Random entropy;
   private final StateReporter reporter;
@@ -53,8 +54,8 @@ class Node<T> {
     this.effects = effects;
     clock.set(now);
     SplittableRandom seeds = new SplittableRandom(config.seed());
-    raftRandom = new Random(seeds.nextLong());
-    entropy = new Random(seeds.nextLong());
+    raftRandom = streams.create(seeds.nextLong());
+    entropy = streams.create(seeds.nextLong());
     reporter = new StateReporter(effects);
     disk = new Disk(effects, reporter);
     loop = new PollLoop(clock, expirations, reporter, disk);
@@ -96,6 +97,7 @@ class Node<T> {
       case CONTROLLER_POLL -> controller().poll(in.i64(), in.i32(), in.i64());
       case BROKER_START -> lifecycle = BrokerLifecycle.start(config, clock, effects, in);
       case BROKER_EVENT -> lifecycle.handle(in);
+      case RESEED -> streams.reseed(in.i64());
       default -> handleRaftOperation(operation, in);
     }
   }
@@ -217,7 +219,7 @@ class Node<T> {
     @Override
     void onInitialized(
         NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<ApiMessageAndVersion> client) {
-      controller = new KafkaController(new NodeContext(config, clock, effects, client));
+      controller = new KafkaController(new NodeContext(config, clock, effects, streams, client));
     }
 
     @Override

@@ -5,5 +5,5 @@ import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** The Raft client is initialized and has not been polled. */
-public record NodeContext(
-    NodeConfig config, NodeClock clock, Effects effects, KafkaRaftClient<ApiMessageAndVersion> raft) {}
+public record NodeContext(NodeConfig config, NodeClock clock, Effects effects, RandomStreams streams,
+    KafkaRaftClient<ApiMessageAndVersion> raft) {}

@@ -16,7 +16,8 @@ enum Operation {
   CONTROLLER_REQUEST,
   CONTROLLER_POLL,
   BROKER_START,
-  BROKER_EVENT;
+  BROKER_EVENT,
+  RESEED;
 
   private static final Operation[] ALL = values();
 

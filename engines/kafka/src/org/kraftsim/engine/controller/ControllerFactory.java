@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.utils.Time;
@@ -21,6 +20,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.kraftsim.engine.HostException;
 import org.kraftsim.engine.Interceptor;
 import org.kraftsim.engine.NodeConfig;
+import org.kraftsim.engine.RandomStreams;
 import org.kraftsim.engine.Reflection;
 
 final class ControllerFactory {
@@ -28,9 +28,11 @@ final class ControllerFactory {
   private static final long PLACEMENT_STREAM = 0x9e3779b97f4a7c15L; // separates this generator from the Raft client's
 
   private final NodeConfig config;
+  private final RandomStreams streams;
 
-  ControllerFactory(NodeConfig config) {
+  ControllerFactory(NodeConfig config, RandomStreams streams) {
     this.config = config;
+    this.streams = streams;
   }
 
   QuorumController build(
@@ -43,7 +45,7 @@ final class ControllerFactory {
     builder.setBootstrapMetadata(bootstrapMetadata());
     // Simulated controllers do not register, so a feature update must not wait for the other voters to do so.
     builder.setQuorumFeatures(new QuorumFeatures(config.id(), ReleaseFeatures.supported(), List.of(config.id())));
-    builder.setReplicaPlacer(new StripedReplicaPlacer(new Random(config.seed() ^ PLACEMENT_STREAM)));
+    builder.setReplicaPlacer(new StripedReplicaPlacer(streams.create(config.seed() ^ PLACEMENT_STREAM)));
     builder.setDefaultReplicationFactor((short) 1); // a server's default, which differs from the builder's
     builder.setStaticConfig(new HashMap<>(config.settings()));
     builder.setConfigSchema(ConfigSchema.SCHEMA);

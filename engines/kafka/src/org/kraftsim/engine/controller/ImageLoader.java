@@ -36,7 +36,7 @@ final class ImageLoader {
   ImageLoader(NodeContext node, ControllerFaults faults) {
     NodeConfig config = node.config();
     clock = node.clock();
-    random = new Random(config.seed() ^ LAG_STREAM);
+    random = node.streams().create(config.seed() ^ LAG_STREAM);
     maxLagMs = random.nextBoolean() ? MAX_LAG_MS : 0;
     MetadataLoader loader = new MetadataLoader.Builder()
                                 .setNodeId(config.id())

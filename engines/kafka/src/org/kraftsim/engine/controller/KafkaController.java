@@ -29,7 +29,7 @@ public final class KafkaController implements NodeController {
     clock = new ControllerClock(node.clock());
     DelegationTokens tokens = new DelegationTokens();
     raft = new RaftLink(node.raft(), effects, tokens);
-    ControllerFactory factory = new ControllerFactory(node.config());
+    ControllerFactory factory = new ControllerFactory(node.config(), node.streams());
     controller = factory.build(clock, raft.client(), tokens, faults);
     queue = new SteppedEventQueue(controller, "queue", clock);
     requests = new RequestDispatcher(controller, clock, effects, factory.heartbeatTimeoutMs());
