@@ -22,7 +22,11 @@ namespace py = pybind11;
 py::tuple explain(const std::string& text, const std::string& path, std::optional<std::uint64_t> stated_seed,
                   const std::optional<std::string>& coordination, const std::optional<std::string>& what,
                   const std::optional<std::int64_t>& at_ns, const std::optional<std::string>& metric,
-                  std::uint64_t lucks, int jobs, const std::string& arguments, const py::object& told) {
+                  std::optional<std::uint64_t> lucks, std::optional<std::uint64_t> forks, int jobs,
+                  const std::string& arguments, const py::object& told) {
+  if (std::max(lucks, forks) > scenario::kMostReruns) {
+    throw py::value_error(fmt::format("expected at most {} reruns and forks", scenario::kMostReruns));
+  }
   const scenario::Scenario scenario = scenario::read_text(text, path);
   const std::uint64_t seed = stated_seed.value_or(scenario.replay.seed);
   const bool shuffle_ties = !stated_seed && scenario.replay.shuffle_ties;
@@ -51,6 +55,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
         return scenario::explain(document, path, question,
                                  {.seed = seed,
                                   .lucks = lucks,
+                                  .forks = forks,
                                   .jobs = jobs,
                                   .shuffle_ties = shuffle_ties,
                                   .keep_going = [&] { return going.load(); },
@@ -58,19 +63,21 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
       },
       tell, stopped);
   if (!stopped) tell();
-  const std::string command = fmt::format("kraftsim run {} --seed {} --coordination {}{}{}", scenario::shell_word(path),
-                                          seed, chosen, arguments, shuffle_ties ? " --shuffle-ties" : "");
-  return py::make_tuple(report::explanation_text(scenario, found, command, {}),
-                        report::explanation_json(report::this_build(), scenario, found), exception_of(stopped));
+  const std::string run = fmt::format("{} --seed {} --coordination {}{}{}", scenario::shell_word(path), seed, chosen,
+                                      arguments, shuffle_ties ? " --shuffle-ties" : "");
+  const report::Build build = report::this_build();
+  return py::make_tuple(report::explanation_text(scenario, found, "kraftsim run " + run, {}),
+                        report::explanation_json(build, scenario, found),
+                        report::explanation_page(build, scenario, found, "kraftsim run " + run), exception_of(stopped));
 }
 
 }  // namespace
 
 void bind_explain(py::module_& module) {
   module.def("explain", &explain, py::arg("text"), py::arg("path"), py::arg("seed"), py::arg("coordination"),
-             py::arg("what"), py::arg("at_ns"), py::arg("metric"), py::arg("lucks"), py::arg("jobs"),
-             py::arg("arguments"), py::arg("progress"),
-             "The explanation as text and as JSON, and what stopped it early.");
+             py::arg("what"), py::arg("at_ns"), py::arg("metric"), py::arg("lucks"), py::arg("forks"),
+             py::arg("jobs"), py::arg("arguments"), py::arg("progress"),
+             "The explanation as text, JSON and HTML, and what stopped it early.");
 }
 
 }  // namespace kraftsim::python

@@ -1,7 +1,9 @@
 """Root-cause analysis of a run."""
 from __future__ import annotations
 
+import itertools
 import json
+import os
 from collections.abc import Callable
 from typing import Any
 
@@ -10,24 +12,59 @@ from .arguments import SECOND_NS, Duration, nanoseconds
 from .engine_choice import engine_for, load_to_run, one_mode
 from .kafka_home import Directory
 from .plan import checked
+from .plots import pyplot
 from .results import Interrupted
 from .scenarios import Source
 from .simulate import checked_jobs
 from .spec import Mode
 
-_DEFAULT_RERUNS = 20
-
 
 class Explanation:
     """The result of `explain`: the faults, settings or timing that caused a symptom. `str()` gives the report."""
 
-    def __init__(self, text: str, result: str) -> None:
-        self._text, self._result = text, result
+    def __init__(self, text: str, result: str, page: str = "") -> None:
+        self._text, self._result, self._page = text, result, page
 
     @property
     def answer(self) -> str:
         """The causes in one sentence, or an empty string if none was found."""
         return self.to_dict()["answer"]
+
+    @property
+    def fixes(self) -> list[list[str]]:
+        """The changes that were confirmed to improve the symptom. Each is a list of `--set` values."""
+        found = self.to_dict()
+        return [candidate["set"] for candidate in found["tried"] + found["defaults"] if candidate["fix"]]
+
+    def plot(self, ax: Any = None) -> Any:
+        """Plots the probability of the symptom, with its 95 % interval, by the time at which the run is forked.
+
+        The times are evenly spaced, and a solid line is a significant jump. An estimate of 0 shows only its interval.
+        Returns the Matplotlib figure. Raises ValueError if no fork was run, and ImportError without Matplotlib.
+        """
+        points = self.to_dict()["probability"]
+        if not points:
+            raise ValueError("this explanation has no probability over time; it needs a symptom and forks > 0")
+        axes = ax if ax is not None else pyplot().subplots(figsize=(8, 3.6), layout="constrained")[1]
+        means, lows, highs = ([point["estimate"][key] for point in points] for key in ("mean", "low", "high"))
+        floor = min(0.1, *(low or high / 3 for low, high in zip(lows, highs, strict=True))) / 2
+        heights = [max(mean, floor) for mean in means]
+        for number, pair in enumerate(itertools.pairwise(heights)):
+            style = {"color": "C1"} if points[number]["jumps"] else {"color": "C0", "linestyle": ":"}
+            axes.plot([number, number + 1], pair, **style)
+        axes.vlines(range(len(points)), [max(low, floor) for low in lows], highs, color="C0")
+        axes.plot([mean or float("nan") for mean in means], "o", color="C0")
+        axes.set_xticks(range(len(points)), [f"{point['at_ns'] / SECOND_NS:.2f}" for point in points], rotation=45)
+        axes.set(yscale="log", ylim=(floor, 1.5), xlabel="time of the fork (s)", ylabel="probability of the symptom")
+        return axes.figure
+
+    def to_html(self) -> str:
+        """Returns the self-contained HTML report that `--html` writes."""
+        return self._page
+
+    def save_html(self, path: str | os.PathLike[str]) -> None:
+        """Writes the HTML report atomically. Raises OSError if the path is one of the inputs or is read-only."""
+        _core.write_files([(os.fspath(path), self._page)])
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the output of `kraftsim explain --format json`: the symptom, its causal chain and the reruns."""
@@ -43,8 +80,9 @@ class Explanation:
 def explain(scenario: Source, seed: int | None = None, *, what: str | None = None, at: Duration | None = None,
             metric: str | None = None, coordination: Mode | None = None, reruns: int | None = None,
             lucks: int | None = None, jobs: int | None = None, engine: str | None = None,
-            kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None) -> Explanation:
-    """Finds the root cause of a symptom in a run by rerunning the scenario without each fault.
+            kafka_home: Directory | None = None, progress: Callable[[int, int], object] | None = None,
+            forks: int | None = None) -> Explanation:
+    """Finds the causes of a symptom in a run by rerunning the scenario with one change at a time.
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
 
@@ -57,8 +95,10 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
     - what: explain an entry of this kind in the event narrative, such as "controller_lost".
     - metric: explain the worst value of this metric.
     - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
-    - reruns: the number of additional seeds for each counterfactual. Default: 20.
+    - reruns: the number of additional seeds for each counterfactual. Default: 20 to 320, until it is decided.
     - lucks: an earlier name for `reruns`.
+    - forks: the number of forks at each time of the probability curve; 0 omits it. Default: as many as a fixed budget
+      allows, and 0 on the Kafka engine.
     - jobs: the number of threads. Default: one per CPU.
     - engine, kafka_home: as for `run`. On the Kafka engine, every rerun starts from the beginning.
     - progress: called with the completed and the planned reruns of the current batch.
@@ -68,17 +108,19 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
     """
     if reruns is not None and lucks is not None:
         raise TypeError("expected either reruns or its alias lucks, got both")
-    if reruns is None:
-        reruns = _DEFAULT_RERUNS if lucks is None else lucks
+    reruns = lucks if reruns is None else reruns
+    for name, count in (("reruns", reruns), ("forks", forks)):
+        if count is not None and count < 0:
+            raise ValueError(f"{name}: expected 0 or more, got {count}")
     scenario = load_to_run(scenario, coordination, engine, kafka_home)
     at_ns = None if at is None else nanoseconds("at", at, SECOND_NS)
     seed = None if seed is None else checked(seed)
     planned = one_mode(scenario, coordination)
     arguments = scenario._checked.arguments if planned.release else ""
     with engine_for(planned):
-        text, result, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, what, at_ns, metric,
-                                              reruns, checked_jobs(jobs), arguments, progress)
-    found = Explanation(text, result)
+        text, result, page, stopped = _core.explain(scenario.text, scenario.path, seed, coordination, what, at_ns,
+                                                    metric, reruns, forks, checked_jobs(jobs), arguments, progress)
+    found = Explanation(text, result, page)
     if isinstance(stopped, KeyboardInterrupt):
         raise Interrupted("the explanation is incomplete", found) from stopped
     if stopped:

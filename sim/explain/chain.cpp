@@ -1,5 +1,5 @@
-// The steps are the recorded episodes and election rounds that share a cause with the effect. The trace supplies only
-// their event numbers.
+// The steps are the faults and operations that the reruns have not ruled out, and the timeline's entries and election
+// rounds that share a cause with the effect.
 #include "sim/explain/chain.hpp"
 
 #include <algorithm>
@@ -8,77 +8,56 @@
 
 #include <fmt/format.h>
 
-#include "sim/narrative/fault_words.hpp"
-#include "sim/narrative/round_text.hpp"
+#include "sim/explain/election_steps.hpp"
+#include "sim/explain/explain.hpp"
 #include "sim/narrative/narrative.hpp"
 #include "sim/narrative/reason_text.hpp"
-#include "sim/measure/fault_seen.hpp"
 
 namespace kraftsim::scenario {
 namespace {
 
 using cluster::NodeId;
-using engine::TraceEntry;
 using measure::about;
 using measure::Entry;
 
-constexpr std::size_t kMostSteps = 10;
-constexpr std::size_t kMostAlike = 3;  // of the same kind, before the others are left out
+constexpr std::size_t kMostSteps = 16;
+
+/// A verdict or a metric of a whole run has no recorded causes.
+bool is_an_event(const Effect& effect) { return effect.entry && !effect.is_verdict(); }
 
 class Chain {
  public:
-  Chain(const RunResult& run, const std::vector<Settled>& faults, const Entry& effect)
-      : run_(run), faults_(faults), effect_(effect), zero_(run.began.value_or(Time{}).time_since_epoch()) {}
+  Chain(const Explanation& explanation, const Effect& effect)
+      : run_(explanation.run),
+        faults_(explanation.faults),
+        effect_(effect.entry.value_or(Entry{.at = effect.until, .text = effect.text})),
+        is_event_(is_an_event(effect)),
+        ends_(effect.until) {}
 
-  std::vector<Step> tell(const std::vector<std::size_t>& roots) {
-    ends_ = end_of(effect_);
-    for (const std::size_t root : roots) {
-      const Settled& fault = faults_[root];
-      add(fault.fault.at, fault.nodes, words(fault, run_.measures.naming()));
-      if (fault.recorded.size() == 1) effect_.faults.push_back(*fault.recorded.begin());
-    }
+  std::vector<Step> tell(Effect effect, const std::vector<Tried>& candidates) {
+    const std::vector<std::size_t> roots = tell_roots(candidates);
+    if (is_event_) effect.entry = effect_;
     tell_silence(effect_);
-    for (const Entry& entry : chain_entries(run_.measures, effect_)) {
+    for (const Entry& entry : chain_entries(run_.measures, effect)) {
+      if (!is_event_ && !entry.faults.empty() && !intersect(entry.faults, effect_.faults)) continue;
       tell_silence(entry);
-      add(entry.at, entry.nodes, entry.text);
+      add(entry.at, entry.nodes, entry.text).is_kept = is_operation(entry);
     }
-    if (run_.coordination == Coordination::kKraft) {
-      if (is_about_partitions(effect_)) {
-        tell_still_heard(roots);
-      } else if (effect_.kind != measure::Kind::kBrokersFenced) {
-        tell_elections();
-      }
+    if (is_about_partitions(effect_)) {
+      if (run_.coordination == Coordination::kKraft) tell_still_heard(roots);
+    } else if (run_.coordination != Coordination::kZookeeper && effect_.kind != measure::Kind::kBrokersFenced) {
+      tell_elections();
     }
     tell_client_timeout();
     std::ranges::stable_sort(steps_, {}, &Step::at);
     thin_out();
-    const engine::EventId over = event_at(ends_, effect_.nodes);  // none if it never was
-    steps_.push_back({.at = ends_,
-                      .event = over > 0 ? over : event_at(effect_.at, effect_.nodes),
-                      .nodes = effect_.nodes,
-                      .text = "result: " + effect_.text});
+    add(ends_, effect_.nodes, "result: " + (is_event_ ? effect.text : effect_.text));
     return std::move(steps_);
   }
 
  private:
-  // ---- finding things in the trace ----
-
-  [[nodiscard]] Time since_zero(Time at) const { return at - zero_; }
   [[nodiscard]] std::string name(NodeId node) const { return cluster::name(node, run_.measures.naming()); }
 
-  /// In the order of time.
-  [[nodiscard]] std::vector<TraceEntry>::const_iterator first_at(Time at) const {
-    return std::ranges::lower_bound(run_.trace.entries(), at + zero_, {}, &TraceEntry::at);
-  }
-  /// What happened at that very moment to one of the nodes, or to anybody.
-  [[nodiscard]] engine::EventId event_at(Time at, const std::vector<NodeId>& nodes) const {
-    engine::EventId any = 0;
-    for (auto entry = first_at(at); entry != run_.trace.entries().end() && since_zero(entry->at) == at; ++entry) {
-      if (any == 0) any = entry->event;
-      if (std::ranges::count(nodes, entry->node) > 0) return entry->event;
-    }
-    return any;
-  }
   /// ", because broker 1 pauses for 12 s". Empty if no fault is recorded.
   [[nodiscard]] std::string because_of(const std::vector<std::size_t>& faults) const {
     if (faults.empty()) return {};
@@ -88,6 +67,33 @@ class Chain {
   }
 
   // ---- telling ----
+
+  /// Adds the confirmed and the recorded causes, and returns the faults among them. An effect that is not an event has
+  /// no recorded causes, so it gets those that the reruns have not ruled out.
+  std::vector<std::size_t> tell_roots(const std::vector<Tried>& candidates) {
+    const std::vector<std::size_t> recorded = effect_.faults;
+    const auto is_recorded = [&](std::size_t fault) { return intersect(recorded, faults_[fault].recorded); };
+    std::vector<std::size_t> roots;
+    for (const Tried& tried : candidates) {
+      const bool has_recorded = std::ranges::any_of(tried.faults, is_recorded);
+      if (!tried.is_cause() && !has_recorded && (is_event_ || tried.verdict != Tried::Verdict::kUnknown)) continue;
+      const auto is_its_entry = [&](const Entry& entry) { return is_operation(entry) && entry.at == tried.begins; };
+      if (tried.what == Tried::What::kOperation &&
+          std::ranges::none_of(run_.measures.story, is_its_entry)) {
+        add(tried.begins, {}, tried.text).is_kept = true;
+      }
+      for (const std::size_t index : tried.faults) {
+        const bool is_main = has_recorded ? is_recorded(index) : index == tried.faults.back();
+        if (is_event_ && !is_main) continue;
+        const Settled& fault = faults_[index];
+        add(fault.fault.at, fault.nodes, words(fault, run_.measures.naming())).is_kept = is_main;
+        if (fault.recorded.size() == 1 || !is_event_)
+          std::ranges::copy(fault.recorded, std::back_inserter(effect_.faults));
+        roots.push_back(index);
+      }
+    }
+    return roots;
+  }
 
   /// A client keeps waiting for a request in flight, even after another broker has become the leader.
   void tell_client_timeout() {
@@ -121,9 +127,8 @@ class Chain {
     }
   }
 
-  void add(Time at, std::vector<NodeId> nodes, std::string text) {
-    const engine::EventId event = event_at(at, nodes);
-    steps_.push_back({.at = at, .event = event, .nodes = std::move(nodes), .text = std::move(text)});
+  Step& add(Time at, std::vector<NodeId> nodes, std::string text) {
+    return steps_.emplace_back(Step{.at = at, .nodes = std::move(nodes), .text = std::move(text)});
   }
 
   void tell_silence(const Entry& fenced) {
@@ -140,44 +145,55 @@ class Chain {
     for (const measure::Failover& failover : run_.measures.failovers) {
       const Time over = failover.fault_at + failover.at(cluster::Phase::kActive).value_or(ends_ - failover.fault_at);
       if (failover.rounds.empty() || failover.fault_at > ends_) continue;
-      if (over < effect_.at && !intersect(failover.faults, effect_.faults)) continue;
+      if (is_event_ && over < effect_.at && !intersect(failover.faults, effect_.faults)) continue;
       const measure::ElectionRound& first = failover.rounds.front();
-      if (failover.previous_leader && first.at <= ends_) {
+      if (failover.previous_leader && first.type <= cluster::RoundType::kVote && first.at <= ends_) {
         add(first.at, {first.candidate, *failover.previous_leader},
             fmt::format("{} starts an election to replace {} ({}){}", name(first.candidate),
                         name(*failover.previous_leader), first.trigger, because_of(failover.faults)));
       }
-      std::size_t lost = 0;
-      for (const measure::ElectionRound& round : failover.rounds) {
-        if (round.type != cluster::RoundType::kVote || round.at > ends_) continue;
-        if (round.won || ++lost <= kMostAlike) {
-          add(round.at, {round.candidate}, round_text(round, run_.measures.naming()));
-        }
-      }
+      std::ranges::move(election_steps(failover, ends_, run_.measures.naming()), std::back_inserter(steps_));
     }
   }
 
-  /// Keeps the first and the last ones: the root, and what led to the end of it.
+  /// Leaves out the earliest steps that are not kept. Each run of them becomes one line with their number.
   void thin_out() {
-    const std::size_t most = kMostSteps - 1;  // beside the effect
-    if (steps_.size() <= most) return;
-    const std::size_t head = (most + 1) / 2;
-    const std::size_t tail = most - head - 1;
-    const std::size_t left_out = steps_.size() - head - tail;
-    Step between{.at = steps_[head].at, .text = fmt::format("({} more events)", left_out)};
-    steps_.erase(steps_.begin() + static_cast<std::ptrdiff_t>(head), steps_.end() - static_cast<std::ptrdiff_t>(tail));
-    steps_.insert(steps_.begin() + static_cast<std::ptrdiff_t>(head), std::move(between));
+    if (steps_.size() <= kMostSteps) return;
+    std::size_t excess = steps_.size() - kMostSteps + 1;
+    std::vector<Step> shown;
+    std::size_t left_out = 0;
+    for (Step& step : steps_) {
+      if (step.is_kept || excess == 0) {
+        left_out = 0;
+        shown.push_back(std::move(step));
+        continue;
+      }
+      --excess;
+      if (left_out++ == 0) {
+        shown.push_back(std::move(step));
+      } else {
+        shown.back().nodes.clear();
+        shown.back().text = fmt::format("({} more events)", left_out);
+      }
+    }
+    steps_ = std::move(shown);
   }
 
   const RunResult& run_;
   const std::vector<Settled>& faults_;
   Entry effect_;  // its faults include those that the reruns found
-  Duration zero_;
-  Time ends_{};
+  bool is_event_;
+  Time ends_;
   std::vector<Step> steps_;
 };
 
 }  // namespace
+
+bool is_operation(const Entry& entry) {
+  using enum measure::Kind;
+  return entry.kind == kVotersChange || entry.kind == kAdminChange || entry.kind == kPartitionChange ||
+         entry.kind == kMove;
+}
 
 bool is_about_partitions(const Entry& effect) {
   using enum measure::Kind;
@@ -191,16 +207,24 @@ const Entry& origin_of(const measure::Measures& measures, const Entry& entry) {
   return *origin;
 }
 
-std::vector<Entry> chain_entries(const measure::Measures& measures, const Entry& effect) {
+std::vector<Entry> chain_entries(const measure::Measures& measures, const Effect& subject) {
   using measure::Kind;
+  std::vector<Entry> entries;
+  if (!is_an_event(subject)) {
+    std::ranges::copy_if(measures.events, std::back_inserter(entries), [&](const Entry& entry) {
+      const bool is_notable = entry.kind == Kind::kFault ? is_roll_step(entry) : entry.kind != Kind::kNeverStruck;
+      return entry.visibility.is_shown() && is_notable && entry.at <= subject.until;
+    });
+    return entries;
+  }
+  const Entry& effect = *subject.entry;
   // Events during a stalled migration have no part in the stall.
   const bool is_stall =
       effect.kind == Kind::kMoveStood || effect.kind == Kind::kMoveStuck || effect.kind == Kind::kMoveEnded;
-  const Time until = is_stall ? effect.at : end_of(effect);
+  const Time until = is_stall ? effect.at : subject.until;
   // Entries without a recorded fault count from the effect's last cause.
   const Time since =
       effect.faults.empty() ? origin_of(measures, effect).at : measures.faults[std::ranges::max(effect.faults)].at;
-  std::vector<Entry> entries;
   for (const Entry& entry : measures.events) {
     const bool is_direct_cause = effect.cause && &entry == &measures.events[*effect.cause];
     if (!entry.visibility.is_shown() && !is_direct_cause) continue;
@@ -209,7 +233,7 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Entry&
     const measure::Affects affects = descriptor(entry.kind).affects;
     const bool ends_effect =
         entry.kind == Kind::kFaultOver && entry.cause && end_of(effect) - entry.at <= measure::kNoticed;
-    if (affects == measure::Affects::kAnything || is_roll_step(entry) || ends_effect ||
+    if (affects == measure::Affects::kAnything || is_roll_step(entry) || is_operation(entry) || ends_effect ||
         (affects == measure::Affects::kPartitions && is_about_partitions(effect))) {
       entries.push_back(entry);
     }
@@ -217,58 +241,8 @@ std::vector<Entry> chain_entries(const measure::Measures& measures, const Entry&
   return entries;
 }
 
-std::string words(const Settled& fault, cluster::Naming naming, bool brief) {
-  const bool with_roles = !brief || fault.nodes.size() == 1;
-  const auto controller = fault.armed ? fault.controller : fault.roles.controller;
-  const bool zookeeper = with_roles && naming.coordination == Coordination::kZookeeper;
-  return measure::words({.text = line(fault.fault.action),
-                         .action = fault.fault.action,
-                         .nodes = fault.nodes,
-                         .at = fault.fault.at,
-                         .ended = {},
-                         .controller = with_roles ? controller : std::nullopt,
-                         .ensemble_leader = zookeeper && !fault.armed ? fault.roles.leader : std::nullopt},
-                        naming, fault.is_supervised);
-}
-
-std::vector<Step> chain(const RunResult& run, const std::vector<Settled>& faults, const std::vector<std::size_t>& roots,
-                        const measure::Entry& effect) {
-  return Chain(run, faults, effect).tell(roots);
-}
-
-std::vector<Step> causes(const RunResult& run, const std::vector<Settled>& faults,
-                         const std::vector<std::size_t>& roots, const Entry& broken) {
-  constexpr std::size_t kMostText = 240;
-  const std::vector<TraceEntry>& trace = run.trace.entries();
-  const Duration zero = run.began.value_or(Time{}).time_since_epoch();
-  std::vector<Step> steps;
-  engine::EventId event = trace.empty() ? 0 : trace.back().event;
-  std::vector<NodeId> nodes;
-  for (auto last = trace.rbegin(); last != trace.rend() && steps.size() < kMostSteps;) {
-    if (last->event != event) {
-      ++last;
-      continue;
-    }
-    // What came in stands first and tells its cause; then comes what the node did about it.
-    std::string text;
-    for (; last != trace.rend() && last->event == event; ++last) {
-      text = last->text + (text.empty() || last->text.empty() ? "" : "; ") + text;
-    }
-    const TraceEntry& first = *std::prev(last);
-    if (text.size() > kMostText) text = text.substr(0, kMostText) + " ...";
-    const std::string who = first.node.value() < 0 ? "" : cluster::name(first.node, run.measures.naming()) + ": ";
-    steps.push_back({.at = first.at - zero, .event = event, .nodes = {first.node}, .text = who + text});
-    if (nodes.empty()) nodes = {first.node};
-    event = first.cause;
-  }
-  for (const std::size_t root : roots) {
-    const Settled& fault = faults[root];
-    steps.push_back({.at = fault.fault.at, .nodes = fault.nodes, .text = words(fault, run.measures.naming())});
-  }
-  std::ranges::reverse(steps);
-  std::ranges::stable_sort(steps, {}, &Step::at);
-  steps.push_back({.at = broken.at, .nodes = std::move(nodes), .text = "result: " + broken.text});
-  return steps;
+std::vector<Step> chain(const Explanation& explanation, const Effect& effect) {
+  return Chain(explanation, effect).tell(effect, explanation.tried);
 }
 
 }  // namespace kraftsim::scenario

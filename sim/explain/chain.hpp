@@ -1,45 +1,56 @@
-// Chain: how something came about, in five to ten lines from the root to the effect. Each is an event of the run, with
-// its number in the trace; what did not come is one, too: the moment at which somebody gave up waiting for it.
+// Chain: how an effect came about, as a few events of the run in the words of its timeline.
 //
 // It tells what happened and not what was needed for it, which only other runs can show (explain.hpp).
 #pragma once
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "sim/explain/again.hpp"
+#include "sim/explain/effect.hpp"
 
 namespace kraftsim::scenario {
+
+struct Explanation;
+
+/// A fault as it struck: nothing about it is left to chance.
+struct Settled {
+  cluster::Fault fault;
+  std::size_t planned = 0;                           // index into Scenario::faults
+  bool is_supervised = false;                        // the run has a supervisor
+  std::vector<cluster::NodeId> nodes{};              // whom it struck
+  std::optional<cluster::NodeId> controller{};       // the active controller when it struck
+  std::optional<cluster::NodeId> ensemble_leader{};  // that it made the ZooKeeper ensemble replace
+  std::set<std::size_t> recorded{};  // its rows in Measures::faults; a rolling restart has one for each node
+};
+/// In order of time.
+[[nodiscard]] std::vector<Settled> faults_of(const RunResult& run);
+/// "controller 2, the active controller, is killed". `brief` omits the roles if it has several nodes.
+[[nodiscard]] std::string words(const Settled& fault, cluster::Naming naming, bool brief = false);
 
 struct Step {
   Time at{};                  // since the scenario's time 0
   engine::EventId event = 0;  // of the run's trace (kraftsim run --trace); 0: it is no single event
   std::vector<cluster::NodeId> nodes{};
   std::string text{};
+  bool is_kept = false;  // when a long chain is shortened
 };
 
 [[nodiscard]] bool intersect(const auto& some, const auto& others) {
   return std::ranges::find_first_of(some, others) != some.end();
 }
 [[nodiscard]] inline Time end_of(const measure::Entry& entry) { return entry.at + entry.duration.value_or(Duration{}); }
+/// A request of an administrator, or a step of a migration.
+[[nodiscard]] bool is_operation(const measure::Entry& entry);
 [[nodiscard]] bool is_about_partitions(const measure::Entry& effect);
 /// The first entry in the chain of initiating causes; the entry itself if it has none.
 [[nodiscard]] const measure::Entry& origin_of(const measure::Measures& measures, const measure::Entry& entry);
-/// The entries that share a recorded cause with the effect and can have led to it.
-[[nodiscard]] std::vector<measure::Entry> chain_entries(const measure::Measures& measures,
-                                                        const measure::Entry& effect);
+/// The entries that share a recorded cause with the effect and can have led to it. An effect that is not an event of
+/// the run has no recorded cause, so all earlier entries can.
+[[nodiscard]] std::vector<measure::Entry> chain_entries(const measure::Measures& measures, const Effect& effect);
 
-/// Of the entry of the story at `effect`, from a run with a trace. `roots`: the faults to begin with, by their places.
-[[nodiscard]] std::vector<Step> chain(const RunResult& run, const std::vector<Settled>& faults,
-                                      const std::vector<std::size_t>& roots, const measure::Entry& effect);
-
-/// The same of a broken invariant, with which the trace ends: its last event and those that led to it, each the cause
-/// of the next, in the trace's notation.
-[[nodiscard]] std::vector<Step> causes(const RunResult& run, const std::vector<Settled>& faults,
-                                       const std::vector<std::size_t>& roots, const measure::Entry& broken);
-
-/// "controller 2, the active controller, is killed". `brief` omits the roles if it has several nodes.
-[[nodiscard]] std::string words(const Settled& fault, cluster::Naming naming, bool brief = false);
+/// In order of time, with the effect last and without event numbers. The candidates have their verdicts.
+[[nodiscard]] std::vector<Step> chain(const Explanation& explanation, const Effect& effect);
 
 }  // namespace kraftsim::scenario

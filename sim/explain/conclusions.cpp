@@ -1,174 +1,113 @@
-// Evaluates the counterfactual runs: how much the effect depends on timing, a verdict for each candidate cause, the
-// answer in one sentence, and the chain of events.
-#include "sim/explain/explainer.hpp"
-
-#include <algorithm>
-#include <utility>
-
+// Puts the verdicts into words: the causes, what timing added, and the answer in one sentence.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <cmath>
+
+#include "sim/explain/explainer.hpp"
+#include "sim/explain/finding.hpp"
+
 namespace kraftsim::scenario {
-namespace {
 
-using measure::about;
-
-std::int64_t median(std::vector<std::int64_t> values) {
-  if (values.empty()) return 0;
-  const auto middle = values.begin() + static_cast<std::ptrdiff_t>((values.size() - 1) / 2);
-  std::ranges::nth_element(values, middle);
-  return *middle;
-}
-
-}  // namespace
-
-/// At least half of what is usual; where most lucks have none of it, of what this run had.
-bool Explainer::is_there(std::int64_t size) const {
-  const std::int64_t usual = result_.luck.usual > 0 ? std::min(result_.luck.usual, result_.effect->size)
-                                                    : result_.effect->size;
-  return size > 0 && 2 * size >= usual;
-}
-
+/// It describes the unchanged reruns, and makes no statistical claim.
 void Explainer::judge_luck() {
+  const std::vector<Rerun>& seeds = unchanged({}).reruns;
   Luck& luck = result_.luck;
-  std::vector<std::int64_t> sizes;
-  std::vector<std::int64_t> unsplit;
-  for (std::size_t i = 0; i < unchanged_.size(); ++i) {
-    if (!unchanged_[i]) continue;
-    sizes.push_back(*unchanged_[i]);
-    if (splits_.contains(i)) {
-      ++luck.splits;
-    } else {
-      unsplit.push_back(sizes.back());
-    }
+  std::vector<Rerun> unsplit;
+  for (const Rerun& rerun : seeds) {
+    luck.most = std::max(luck.most, rerun.value);
+    if (effect_.is_as_severe(rerun.value)) ++luck.as_much;
+    if (rerun.split_votes == 0) unsplit.push_back(rerun);
   }
-  luck.runs = sizes.size();
-  luck.usual = median(sizes);
-  luck.unsplit = median(unsplit);
-  luck.split_vote = split(result_.run, *result_.effect);
-  const std::int64_t size = result_.effect->size;
-  for (const std::int64_t each : sizes) {
-    luck.most = std::max(luck.most, each);
-    if (is_there(each)) ++luck.still;
-    if (each >= size - size / 10) ++luck.as_much;
-  }
-  if (luck.runs < kFewest) return;
-  const bool is_rare = 5 * luck.as_much <= luck.runs;
-  std::int64_t more = is_rare ? size - luck.usual : 0;
-  if (luck.split_vote && !unsplit.empty()) more = size - luck.unsplit;
-  if (5 * more >= size) luck.cost = more;
+  luck.runs = seeds.size();
+  luck.still = recurrences(effect_, seeds);
+  luck.usual = median_value(seeds);
+  luck.mean = mean_value(seeds);
+  luck.splits = seeds.size() - unsplit.size();
+  if (luck.runs < kFewestRecurrences || effect_.is_binary() || std::ranges::any_of(seeds, &Rerun::open)) return;
+  // A split vote delays only a failover, and whatever waits for it.
+  const bool of_failover = effect_.entry && !is_about_partitions(*effect_.entry) && effect_.is_time;
+  if (of_failover && !unsplit.empty()) luck.split_votes = measure_effect(effect_, result_.run).split_votes;
+  const bool is_unusual = 5 * luck.as_much <= luck.runs;
+  const std::int64_t added = effect_.full_size - (luck.split_votes > 0 ? median_value(unsplit) : luck.usual);
+  if ((is_unusual || luck.split_votes > 0) && 5 * added >= effect_.full_size) luck.cost = added;
 }
 
-void Explainer::judge(Tried& tried, const Sizes& sizes) const {
-  std::vector<std::int64_t> left;
-  std::vector<std::int64_t> costs;
-  std::uint64_t before = 0;
-  std::uint64_t more = 0;
-  std::uint64_t less = 0;
-  for (std::size_t i = 0; i < sizes.size(); ++i) {
-    if (!sizes[i] || !unchanged_[i]) continue;
-    left.push_back(*sizes[i]);
-    costs.push_back(*unchanged_[i] - *sizes[i]);
-    if (is_there(*sizes[i])) ++tried.still;
-    if (is_there(*unchanged_[i])) ++before;
-    if (costs.back() > 0) ++more;
-    if (costs.back() < 0) ++less;
-  }
-  tried.runs = left.size();
-  tried.usual = median(left);
-  tried.cost = median(costs);
-  if (tried.runs < kFewest || before < kFewest) {
-    tried.verdict = Tried::Verdict::kUnknown;
-  } else if (4 * tried.still <= before) {
-    tried.verdict = Tried::Verdict::kNeeded;
-  } else if (4 * more >= 3 * tried.runs && 10 * tried.cost >= result_.luck.usual) {
-    tried.verdict = Tried::Verdict::kAdds;
-  } else if (4 * less >= 3 * tried.runs && -10 * tried.cost >= result_.luck.usual) {
-    tried.verdict = Tried::Verdict::kReduces;
-  } else {
-    tried.verdict = Tried::Verdict::kIrrelevant;
-  }
+std::string Explainer::amount(double size) const {
+  if (effect_.is_binary()) return fmt::format("{:.0f} percentage points", 100 * size);
+  if (effect_.is_time) return measure::about(Duration(std::llround(size)));
+  return size < 10 ? fmt::format("{:.2g}", size) : measure::grouped(std::llround(size));
 }
 
-std::string Explainer::amount(std::int64_t size) const {
-  return result_.effect->is_time ? about(Duration(size)) : measure::grouped(size);
+std::string Explainer::timing_text() const {
+  const Luck& luck = result_.luck;
+  const measure::Proportion severe = result_.probability.points.empty()
+                                         ? measure::Proportion{.hits = luck.as_much, .trials = luck.runs}
+                                         : result_.probability.points.front().severe;
+  std::string splits;
+  if (luck.split_votes > 0)
+    splits = luck.split_votes == 1 ? "a split vote; " : fmt::format("{} split votes; ", luck.split_votes);
+  return fmt::format("timing adds {}: {}the symptom is this severe with {} of {} other seeds",
+                     amount(static_cast<double>(luck.cost)), splits,
+                     measure::grouped(static_cast<std::int64_t>(severe.hits)),
+                     measure::grouped(static_cast<std::int64_t>(severe.trials)));
 }
 
 void Explainer::answer() {
+  using enum Tried::Verdict;
   const auto add = [&](const std::string& part) { result_.causes.push_back(part); };
   const Luck& luck = result_.luck;
+  const auto gain = [&](const Tried& tried) { return amount(tried.unchanged_mean - tried.mean); };
   // A difference is measured with other seeds, where the symptom can be larger than in this run.
   const auto basis = [&](const Tried& tried) {
-    return tried.cost < result_.effect->size ? "" : fmt::format(" in reruns, whose median is {}", amount(luck.usual));
+    if (effect_.is_binary() || tried.unchanged_mean - tried.mean < static_cast<double>(effect_.size))
+      return std::string();
+    return fmt::format(" in reruns, whose mean is {}", amount(tried.unchanged_mean));
   };
   std::vector<std::string> together;
-  std::vector<std::string> untested;
   for (const Tried& tried : result_.tried) {
-    const std::string what = tried.faults.size() == 1
-                                 ? words(result_.faults[tried.faults.front()], result_.run.measures.naming(),
-                                         /*brief=*/true)
-                                 : tried.text;
-    if (tried.verdict == Tried::Verdict::kUnknown) untested.push_back(what);
-    if (tried.verdict == Tried::Verdict::kNeeded) add(what);
-    if (tried.verdict == Tried::Verdict::kEnough) add(what + " (sufficient alone, like other faults in this run)");
-    if (tried.verdict == Tried::Verdict::kTogether) together.push_back(what);
-    if (tried.verdict == Tried::Verdict::kAdds)
-      add(fmt::format("{} (adds {}{})", what, amount(tried.cost), basis(tried)));
+    const std::string what = tried.faults.size() == 1 ? words(result_.faults[tried.faults.front()],
+                                                              result_.run.measures.naming(), /*brief=*/true)
+                                                      : tried.text;
+    if (tried.verdict == kNeeded) add(what);
+    if (tried.verdict == kEnough) add(what + " (sufficient alone, like other faults in this run)");
+    if (tried.verdict == kTogether) together.push_back(what);
+    if (tried.verdict == kAdds) add(fmt::format("{} (adds {}{})", what, gain(tried), basis(tried)));
   }
   if (!together.empty()) add(fmt::format("{} (sufficient only in combination)", fmt::join(together, ", and ")));
   for (const Tried& setting : result_.defaults) {
-    if (!matters(setting)) continue;
-    const std::string gain = amount(setting.cost) + (result_.effect->is_time ? " shorter" : " fewer");
-    const std::string value = setting.value.is_string() ? setting.value.get<std::string>() : setting.value.dump();
-    add(setting.usual == 0 ? fmt::format("{} (no symptom if set to {})", setting.text, value)
-                           : fmt::format("{} ({} if set to {}{})", setting.text, gain, value, basis(setting)));
+    if (!setting.is_cause()) continue;
+    const Document& value = setting.changes.front().value;
+    const bool is_one_value = value == setting.changes.back().value;
+    const std::string text = !is_one_value
+                                 ? "with " + setting.changed
+                                 : "if set to " + (value.is_string() ? value.get<std::string>() : value.dump());
+    const char* const less = effect_.is_time ? "shorter" : effect_.is_binary() ? "less likely" : "fewer";
+    add(setting.mean == 0 ? fmt::format("{} (no symptom {})", setting.text, text)
+                          : fmt::format("{} ({} {} {}{})", setting.text, gain(setting), less, text, basis(setting)));
   }
-  const auto is_needed = [](const Tried& tried) { return tried.verdict == Tried::Verdict::kNeeded; };
-  if (luck.cost > 0 && !(whenever_ && std::ranges::any_of(result_.tried, is_needed))) {
-    const std::uint64_t others = luck.split_vote ? luck.splits : luck.as_much;
-    add(fmt::format("timing adds {}: {} {} of {} reruns with other seeds", amount(luck.cost),
-                    luck.split_vote ? "a split vote, which recurs in" : "the symptom is this severe in", others,
-                    luck.runs));
-  }
-  if (!untested.empty() && luck.runs >= kFewest) {
-    const std::string rare =
-        fmt::format("the symptom recurs too rarely ({} of {} reruns) to rule out the following: {}", luck.still,
-                    luck.runs, fmt::join(untested, ", "));
-    if (result_.causes.empty()) {
-      result_.doubt = rare;
-      return;
-    }
-    add(rare);
+  // A symptom that arises at any time, without a fault, is not due to the timing of this seed if a setting causes it.
+  const bool is_spontaneous = std::ranges::count(result_.tried, Tried::What::kFault, &Tried::what) == 0;
+  if (luck.cost > 0 && !(is_spontaneous && std::ranges::count(result_.tried, kNeeded, &Tried::verdict) > 0)) {
+    add(timing_text());
   }
   result_.answer = fmt::format("{}", fmt::join(result_.causes, "; "));
   if (!result_.answer.empty()) return;
-  const auto& entry = result_.effect->entry;
-  const measure::Entry* const origin = entry ? &origin_of(result_.run.measures, *entry) : nullptr;
-  if (luck.runs < kFewest) {
-    result_.doubt = fmt::format("too few reruns ({}; at least {} are needed)", luck.runs, kFewest);
+  const measure::Entry* const origin = effect_.entry ? &origin_of(result_.run.measures, *effect_.entry) : nullptr;
+  const auto unknown = std::ranges::count(result_.tried, kUnknown, &Tried::verdict) +
+                       std::ranges::count(result_.defaults, kUnknown, &Tried::verdict);
+  if (luck.runs < kFewestRecurrences) {
+    result_.doubt = fmt::format("too few reruns ({}; at least {} are needed)", luck.runs, kFewestRecurrences);
   } else if (origin != nullptr && origin->kind == measure::Kind::kMove) {
     result_.doubt = "it follows from a migration step: " + origin->text;
-  } else if (result_.effect->what == Effect::What::kPromise && !result_.effect->expectation &&
-             4 * luck.still >= 3 * luck.runs) {
-    result_.doubt = fmt::format(
-        "the violation recurs in {} of {} reruns regardless of which fault is removed, so the cause is in the code",
-        luck.still, luck.runs);
-  }
-}
-
-void Explainer::tell(RunResult traced) {
-  // It ends with the effect, and some things had not: how they ended the whole run tells.
-  traced.measures = result_.run.measures;
-  std::vector<std::size_t> roots;
-  for (const Tried& tried : result_.tried) {
-    if (!matters(tried)) continue;
-    roots.insert(roots.end(), tried.faults.begin(), tried.faults.end());
-  }
-  std::ranges::sort(roots);
-  if (result_.effect->what == Effect::What::kPromise && !result_.effect->expectation) {
-    result_.steps = causes(traced, result_.faults, roots, *result_.effect->entry);
-  } else {
-    result_.steps = chain(traced, result_.faults, roots, *result_.effect->entry);
+  } else if (is_rare_) {
+    result_.doubt = fmt::format("the symptom recurs too rarely ({} of {} reruns)", luck.still, luck.runs);
+  } else if (unknown > 0) {
+    result_.doubt = fmt::format("the reruns leave {} of the candidates undecided", unknown);
+  } else if (effect_.quantity == Effect::Quantity::kViolation) {
+    result_.doubt =
+        fmt::format("the violation recurs in {} of {} reruns, and no single change prevents it", luck.still, luck.runs);
   }
 }
 

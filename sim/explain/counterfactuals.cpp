@@ -1,101 +1,126 @@
-// Counterfactual runs: the scenario with other seeds, without each fault and with each setting changed.
-// One job covers one seed and one set of settings; the runs without each fault are forked from it.
-#include "sim/explain/explainer.hpp"
-
-#include <algorithm>
-#include <mutex>
-#include <utility>
-
+// The counterfactual experiments. All undecided candidates get the same number of reruns, which doubles between interim
+// analyses, and each analysis may spend the same share of a candidate's error rate.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/explain/explain_candidates.hpp"
-#include "sim/explain/explain_effect.hpp"
-#include "sim/support/threads.hpp"
-#include "sim/support/workers.hpp"
+#include <algorithm>
+#include <cmath>
+#include <list>
+#include <set>
+#include <utility>
+
+#include "sim/explain/explainer.hpp"
+#include "sim/explain/finding.hpp"
+#include "sim/explain/places.hpp"
+#include "sim/stats/paired.hpp"
 
 namespace kraftsim::scenario {
+namespace counterfactuals {
+namespace {
 
-bool Explainer::split(const RunResult& run, const Effect& effect) {
-  return std::ranges::any_of(run.measures.failovers, [&](const measure::Failover& failover) {
-    if (failover.elections < 2) return false;
-    if (!effect.entry) return true;
-    const Time from = effect.entry->at - kShift;
-    return failover.fault_at >= from && failover.fault_at <= effect.entry->at + effect.entry->duration.value_or(kShift);
-  });
+constexpr int kAnalyses = 5;
+constexpr int kAnalysesOfRarity = 3;
+/// In the units of Rerun::work. The first analysis of every candidate is made even if it exceeds the budget.
+constexpr std::uint64_t kBudget = 40'000'000;
+
+/// A candidate that is still undecided.
+struct Experiment {
+  Tried* tried = nullptr;
+  Scenario scenario;
+  Series changed{};
+};
+
+std::vector<measure::Look> planned_looks(const ExplainOptions& options) {
+  if (options.lucks) return {{.seeds = *options.lucks, .known = 1}};
+  std::vector<measure::Look> looks;
+  for (int i = 0; i < kAnalyses; ++i) {
+    // The error is spent with the third power of `known`.
+    looks.push_back({.seeds = measure::kLeastPairs << i, .known = std::cbrt((i + 1.0) / kAnalyses)});
+  }
+  return looks;
 }
 
-/// The size of the effect by candidate and seed. A candidate that changes nothing is the unchanged run.
-std::vector<Explainer::Sizes> Explainer::rerun(const std::vector<Tried>& candidates) {
-  struct Variant {
-    Scenario scenario;
-    std::vector<Settled> faults;
-    std::vector<std::size_t> candidates{};
-    std::vector<std::set<std::size_t>> left_out{};  // by each of `candidates`
-  };
-  std::vector<Variant> variants{{calm(scenario_), result_.faults}};
-  for (std::size_t i = 0; i < candidates.size(); ++i) {
-    const bool is_setting = candidates[i].what == Tried::What::kSetting;
-    if (is_setting) variants.push_back({calm_with(candidates[i]), result_.faults});
-    Variant& variant = is_setting ? variants.back() : variants.front();
-    variant.candidates.push_back(i);
-    variant.left_out.emplace_back(candidates[i].faults.begin(), candidates[i].faults.end());
-    for (const auto& [index, action] : candidates[i].actions) {
-      Settled& fault = variant.faults[index];
-      (fault.armed ? *fault.armed : fault.fault).action = action;
-    }
+std::uint64_t work_to_reach(const std::vector<Reruns::Request>& requests) {
+  std::uint64_t work = 0;
+  for (const auto& [series, size] : requests) {
+    work += (size - std::min<std::uint64_t>(size, series->reruns.size())) * series->work_per_rerun();
   }
-  std::vector<Sizes> sizes(candidates.size(), Sizes(options_.lucks));
-  std::uint64_t done = 0;
-  Mutex mutex;
-  Workers workers(options_.lucks * variants.size(), options_.keep_going);
-  workers.work(options_.jobs, [&](std::uint64_t job) {
-    const Variant& variant = variants[job / options_.lucks];
-    const bool has_setting = job >= options_.lucks;
-    const std::size_t seed = job % options_.lucks;
-    AgainOptions options = again();
-    options.keep_going = [&] { return workers.keep_going(); };
-    const auto note = [&](std::size_t which, const RunResult& run, const Parts& parts) {
-      sizes[variant.candidates[which]][seed] = size_in(run, result_, parts, whenever_, has_setting);
-      const std::lock_guard lock(mutex);
-      if (!has_setting && variant.left_out[which].empty() && split(run, *result_.effect)) splits_.insert(seed);
-      if (options_.on_progress) options_.on_progress(++done, options_.lucks * candidates.size());
-    };
-    run_again(variant.scenario, result_.coordination, result_.seeds[seed], variant.faults, variant.left_out, options,
-              note);
-  });
-  result_.interrupted = result_.interrupted || workers.interrupted();
-  return sizes;
+  return work;
 }
 
-/// Gives each candidate a verdict, and drops those that contradict another setting. The first call also measures the
-/// unchanged scenario.
-void Explainer::test(std::vector<Tried>& candidates) {
-  std::erase_if(candidates, [&](const Tried& candidate) {
-    try {
-      if (!candidate.pointers.empty()) static_cast<void>(calm_with(candidate));
-      return false;
-    } catch (const ScenarioError&) {
-      return true;
-    }
-  });
-  if (unchanged_.empty()) candidates.emplace_back();
-  const std::vector<Sizes> sizes = rerun(candidates);
-  if (unchanged_.empty()) {
-    candidates.pop_back();
-    unchanged_ = sizes.back();
-    judge_luck();
+}  // namespace
+}  // namespace counterfactuals
+
+Series& Explainer::unchanged(Time fork_at) {
+  return unchanged_.try_emplace(fork_at, Series{.scenario = &scenario_, .fork_at = fork_at}).first->second;
+}
+
+/// None if the change contradicts another setting.
+std::optional<Scenario> Explainer::variant(const Tried& candidate) const {
+  try {
+    return read_text(text_of(with(document_, candidate.changes)), scenario_.path);
+  } catch (const ScenarioError&) {
+    return std::nullopt;
   }
-  for (std::size_t i = 0; i < candidates.size(); ++i) judge(candidates[i], sizes[i]);
+}
+
+bool Explainer::is_rare() {
+  using namespace counterfactuals;
+  Series& seeds = unchanged({});
+  const std::vector<measure::Look> looks = planned_looks(options_);
+  for (std::size_t i = 0; i < looks.size() && i < kAnalysesOfRarity; ++i) {
+    const std::vector<Reruns::Request> request{{.series = &seeds, .size = looks[i].seeds}};
+    if (i > 0 && reruns_.work() + work_to_reach(request) > kBudget) break;
+    reruns_.extend(request);
+    if (recurrences(effect_, seeds.reruns) >= kFewestRecurrences) return false;
+  }
+  return seeds.reruns.size() >= kFewestRecurrences;
+}
+
+/// Gives each candidate a verdict. If other seeds lack the effect, a candidate is tested in forks of the run from the
+/// time at which it begins. A setting applies from the start, so it then remains unknown.
+void Explainer::test(const std::vector<Tried*>& candidates) {
+  using namespace counterfactuals;
+  std::list<Experiment> undecided;  // a list, because each series points to its scenario
+  for (Tried* const tried : candidates) {
+    if (is_rare_) tried->doubt = Tried::Doubt::kRare;
+    tried->uses_forks = is_rare_ && tried->begins > Time{} && can_reseed();
+    std::optional<Scenario> scenario = variant(*tried);
+    if (!scenario || (is_rare_ && !tried->uses_forks)) continue;
+    Experiment& experiment = undecided.emplace_back(Experiment{.tried = tried, .scenario = *std::move(scenario)});
+    experiment.changed = {.scenario = &experiment.scenario, .fork_at = is_rare_ ? tried->begins : Time{}};
+  }
+  const std::vector<measure::Look> looks = planned_looks(options_);
+  for (std::size_t look = 0; look < looks.size() && looks[look].seeds > 0 && !reruns_.is_interrupted(); ++look) {
+    std::vector<Reruns::Request> requests;
+    std::set<Time> fork_times;
+    for (Experiment& experiment : undecided) fork_times.insert(experiment.changed.fork_at);
+    for (const Time at : fork_times) requests.push_back({.series = &unchanged(at), .size = looks[look].seeds});
+    for (Experiment& each : undecided) requests.push_back({.series = &each.changed, .size = looks[look].seeds});
+    if (look > 0 && reruns_.work() + work_to_reach(requests) > kBudget) break;
+    reruns_.extend(requests);
+    undecided.remove_if([&](const Experiment& experiment) {
+      const std::span<const Rerun> before = unchanged(experiment.changed.fork_at).reruns;
+      const std::span<const Rerun> after = experiment.changed.reruns;
+      if (std::min(before.size(), after.size()) < looks[look].seeds) return true;  // interrupted
+      const Evidence evidence{.unchanged = before.first(after.size()),
+                              .changed = after,
+                              .looks = std::span(looks).first(look + 1),
+                              .error = error_per_test_};
+      if (!find_verdict(effect_, evidence, *experiment.tried)) return true;
+      return look + 1 >= kAnalysesOfRarity && recurrences(effect_, evidence.unchanged) < kFewestRecurrences;
+    });
+  }
 }
 
 /// Says which of the tickets that the release lacks make a difference by themselves.
-void Explainer::name_tickets(Tried& release) {
-  std::vector<Tried> tickets = tickets_to_try(document_, scenario_.spec(result_.coordination));
-  test(tickets);
+void Explainer::name_tickets(Tried& release, std::vector<Tried> tickets) {
+  std::vector<Tried*> candidates;
+  for (Tried& ticket : tickets) candidates.push_back(&ticket);
+  test(candidates);
   std::set<std::string> names;
   for (const Tried& ticket : tickets) {
-    if (matters(ticket)) names.insert(ticket.text);
+    if (ticket.is_cause()) names.insert(ticket.text);
   }
   if (names.empty()) return;
   release.text += fmt::format(", without {}", fmt::join(names, " and "));
@@ -104,41 +129,41 @@ void Explainer::name_tickets(Tried& release) {
 
 /// Where no fault is needed, several may have had the same effect: each alone, or some of them together.
 void Explainer::find_what_is_enough() {
-  const auto recurs = [](const Tried& trial) { return trial.runs >= kFewest && 4 * trial.still >= 3 * trial.runs; };
+  std::vector<Tried*> faults;
+  for (Tried& tried : result_.tried) {
+    if (tried.what == Tried::What::kFault) faults.push_back(&tried);
+  }
   const auto with_only = [&](const std::vector<Tried*>& kept) {
-    std::vector<Tried> trial(1);
-    for (const Tried& each : result_.tried) {
-      if (std::ranges::count(kept, &each) == 0) std::ranges::copy(each.faults, std::back_inserter(trial[0].faults));
-    }
-    test(trial);
-    return trial[0];
+    std::vector<const Tried*> removed;
+    std::ranges::copy_if(faults, std::back_inserter(removed),
+                         [&](const Tried* fault) { return std::ranges::count(kept, fault) == 0; });
+    Tried trial{.text = {}, .changes = all_removals(removed)};
+    test({&trial});
+    return trial;
   };
   const auto conclude = [](Tried& fault, Tried::Verdict verdict, const Tried& evidence) {
     fault.verdict = verdict;
     fault.enough_runs = evidence.runs;
     fault.enough_still = evidence.still;
   };
-  Tried evidence{.text = {}, .runs = result_.luck.runs, .still = result_.luck.still};
-  if (!recurs(evidence)) return;  // not even all faults together are sufficient
-  if (const Tried none = with_only({}); none.runs < kFewest || 4 * none.still > none.runs) return;
-  std::vector<Tried*> rest;
-  for (Tried& fault : result_.tried) {
-    if (fault.what != Tried::What::kFault) continue;
-    rest.push_back(&fault);
-    if (const Tried alone = with_only({&fault}); recurs(alone)) conclude(fault, Tried::Verdict::kEnough, alone);
+  if (with_only({}).verdict != Tried::Verdict::kNeeded) return;
+  for (Tried* const fault : faults) {
+    if (const Tried alone = with_only({fault}); alone.keeps_most) conclude(*fault, Tried::Verdict::kEnough, alone);
   }
-  if (std::ranges::count(rest, Tried::Verdict::kEnough, &Tried::verdict) > 0) return;
-  // Each fault is left out for good if the effect recurs without it.
-  for (Tried* const fault : std::vector(rest)) {
+  if (std::ranges::count(faults, Tried::Verdict::kEnough, &Tried::verdict) > 0) return;
+  // Each fault is left out for good if most of the effect remains without it.
+  std::vector<Tried*> rest = faults;
+  std::optional<Tried> evidence;
+  for (Tried* const fault : faults) {
     std::vector<Tried*> fewer = rest;
     std::erase(fewer, fault);
-    const Tried without = with_only(fewer);
-    if (without.runs < kFewest) return;
-    if (!recurs(without)) continue;
+    Tried without = with_only(fewer);
+    if (!without.keeps_most) continue;
     rest = std::move(fewer);
-    evidence = without;
+    evidence = std::move(without);
   }
-  for (Tried* const fault : rest) conclude(*fault, Tried::Verdict::kTogether, evidence);
+  if (!evidence || reruns_.is_interrupted()) return;
+  for (Tried* const fault : rest) conclude(*fault, Tried::Verdict::kTogether, *evidence);
 }
 
 }  // namespace kraftsim::scenario

@@ -2,115 +2,123 @@
 // and the conclusions.
 #include "sim/explain/explain.hpp"
 
-#include <algorithm>
-#include <map>
-#include <chrono>
-#include <stdexcept>
-#include <utility>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <stdexcept>
+#include <utility>
+
 #include "sim/explain/explain_candidates.hpp"
-#include "sim/explain/explain_effect.hpp"
 #include "sim/explain/explainer.hpp"
 #include "sim/explain/places.hpp"
+#include "sim/explain/stepping.hpp"
+#include "sim/external/machine/environment.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::scenario {
 namespace {
 
-using measure::Entry;
+/// The part of kReportError that the jumps of the probability get. The candidates share the rest equally.
+constexpr double kErrorOfJumps = 0.01;
 
-constexpr Duration kAfter = std::chrono::seconds(8);    // and half its length: so much longer it may last elsewhere
+/// A verdict belongs to the scenario's duration, and a liveness check begins at its end.
+Duration horizon_of(const Scenario& scenario, const Effect& effect) {
+  constexpr int kMostExtension = 4;
+  if (effect.is_verdict() || scenario.liveness) return scenario.duration;
+  return std::max<Duration>(kMostExtension * scenario.duration, std::chrono::minutes(2));
+}
+
+bool is_causing_fault(const Tried& tried) { return tried.what == Tried::What::kFault && tried.is_cause(); }
+
+/// The combination includes the change of another candidate, which alone does as much.
+bool adds_nothing(const Tried& combination, const std::vector<Tried>& singles) {
+  return std::ranges::any_of(singles, [&](const Tried& single) {
+    const auto is_included = [&](const Change& change) { return std::ranges::count(combination.changes, change) > 0; };
+    return single.changes.size() < combination.changes.size() && std::ranges::all_of(single.changes, is_included) &&
+           single.is_cause() && single.mean - combination.mean <= kEffectSize * single.unchanged_mean;
+  });
+}
 
 }  // namespace
 
-Explanation Explainer::explain(const Question& question) {
-  result_.coordination = scenario_.coordination.front();
-  result_.seed = options_.seed;
-  RunOptions run_options;
-  run_options.shuffle_ties = options_.shuffle_ties;
-  run_options.keep_going = [this](std::uint64_t, Time) { return keep_going(); };
-  result_.run = run(scenario_, result_.coordination, options_.seed, run_options);
-  if (result_.interrupted) return std::move(result_);
-  result_.faults = faults_of(result_.run);
-  result_.effect = choose_effect(result_.run, question);
-  if (!result_.effect) return std::move(result_);
-  whenever_ =
-      std::ranges::none_of(result_.faults, [&](const Settled& fault) { return may_cause(fault, *result_.effect); });
-  shorten();
-  choose_seeds();
-  std::optional<RunResult> traced = look_closer();
-  result_.tried = faults_to_try(result_.faults, *result_.effect, result_.run.measures.naming());
-  const bool has_several_faults = result_.tried.size() > 1;
+void Explainer::explain() {
+  effect_.horizon = horizon_of(scenario_, effect_);
+  const Measurement size = measure_effect(effect_, result_.run);
+  effect_.full_size = size.value;
+  if (size.is_growing && effect_.horizon > scenario_.duration) {
+    const Rerun extended = reruns_.original(scenario_);
+    effect_.full_size = extended.value;
+    effect_.is_permanent = effect_.open && extended.reaches_horizon;
+  }
+
   const cluster::ClusterSpec& spec = scenario_.spec(result_.coordination);
-  std::ranges::move(settings_to_try(document_, spec), std::back_inserter(result_.tried));
-  add_supervision(document_, result_.run, result_.tried);
-  add_fault_options(result_.faults, *result_.effect, result_.tried);
-  test(result_.tried);
-  for (Tried& tried : result_.tried) {
-    if (matters(tried) && std::ranges::count(tried.pointers, kReleasePointer) > 0) name_tickets(tried);
+  std::vector<Tried>& tried = result_.tried;
+  tried = faults_to_try(document_, scenario_, result_, effect_);
+  const std::size_t faults = tried.size();
+  add_operations(document_, result_.run.measures, effect_, tried);
+  std::ranges::move(settings_to_try(document_, spec), std::back_inserter(tried));
+  add_supervision(document_, result_.run, tried);
+  add_declared_options(document_, scenario_, result_, effect_, tried);
+  result_.defaults = chain_settings_to_try(document_, spec, result_, effect_);
+  std::vector<Tried*> candidates;
+  for (std::vector<Tried>* const list : {&tried, &result_.defaults}) {
+    std::erase_if(*list, [&](const Tried& each) { return !variant(each); });
+    for (Tried& each : *list) candidates.push_back(&each);
   }
-  const auto is_needed = [](const Tried& tried) { return tried.verdict == Tried::Verdict::kNeeded; };
-  if (has_several_faults && std::ranges::none_of(result_.tried, is_needed)) find_what_is_enough();
-  std::ranges::stable_sort(result_.tried, {}, [](const Tried& tried) { return std::pair(tried.verdict, -tried.cost); });
-  result_.defaults = chain_settings_to_try(document_, spec, result_);
-  test(result_.defaults);
+  const bool tries_release = is_changed(tried, kReleasePointer);
+  const std::vector<Tried> tickets = tries_release ? tickets_to_try(document_, spec) : std::vector<Tried>();
+  const std::size_t most_tests = candidates.size() + tickets.size() + (faults > 1 ? 2 * faults + 1 : 0);
+  error_per_test_ = (kReportError - kErrorOfJumps) / static_cast<double>(std::max<std::size_t>(1, most_tests));
+
+  is_rare_ = is_rare();
+  test(candidates);
+  for (Tried& each : tried) {
+    if (each.is_cause() && each.changes.front().pointer == kReleasePointer) name_tickets(each, tickets);
+  }
+  std::erase_if(result_.defaults, [&](const Tried& each) { return adds_nothing(each, tried); });
+  if (faults > 1 && !is_rare_ && std::ranges::none_of(tried, is_causing_fault)) find_what_is_enough();
+  for (std::vector<Tried>* const list : {&tried, &result_.defaults}) {
+    std::ranges::stable_sort(*list, {}, [](const Tried& each) {
+      return std::pair(each.verdict, each.is_cause() ? each.mean - each.unchanged_mean : 0);
+    });
+  }
+  judge_luck();
+  result_.steps = chain(result_, effect_);
+  // Each fork on an external engine replays the run, which is too slow for a default.
+  if (can_reseed() && (options_.forks || !uses_external_engine(spec))) {
+    result_.probability =
+        probability_over_time(effect_, result_.steps, unchanged({}), options_.forks, kErrorOfJumps, reruns_);
+  }
   answer();
-  if (traced && result_.effect->entry) tell(*std::move(traced));
-  return std::move(result_);
+  result_.interrupted = reruns_.is_interrupted();
+  if (!result_.interrupted) unless_interrupted(options_.keep_going, [this] { number_steps(); });
 }
 
-bool Explainer::keep_going() {
-  if (!result_.interrupted && options_.keep_going && !options_.keep_going()) result_.interrupted = true;
-  return !result_.interrupted;
+/// An engine of the user's own need not have the operation that reseeds a node.
+bool Explainer::can_reseed() const {
+  return !uses_external_engine(scenario_.spec(result_.coordination)) ||
+         !external::environment_variable(external::kCommandVariable);
 }
 
-/// What comes long after the effect need not be run.
-void Explainer::shorten() {
-  if (result_.effect->what != Effect::What::kEntry) return;  // these see the whole run
-  if (result_.faults.empty() || result_.effect->follows_rebalance) return;  // it may come much later
-  const Entry& entry = *result_.effect->entry;
-  const Time until = entry.at + entry.duration.value_or(Duration{}) * 3 / 2 + kAfter;
-  duration_ = std::min(scenario_.duration, until.time_since_epoch());
-  std::erase_if(result_.faults, [&](const Settled& fault) { return fault.fault.at >= Time(duration_); });
-}
-
-/// A controller with settings of its own matters most while it is active, so the reruns let it be active too.
-void Explainer::choose_seeds() {
-  constexpr std::uint64_t kMostAttempts = 20;  // per rerun
-  result_.leading = distinguished_controller(document_, result_.run, *result_.effect);
-  const Scenario scenario = calm(scenario_);
-  std::uint64_t seed = options_.seed;
-  for (std::uint64_t attempt = 0; result_.seeds.size() < options_.lucks; ++attempt) {
-    ++seed;
-    if (attempt == kMostAttempts * options_.lucks || !keep_going()) result_.leading.reset();
-    if (result_.leading && first_controller(scenario, result_.coordination, seed, again()) != result_.leading)
-      continue;
-    result_.seeds.push_back(seed);
+/// Repeats the run with a trace of the instants of the steps. Each gets the event of one of its nodes, or else any.
+void Explainer::number_steps() {
+  Run run(scenario_, result_.coordination, options_.seed, {.shuffle_ties = options_.shuffle_ties, .keep_going = {}});
+  std::vector<engine::TraceEntry> instant;
+  std::optional<Time> traced;
+  for (Step& step : result_.steps) {
+    if (step.at > Time{} && step.at != traced) {
+      if (!run_before(run, step.at, options_.keep_going)) return;
+      run.trace();
+      if (!run_before(run, step.at + Duration(1), options_.keep_going)) return;
+      instant = run.take_trace();
+      traced = step.at;
+    }
+    const auto own = std::ranges::find_first_of(instant, step.nodes, {}, &engine::TraceEntry::node);
+    if (!instant.empty()) step.event = (own != instant.end() ? *own : instant.front()).event;
   }
-}
-
-Scenario Explainer::calm(const Scenario& scenario) const {
-  Scenario calm = without_faults(scenario);
-  calm.duration = std::min(scenario.duration, duration_);
-  return calm;
-}
-
-Scenario Explainer::calm_with(const Tried& setting) const {
-  return calm(read_text(text_of(with(document_, setting)), path_));
-}
-
-/// The run once more, for its trace and for who held which role when a fault struck.
-std::optional<RunResult> Explainer::look_closer() {
-  constexpr Duration kBefore = std::chrono::seconds(30);
-  const auto& entry = result_.effect->entry;
-  const Time from = entry ? std::max(Time{}, entry->at - kBefore) : Time(scenario_.duration);
-  const Time until = entry ? entry->at + entry->duration.value_or(Duration{}) + Duration(2) : from;
-  const bool may_come_later = result_.effect->what == Effect::What::kPromise;  // once the faults are over
-  return look_again(scenario_, result_.coordination, options_.seed, result_.faults, from,
-                    may_come_later ? until : std::min(until, Time(scenario_.duration)), again());
 }
 
 measure::Kind kind_named(const std::string& name) {
@@ -154,7 +162,21 @@ std::string line(Tried::Verdict verdict) {
 
 Explanation explain(const Document& document, const std::string& path, const Question& question,
                     const ExplainOptions& options) {
-  return Explainer(document, path, options).explain(question);
+  const Scenario scenario = read_text(text_of(document), path);
+  Explanation result;
+  result.coordination = scenario.coordination.front();
+  result.seed = options.seed;
+  const auto keep_going = [&](std::uint64_t, Time) {
+    result.interrupted = result.interrupted || (options.keep_going && !options.keep_going());
+    return !result.interrupted;
+  };
+  result.run = run(scenario, result.coordination, options.seed,
+                   {.shuffle_ties = options.shuffle_ties, .keep_going = keep_going});
+  if (result.interrupted) return result;
+  result.faults = faults_of(result.run);
+  result.effect = choose_effect(scenario, result.run, question);
+  if (result.effect) Explainer(document, scenario, options, result, *result.effect).explain();
+  return result;
 }
 
 }  // namespace kraftsim::scenario

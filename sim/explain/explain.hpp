@@ -1,9 +1,8 @@
-// Explain: why something happened in a run, shown by doing it again.
+// Explain: the causes of a symptom in one run, established by experiment.
 //
-// The run is repeated under twenty other lucks as it was, without each of its faults, and with each of its odd settings
-// changed. What is gone without a fault needed it; what is shorter was made longer by it; what most lucks do not have
-// was bad luck. Nothing is concluded from the order of events alone: the chain of events (chain.hpp) tells how it came
-// about, and the other runs why.
+// The symptom becomes a quantity that any run has (effect.hpp). Each candidate cause is a change to the scenario, and a
+// paired comparison over other seeds decides whether it changes that quantity. Forks of the run itself show when the
+// symptom became likely (probability.hpp). The chain of events (chain.hpp) is an illustration, and proves nothing.
 #pragma once
 
 #include <cstdint>
@@ -12,86 +11,79 @@
 #include <string>
 #include <vector>
 
-#include "sim/explain/again.hpp"
 #include "sim/explain/chain.hpp"
+#include "sim/explain/effect.hpp"
+#include "sim/explain/probability.hpp"
+#include "sim/stats/statistics.hpp"
 #include "sim/support/document.hpp"
 
 namespace kraftsim::scenario {
 
-/// What is to be explained.
-struct Effect {
-  enum class What : std::uint8_t {
-    kEntry,    // of the run's story
-    kPromise,  // that was broken: an invariant or an expectation
-    kMetric,   // its worst sample
-  } what{};
-  std::string text;                          // "no controller can act for 8.2 s"
-  std::optional<measure::Entry> entry{};     // of the story, or as one would stand there; none: it has no time
-  std::vector<measure::Entry> others{};      // of its kind in the run: they are not meant
-  std::string name{};                        // of the invariant or the metric
-  std::optional<std::size_t> expectation{};  // that was missed, by its place
-  std::int64_t size = 0;                     // nanoseconds, or a count; how much there was of it in the run
-  bool is_time = false;                      // `size` is nanoseconds
-  bool open = false;                         // `size` is a lower bound
-  bool follows_rebalance = false;            // of preferred leaders, whose time differs widely between seeds
-};
-
-/// Which of all that happened. Nothing stated: the broken promise, or what was not to be had for longest.
-struct Question {
-  std::optional<measure::Kind> kind{};
-  std::optional<Time> at{};       // what was going on then, or began next to it
-  std::optional<std::string> metric{};
-};
-
 /// By its JSON name, "controller_lost". Throws std::invalid_argument.
 [[nodiscard]] measure::Kind kind_named(const std::string& name);
 
-/// Something that was changed, and what came of it.
+/// One value of a scenario, as `--set` changes it. Null removes the value.
+struct Change {
+  std::string pointer;
+  Document value{};
+  friend bool operator==(const Change&, const Change&) = default;
+};
+
+/// A candidate cause: the changes that undo it, and their result.
 struct Tried {
-  enum class What : std::uint8_t { kFault, kSetting } what{};
+  enum class What : std::uint8_t { kFault, kOperation, kSetting } what{};
   enum class Verdict : std::uint8_t {
-    kNeeded,      // without it the effect is gone, or less than half of it is left
-    kEnough,      // not needed, since others would have done; but enough by itself
-    kTogether,    // the same, but only with the others of this verdict: there is no effect without one of them
-    kAdds,        // without it there is less of it
-    kReduces,     // without it there is more of it
+    kNeeded,    // the change removes at least three quarters of the effect
+    kEnough,    // not needed, since others would have done; but enough by itself
+    kTogether,  // the same, but only with the others of this verdict: there is no effect without one of them
+    kAdds,      // without it there is less of it
+    kReduces,   // without it there is more of it
     kIrrelevant,
-    kUnknown,     // it was not tried often enough
-  } verdict{};
-  std::string text;                     // "controller 2, the active controller, is killed"; "x.ms = 15000"
-  std::string changed{};                // of a setting: "x.ms = 2000, the default"
-  std::vector<std::size_t> faults{};    // places in Explanation::faults
-  std::vector<std::string> pointers{};  // of a setting, where the scenario states it
-  Document value{};                     // that is put there instead; null: the default
-  /// Of a fault's option: places in Explanation::faults, and what is injected there instead.
-  std::vector<std::pair<std::size_t, cluster::FaultAction>> actions{};
+    kUnknown,
+  } verdict = Verdict::kUnknown;
+  /// Why the verdict is kUnknown.
+  enum class Doubt : std::uint8_t { kImprecise, kLowerBound, kRare } doubt = Doubt::kImprecise;
+  std::string text;                   // "controller 2, the active controller, is killed"; "x.ms = 15000"
+  std::string changed{};              // of a setting: "x.ms = 2000, the default"
+  std::vector<std::size_t> faults{};  // places in Explanation::faults
+  std::vector<Change> changes{};      // in the order in which they apply
+  Time begins{};                      // the changes leave the run as it is before this time; 0 for a setting
+  bool is_remedy = true;  // false for an option of a failure, which an operator cannot choose
+  bool uses_forks = false;            // the reruns are forks of the run at `begins`: other seeds lack the effect
   std::uint64_t runs = 0;
-  std::uint64_t still = 0;              // of them, had the effect
-  std::int64_t usual = 0;               // the median of what was left of it
-  std::int64_t cost = 0;                // the median of what it adds, luck by luck
-  std::uint64_t enough_runs = 0;        // of kEnough and kTogether: with no fault but these
-  std::uint64_t enough_still = 0;       // of them, had the effect
+  std::uint64_t still = 0;                        // of them, had the effect
+  std::int64_t usual = 0;                         // the median of what was left of it
+  std::int64_t cost = 0;                          // the median of what it adds, seed by seed
+  double mean = 0;                                // of what was left of it
+  double unchanged_mean = 0;                      // in the same seeds or forks
+  std::optional<measure::Estimate> difference{};  // changed minus unchanged; all such intervals hold together
+  bool has_model_gaps = false;  // a real cluster may have more of the effect with this change
+  bool reaches_horizon = false;  // in a rerun with this change, the effect had not ended by the horizon
+  bool keeps_most = false;                        // significantly more than half of the effect is left
+  Duration longest_rerun{};                       // more than the scenario's duration if a rerun was extended
+  std::uint64_t enough_runs = 0;                  // of kEnough and kTogether: with no fault but these
+  std::uint64_t enough_still = 0;                 // of them, had the effect
+
+  [[nodiscard]] bool is_cause() const { return verdict <= Verdict::kAdds; }
 };
 [[nodiscard]] std::string line(Tried::Verdict verdict);  // "needed"
 
 /// What other lucks make of the same run with nothing changed.
 struct Luck {
   std::uint64_t runs = 0;
-  std::uint64_t still = 0;     // of them, had the effect
-  std::uint64_t as_much = 0;   // had about as much of it, or more
-  std::int64_t usual = 0;      // the median
+  std::uint64_t still = 0;    // of them, had the effect
+  std::uint64_t as_much = 0;  // had about as much of it, or more
+  std::int64_t usual = 0;     // the median
+  double mean = 0;
   std::int64_t most = 0;
-  bool split_vote = false;     // the run needed several elections
-  std::uint64_t splits = 0;    // so many of the others did
-  std::int64_t unsplit = 0;    // the median of those that did not
-  std::int64_t cost = 0;       // that bad luck added; 0: it did not
+  std::int64_t split_votes = 0;  // of the run's failovers during the effect
+  std::uint64_t splits = 0;      // so many of the others had one
+  std::int64_t cost = 0;         // that bad luck added; 0: it did not
 };
 
 struct Explanation {
   Coordination coordination{};
-  std::uint64_t seed = 0;
-  std::vector<std::uint64_t> seeds;        // of the reruns, ascending
-  std::optional<cluster::NodeId> leading;  // the seeds were chosen so that this node is the active controller
+  std::uint64_t seed = 0;        // the reruns use the seeds that follow it
   RunResult run;                 // that is explained
   std::vector<Settled> faults;   // as they struck in it
   std::optional<Effect> effect;  // none: nothing happened that needs explaining
@@ -99,21 +91,29 @@ struct Explanation {
   std::vector<Tried> tried;      // what was needed first
   std::vector<Tried> defaults;   // settings on the effect's recorded causal chain
   Luck luck;
-  std::string answer;            // in one sentence; empty: no fault or setting explains it
+  Probability probability;
+  std::string answer;               // in one sentence; empty: no fault or setting explains it
   std::vector<std::string> causes;  // the clauses of `answer`
-  std::string doubt;             // then: what else can be said, if anything
-  bool interrupted = false;      // not everything was tried
+  std::string doubt;                // then: what else can be said, if anything
+  bool interrupted = false;         // not everything was tried
 };
+
+/// The probability that a report has any false finding or false jump.
+inline constexpr double kReportError = 0.05;
+
+/// The most seeds or forks that may be requested for one candidate or time.
+inline constexpr std::uint64_t kMostReruns = 1'000'000;
 
 struct ExplainOptions {
   std::uint64_t seed = 1;
-  std::uint64_t lucks = 20;
+  std::optional<std::uint64_t> lucks{};  // seeds for each candidate; none: until it is decided, within a budget
+  std::optional<std::uint64_t> forks{};  // at each time of the probability; none: within a budget, on native runs only
   int jobs = 1;
   bool shuffle_ties = false;
   std::function<bool()> keep_going{};
   /// Called after each rerun, from one thread at a time. Reruns come in batches, and `done` restarts at 1 in each.
   std::function<void(std::uint64_t done, std::uint64_t of)> on_progress{};
-  bool always_replay = false;  // as in AgainOptions
+  bool always_replay = false;  // native runs replay instead of forking too; the results are the same
 };
 
 /// `document` is a scenario whose first coordination counts, `path` its name. Throws ScenarioError, EngineError, and

@@ -3,67 +3,59 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/explain/explain.hpp"
+#include "sim/explain/reruns.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace kraftsim::scenario {
 
 class Explainer {
  public:
-  Explainer(const Document& document, const std::string& path, const ExplainOptions& options)
-      : document_(document), path_(path), options_(options), scenario_(read_text(text_of(document), path)) {}
+  /// `result` has the original run and its effect. All arguments must outlive the explainer.
+  Explainer(const Document& document, const Scenario& scenario, const ExplainOptions& options, Explanation& result,
+            Effect& effect)
+      : document_(document),
+        scenario_(scenario),
+        options_(options),
+        result_(result),
+        effect_(effect),
+        reruns_(effect, options) {}
 
-  Explanation explain(const Question& question);
+  void explain();
 
  private:
-  static constexpr std::uint64_t kFewest = 4;  // runs, to conclude anything from
-
-  /// What one luck gave; none: the run did not end.
-  using Sizes = std::vector<std::optional<std::int64_t>>;
-
   // explain.cpp
-  bool keep_going();
-  void shorten();
-  void choose_seeds();
-  [[nodiscard]] Scenario calm(const Scenario& scenario) const;
-  [[nodiscard]] Scenario calm_with(const Tried& setting) const;
-  std::optional<RunResult> look_closer();
-  [[nodiscard]] AgainOptions again() {
-    return {.shuffle_ties = options_.shuffle_ties,
-            .keep_going = [this] { return keep_going(); },
-            .always_replay = options_.always_replay};
-  }
+  [[nodiscard]] bool can_reseed() const;
+  void number_steps();
 
   // counterfactuals.cpp
-  static bool split(const RunResult& run, const Effect& effect);
-  std::vector<Sizes> rerun(const std::vector<Tried>& candidates);
-  void test(std::vector<Tried>& candidates);
-  void name_tickets(Tried& release);
+  [[nodiscard]] Series& unchanged(Time fork_at);
+  [[nodiscard]] std::optional<Scenario> variant(const Tried& candidate) const;
+  [[nodiscard]] bool is_rare();
+  void test(const std::vector<Tried*>& candidates);
+  void name_tickets(Tried& release, std::vector<Tried> tickets);
   void find_what_is_enough();
 
   // conclusions.cpp
-  [[nodiscard]] static bool matters(const Tried& tried) { return tried.verdict <= Tried::Verdict::kAdds; }
-  [[nodiscard]] bool is_there(std::int64_t size) const;
   void judge_luck();
-  void judge(Tried& tried, const Sizes& sizes) const;
-  [[nodiscard]] std::string amount(std::int64_t size) const;
+  [[nodiscard]] std::string amount(double size) const;
+  [[nodiscard]] std::string timing_text() const;
   void answer();
-  void tell(RunResult traced);
 
   const Document& document_;
-  const std::string& path_;
+  const Scenario& scenario_;
   const ExplainOptions& options_;
-  Scenario scenario_;
-  Duration duration_ = Duration::max();
-  Explanation result_;
-  bool whenever_ = false;  // with no fault to come after, it may happen at any time
-  Sizes unchanged_;
-  std::set<std::size_t> splits_;  // indexes of the seeds whose unchanged run has a split vote
+  Explanation& result_;
+  Effect& effect_;
+  Reruns reruns_;
+  std::map<Time, Series> unchanged_;  // by the time of the fork; 0: other seeds
+  double error_per_test_ = 0;
+  bool is_rare_ = false;  // too few other seeds have the effect for a comparison
 };
 
 }  // namespace kraftsim::scenario

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
+#include <utility>
 
 #include "sim/cluster/keys/client_libraries.hpp"
 #include "sim/scenario/names.hpp"
@@ -26,6 +26,14 @@ std::vector<Stated> find_stated(const Document& document, const std::string& pat
   return found;
 }
 
+std::vector<Stated> supervision_objects_in(const Document& document) {
+  std::vector<Stated> objects;
+  for (const std::string owner : {"/cluster", "/cluster/*", "/cluster/nodes/*"}) {
+    std::ranges::move(find_stated(document, owner + "/supervision"), std::back_inserter(objects));
+  }
+  return objects;
+}
+
 std::vector<std::string> places_of(const Document& document, const cluster::ConfigKey& key) {
   if (key.role != keys::Role::kClient) return {fmt::format("/cluster/{}/config/{}", section_name(key.role), key.name)};
   std::vector<std::string> pointers;
@@ -42,23 +50,32 @@ Tried& add_setting(std::vector<Tried>& tried, const std::string& text, const std
   auto same =
       std::ranges::find_if(tried, [&](const Tried& each) { return each.text == text && each.changed == changed; });
   if (same == tried.end()) same = tried.insert(same, {.what = Tried::What::kSetting, .text = text, .changed = changed});
-  same->value = value;
   for (const std::string& pointer : pointers) {
-    if (std::ranges::count(same->pointers, pointer) == 0) same->pointers.push_back(pointer);
+    if (std::ranges::count(same->changes, pointer, &Change::pointer) == 0) same->changes.push_back({pointer, value});
   }
   return *same;
 }
 
 bool is_changed(const std::vector<Tried>& tried, const std::string& pointer) {
-  return std::ranges::any_of(tried, [&](const Tried& each) { return std::ranges::count(each.pointers, pointer) > 0; });
+  return std::ranges::any_of(
+      tried, [&](const Tried& each) { return std::ranges::count(each.changes, pointer, &Change::pointer) > 0; });
 }
 
-Document with(const Document& document, const Tried& setting) {
+std::vector<Change> all_removals(const std::vector<const Tried*>& candidates) {
+  std::vector<Change> changes;
+  for (const Tried* each : candidates) changes.insert(changes.end(), each->changes.begin(), each->changes.end());
+  // The pointers differ only in their index, and the highest goes first.
+  std::ranges::sort(changes, std::greater(),
+                    [](const Change& each) { return std::pair(each.pointer.size(), each.pointer); });
+  return changes;
+}
+
+Document with(const Document& document, const std::vector<Change>& changes) {
   Document changed = document;
-  for (const std::string& pointer : std::views::reverse(setting.pointers)) {  // erasing shifts later elements
+  for (const auto& [pointer, value] : changes) {
     const Document::json_pointer place(pointer);
-    if (!setting.value.is_null()) {
-      changed[place] = setting.value;
+    if (!value.is_null() || !changed.contains(place)) {
+      changed[place] = value;
     } else if (Document& parent = changed.at(place.parent_pointer()); parent.is_array()) {
       parent.erase(std::stoul(place.back()));
     } else {

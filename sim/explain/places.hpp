@@ -17,6 +17,8 @@ struct Stated {
 };
 /// The values at a pointer in which "*" matches every member or element.
 [[nodiscard]] std::vector<Stated> find_stated(const Document& document, const std::string& pattern);
+/// The supervision objects of the cluster, its roles and its nodes, in that order.
+[[nodiscard]] std::vector<Stated> supervision_objects_in(const Document& document);
 /// The places that set the key for all nodes or clients of its role, whether the document has them or not.
 [[nodiscard]] std::vector<std::string> places_of(const Document& document, const cluster::ConfigKey& key);
 
@@ -25,7 +27,9 @@ Tried& add_setting(std::vector<Tried>& tried, const std::string& text, const std
                    const std::vector<std::string>& pointers, const Document& value = {});
 /// Whether a candidate changes this place.
 [[nodiscard]] bool is_changed(const std::vector<Tried>& tried, const std::string& pointer);
-/// The document with the candidate's change.
-[[nodiscard]] Document with(const Document& document, const Tried& setting);
+/// The changes of candidates that each remove items of the same list, in an order that keeps their indexes valid.
+[[nodiscard]] std::vector<Change> all_removals(const std::vector<const Tried*>& candidates);
+/// The document after `--set` has applied the changes.
+[[nodiscard]] Document with(const Document& document, const std::vector<Change>& changes);
 
 }  // namespace kraftsim::scenario

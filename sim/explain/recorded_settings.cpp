@@ -6,6 +6,7 @@
 #include <chrono>
 #include <ranges>
 #include <set>
+#include <span>
 
 #include "sim/cluster/keys/keys.hpp"
 #include "sim/cluster/supervision_spec.hpp"
@@ -40,8 +41,16 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
     if (value < 0 && reason.timeout) value = *reason.timeout / std::chrono::milliseconds(1);  // derived from other keys
     if (reason.kind == cluster::Reason::Kind::kExit) return value * kChangeFactor;
     if (reason.timeout) return halved(*reason.timeout);
+    if (&declared == &keys::kMinInsyncReplicas) return value - 1;
+    if (key.is_boolean() || !key.choices.empty()) return 1 - value;                // a choice has two values
+    return value < key.default_value ? key.default_value : value * kChangeFactor;  // a limit was reached
   }
   return std::nullopt;
+}
+
+Document value_of(const cluster::ConfigKey& key, std::int64_t value) {
+  if (key.is_boolean()) return value != 0;
+  return key.choices.empty() ? Document(value) : Document(key.text(value));
 }
 
 void add_dns_cache(const cluster::Reason& reason, std::vector<Tried>& tried) {
@@ -73,38 +82,100 @@ void add_replication(const Document& document, const cluster::ClusterSpec& spec,
   }
 }
 
+/// An acks=all write is as safe as an acks=1 write while the ISR may shrink to the leader.
+void add_min_isr(const Document& document, const cluster::ClusterSpec& spec, std::vector<Tried>& tried) {
+  constexpr std::int64_t kSafeMinIsr = 2;
+  const std::int64_t of_brokers = largest_setting(spec, keys::Role::kBroker, keys::kMinInsyncReplicas);
+  std::vector<std::string> pointers;
+  for (const Stated& topics : find_stated(document, "/cluster/topics/*")) {
+    const bool is_replicated = topics.value->value("replication", cluster::TopicSpec().replication) >= kSafeMinIsr;
+    if (is_replicated && topics.value->value("min_insync_replicas", of_brokers) < kSafeMinIsr) {
+      pointers.push_back(topics.pointer + "/min_insync_replicas");
+    }
+  }
+  if (pointers.empty()) return;
+  std::vector<std::string> acks;
+  for (const Stated& stated : find_stated(document, "/workload/*/clients/acks")) {
+    if (*stated.value != "all") acks.push_back(stated.pointer);
+  }
+  // It concerns only acks=all writes, so other producers change with it.
+  const char* const text = acks.empty() ? "min.insync.replicas = 1" : "min.insync.replicas = 1 without acks = all";
+  const char* const changed = acks.empty() ? "min.insync.replicas = 2" : "min.insync.replicas = 2 and acks = all";
+  add_setting(tried, text, changed, pointers, kSafeMinIsr);
+  add_setting(tried, text, changed, acks, "all");
+}
+
+/// Two more voters or ZooKeeper servers tolerate one more failure.
+void add_quorum_size(const cluster::ClusterSpec& spec, const measure::Measures& measures, const Effect& effect,
+                     std::vector<Tried>& tried) {
+  const auto lacks_majority = [&](const measure::Missed& missed) {
+    using enum measure::Missed::Why;
+    return (missed.why == kNoMajority || missed.why == kAlone) && missed.from <= effect.until &&
+           missed.to.value_or(kraft::kNever) >= effect.scope.from;
+  };
+  if (spec.coordination == Coordination::kMigration || std::ranges::none_of(measures.missed, lacks_majority)) return;
+  const char* const role = spec.coordination == Coordination::kKraft ? "controllers" : "zookeeper";
+  const std::int64_t larger = (std::ssize(spec.coordinators) + 1) | 1;
+  add_setting(tried, fmt::format("{}.count = {}", role, spec.coordinators.size()),
+              fmt::format("{}.count = {}", role, larger), {fmt::format("/cluster/{}/count", role)}, larger);
+}
+
+void add_supervisor(const measure::Measures& measures, const Effect& effect, std::vector<Tried>& tried) {
+  const auto stays_down = [&](const measure::Stretch& stretch) {
+    return stretch.is_down() && !stretch.to && stretch.from <= effect.until;
+  };
+  if (measures.supervisor_restarts || std::ranges::none_of(measures.processes, stays_down)) return;
+  add_setting(tried, "supervision.manager = none, so no process is restarted", "supervision.manager = systemd",
+              {"/cluster/supervision/manager"}, "systemd");
+}
+
+/// Whether a candidate already resets this place toward the other value.
+bool is_covered(const std::vector<Tried>& tried, const std::string& pointer, std::int64_t value, std::int64_t other,
+                std::int64_t usual) {
+  return is_changed(tried, pointer) && (other < value) == (usual < value);
+}
+
 }  // namespace
 
 std::vector<Tried> chain_settings_to_try(const Document& document, const cluster::ClusterSpec& spec,
-                                         const Explanation& explanation) {
+                                         const Explanation& explanation, const Effect& effect) {
   std::vector<Tried> tried;
-  if (!explanation.effect || !explanation.effect->entry) return tried;
-  const measure::Entry& effect = *explanation.effect->entry;
-  std::vector<measure::Entry> entries = chain_entries(explanation.run.measures, effect);
-  entries.insert(entries.begin(), effect);
+  // A setting that avoids a violation by moving the faults' effects is no remedy for it.
+  if (effect.quantity == Effect::Quantity::kViolation) return tried;
+  const measure::Measures& measures = explanation.run.measures;
+  std::vector<measure::Entry> entries = chain_entries(measures, effect);
+  if (effect.entry) entries.insert(entries.begin(), *effect.entry);
   std::set<std::string_view> seen;
   for (const measure::Entry& entry : entries) {
     for (const auto& [mode, key] : cluster::known_keys()) {
-      if ((mode != spec.coordination && spec.coordination != Coordination::kMigration) || key.is_boolean()) continue;
+      if (mode != spec.coordination && spec.coordination != Coordination::kMigration) continue;
       const std::int64_t value = largest_setting(spec, key.role, *key.declared);
       const std::optional<std::int64_t> other = relieving_value(key, value, entry);
       if (!other) continue;
+      const std::int64_t usual = key.declared->number(settings_of(spec.release, spec.coordination, key.role));
       std::vector<std::string> pointers = places_of(document, key);
-      const auto is_tested = [&](const std::string& pointer) { return is_changed(explanation.tried, pointer); };
-      if (!seen.insert(key.name).second || std::ranges::any_of(pointers, is_tested)) continue;
+      const auto is_tested = [&](const std::string& pointer) {
+        return is_covered(explanation.tried, pointer, value, *other, usual);
+      };
+      if (!seen.insert(key.name).second || pointers.empty() || std::ranges::any_of(pointers, is_tested)) continue;
       // A reason does not name the role that waited, so brokers change with the controllers if their value is the same.
       const cluster::ConfigKey* const of_brokers = find_key(key.name, mode, keys::Role::kBroker);
-      if (key.role == keys::Role::kController && of_brokers != nullptr &&
+      if (key.role == keys::Role::kController && of_brokers != nullptr && !spec.brokers.empty() &&
           largest_setting(spec, keys::Role::kBroker, *key.declared) == value) {
         pointers.push_back(places_of(document, *of_brokers).front());
       }
-      const bool is_default = value == key.declared->number(settings_of(spec.release, spec.coordination, key.role));
-      add_setting(tried, fmt::format("{} = {}{}", key.name, value, is_default ? ", the default" : ""),
-                  fmt::format("{} = {}", key.name, *other), pointers, *other);
+      add_setting(tried, fmt::format("{} = {}{}", key.name, key.text(value), value == usual ? ", the default" : ""),
+                  fmt::format("{} = {}", key.name, key.text(*other)), pointers, value_of(key, *other));
     }
     for (const cluster::Reason& reason : entry.reasons) add_dns_cache(reason, tried);
   }
-  if (is_about_partitions(effect)) add_replication(document, spec, entries, tried);
+  if (std::ranges::any_of(effect.is_verdict() ? std::span(entries) : std::span(entries).first(effect.entry ? 1 : 0),
+                          is_about_partitions)) {
+    add_replication(document, spec, entries, tried);
+  }
+  if (effect.entry && effect.entry->kind == measure::Kind::kRecordsLost) add_min_isr(document, spec, tried);
+  add_quorum_size(spec, measures, effect, tried);
+  add_supervisor(measures, effect, tried);
   return tried;
 }
 
@@ -113,10 +184,7 @@ void add_supervision(const Document& document, const RunResult& run, std::vector
   for (const measure::Entry& entry : run.measures.events) {
     for (const cluster::Reason& reason : entry.reasons) recorded.insert(reason.key);
   }
-  std::vector<Stated> objects;  // all are changed, so that no override survives
-  for (const std::string owner : {"/cluster", "/cluster/*", "/cluster/nodes/*"}) {
-    std::ranges::move(find_stated(document, owner + "/supervision"), std::back_inserter(objects));
-  }
+  const std::vector<Stated> objects = supervision_objects_in(document);  // all change, so that no override survives
   // The probe stays, because without a startup probe the liveness probe would take its place.
   for (const auto& [key, name] :
        {std::pair(cluster::kStartupProbeKey, "startup_probe"), {cluster::kLivenessProbeKey, "liveness_probe"}}) {

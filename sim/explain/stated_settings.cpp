@@ -57,7 +57,7 @@ void add_key(const Document& document, const cluster::ConfigKey& key, std::vecto
     const std::string text = fmt::format("{} = {}", key.name, value);
     if (is_changed(tried, stated.pointer)) continue;
     if (const auto of_role = std::ranges::find(tried, text, &Tried::text); of_role != tried.end()) {
-      of_role->pointers.push_back(stated.pointer);
+      of_role->changes.push_back({.pointer = stated.pointer});
     } else {
       add_setting(tried, fmt::format("{} on {}", text, fmt::join(nodes[value], ", ")),
                   of_migration ? reset : fmt::format("{} as on the other nodes", key.name), {stated.pointer});
@@ -121,8 +121,6 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
     }
   };
   undo("/cluster/topics/*/min_insync_replicas", "min_insync_replicas = {}", "min_insync_replicas = 1", 1);
-  undo("/migration/forget_migration", "the rollback does not delete /migration", "/migration deleted");
-  undo("/migration/forget_epoch", "the rollback does not raise /controller_epoch", "/controller_epoch raised");
   undo("/cluster/nodes/*/voters", "some nodes override voters", "the same voters on all nodes");
   undo("/cluster/nodes/*/cluster_id", "some nodes override cluster_id", "the same cluster_id on all nodes");
   undo("/cluster/machines", "nodes on the same machine share CPU cores", "one machine per node");
@@ -154,23 +152,6 @@ std::vector<Tried> tickets_to_try(const Document& document, const cluster::Clust
     }
   }
   return tried;
-}
-
-std::optional<cluster::NodeId> distinguished_controller(const Document& document, const RunResult& run,
-                                                        const Effect& effect) {
-  if (!effect.entry || run.coordination != Coordination::kKraft) return std::nullopt;
-  std::optional<cluster::NodeId> active;
-  for (const measure::Term& term : run.measures.terms) {
-    if (term.from < effect.entry->at) active = term.controller;
-  }
-  if (!active) return active;
-  const std::string target = fmt::format("controller:{}", active->value() - cluster::kFirstCoordinator + 1);
-  for (const std::string end : {"from", "from/*", "to", "to/*"}) {
-    for (const Stated& stated : find_stated(document, "/network/links/*/" + end)) {
-      if (*stated.value == target) return active;
-    }
-  }
-  return find_stated(document, "/cluster/nodes/" + target).empty() ? std::nullopt : active;
 }
 
 }  // namespace kraftsim::scenario

@@ -1,9 +1,11 @@
-// Three parts, each left out if there is nothing in it. Events have their number in the trace, under which a page or
+// Each part is left out if there is nothing in it. Events have their number in the trace, under which a page or
 // `kraftsim run --trace` shows them.
 #include "sim/report/explanation.hpp"
 
 #include <algorithm>
-#include <map>
+#include <array>
+#include <span>
+#include <string>
 #include <vector>
 
 #include <fmt/format.h>
@@ -14,6 +16,7 @@
 #include "sim/report/data/engine_json.hpp"
 #include "sim/report/data/json.hpp"
 #include "sim/report/engine_notes.hpp"
+#include "sim/report/explanation_words.hpp"
 #include "sim/report/text/story_text.hpp"
 #include "sim/scenario/fault_text.hpp"
 #include "sim/support/document.hpp"
@@ -28,14 +31,6 @@ using scenario::Explanation;
 using scenario::Luck;
 using scenario::Tried;
 using enum Table::Align;
-
-/// Of how much there is of an effect: a time, a count, or whether it is there at all.
-std::string amount(const Effect& effect, std::int64_t size) {
-  const bool to_the_end = effect.open && size >= effect.size - effect.size / 10;
-  if (effect.is_time) return size == 0 ? "none" : (to_the_end ? "> " : "") + duration_text(size);
-  if (effect.what == Effect::What::kMetric) return cluster::grouped(size);
-  return size > 0 ? "-" : "none";
-}
 
 std::string steps_text(const Explanation& explanation) {
   std::string text;
@@ -54,63 +49,70 @@ std::string steps_text(const Explanation& explanation) {
   return text;
 }
 
-/// The number that each fault which was left out goes by: they are counted in the order of time.
-std::map<std::size_t, std::size_t> numbers_of_faults(const Explanation& explanation) {
-  std::vector<std::size_t> left_out;
-  for (const Tried& tried : explanation.tried) {
-    if (tried.what == Tried::What::kFault) left_out.push_back(tried.faults.front());
+std::string fixes_text(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect) {
+  std::string text;
+  for (const auto& row : explaining::fix_rows(scenario, explanation, effect)) {
+    text += fmt::format("  {}\n      {}\n", row.front(), row.back());
   }
-  std::ranges::stable_sort(left_out, {}, [&](std::size_t fault) { return explanation.faults[fault].fault.at; });
-  std::map<std::size_t, std::size_t> numbers;
-  for (const std::size_t fault : left_out) numbers.emplace(fault, numbers.size() + 1);
-  return numbers;
+  return text.empty() ? text : "Confirmed changes, each on its own:\n" + text;
 }
 
-/// `line(verdict)` is the JSON value.
-std::string verdict_text(Tried::Verdict verdict) {
-  switch (verdict) {
-    case Tried::Verdict::kNeeded: return "necessary";
-    case Tried::Verdict::kEnough: return "sufficient alone";
-    case Tried::Verdict::kTogether: return "jointly sufficient";
-    case Tried::Verdict::kAdds: return "contributes";
-    case Tried::Verdict::kReduces: return "worse with this change";
-    case Tried::Verdict::kIrrelevant: return "no effect";
-    case Tried::Verdict::kUnknown: return "unknown";
+std::string probability_text(const Explanation& explanation, const Effect& effect) {
+  const std::vector<scenario::ProbabilityPoint>& points = explanation.probability.points;
+  std::string jumps;
+  for (std::size_t i = 0; i + 1 < points.size(); ++i) {
+    if (!points[i].jumps) continue;
+    const std::string period =
+        explaining::instant_text(points[i].at) + " to " + explaining::instant_text(points[i + 1].at);
+    jumps += fmt::format("  {}: {} -> {}\n", period, explaining::probability_text(points[i].estimate),
+                         explaining::probability_text(points[i + 1].estimate)) +
+             paragraph(points[i].next_events, 6);
   }
-  return {};
+  std::string text = explaining::rarity_text(explanation, effect);
+  if (!jumps.empty()) return paragraph(text + " In forks of this run, that probability jumps here:") + jumps;
+  std::uint64_t forks = 0;
+  for (const scenario::ProbabilityPoint& point : std::span(points).subspan(1)) forks += point.severe.trials;
+  if (forks > 0) text += fmt::format(" No jump was detected with {} forks of this run.", count_text(forks));
+  return paragraph(text);
 }
 
-std::string tried_text(const Explanation& explanation) {
-  const Effect& effect = *explanation.effect;
-  const Luck& luck = explanation.luck;
+std::string tried_text(const Explanation& explanation, const Effect& effect) {
   Table table({kLeft, kRight, kRight, kRight, kLeft});
-  table.row({"rerun", "recurs", "median", "difference", "finding"});
-  const auto has = [](std::uint64_t still, std::uint64_t runs) { return fmt::format("{} of {}", still, runs); };
-  table.row({"unchanged", has(luck.still, luck.runs), amount(effect, luck.usual), "", ""});
-  const auto numbers = numbers_of_faults(explanation);
-  std::map<std::size_t, std::string> keys;
-  std::vector<Tried> all = explanation.tried;
-  all.insert(all.end(), explanation.defaults.begin(), explanation.defaults.end());
-  for (const Tried& tried : all) {
-    const bool fault = tried.what == Tried::What::kFault;
-    std::string name = "with " + tried.changed;
-    if (fault) {
-      const std::size_t number = numbers.at(tried.faults.front());
-      const kraft::Time at = explanation.faults[tried.faults.front()].fault.at;
-      name = fmt::format("without fault ({})", number);
-      keys[number] = paragraph(fmt::format("({}) {}: {}", number, moment(at), tried.text), 2);
-    }
-    const std::string cost = effect.is_time && tried.cost != 0
-                                 ? (tried.cost > 0 ? "-" : "+") + duration_text(std::abs(tried.cost)) +
-                                       (effect.open ? " or more" : "")
-                                 : "";
-    std::string verdict = verdict_text(tried.verdict);
-    if (tried.enough_runs > 0) verdict += ": " + has(tried.enough_still, tried.enough_runs);
-    table.row({name, has(tried.still, tried.runs), amount(effect, tried.usual), cost, verdict});
-  }
-  std::string text = table.text(2);
-  for (const auto& [number, key] : keys) text += key;
+  for (const auto& row : explaining::rerun_rows(explanation, effect)) table.row(row);
+  std::string text = paragraph(explaining::method_text(explanation, effect)) + table.text(2);
+  for (const std::string& note : explaining::rerun_notes(explanation)) text += paragraph(note, 2);
   return text;
+}
+
+Json estimate_json(const measure::Estimate& estimate) {
+  return {{"mean", estimate.mean}, {"low", estimate.low}, {"high", estimate.high}};
+}
+
+Json time_json(kraft::Time time) { return time == kraft::kNever ? Json() : Json(kraft::nanos(time)); }
+
+Json quantity_json(const Effect& effect) {
+  return {{"text", explaining::quantity_text(effect)},
+          {"metric", effect.metric != nullptr ? Json(effect.metric->name) : Json()},
+          {"from_ns", time_json(effect.scope.from)},
+          {"to_ns", time_json(effect.scope.to)},
+          {"later_faults_ns", time_json(effect.scope.later_faults)},
+          {"horizon_ns", effect.horizon.count()},
+          {"size", effect.full_size},
+          {"permanent", effect.is_permanent}};
+}
+
+Json probability_json(const std::vector<scenario::ProbabilityPoint>& points) {
+  Json json = Json::array();
+  for (const scenario::ProbabilityPoint& point : points) {
+    json.push_back(Json{{"at_ns", kraft::nanos(point.at)},
+                        {"runs", point.severe.trials},
+                        {"hits", point.severe.hits},
+                        {"undecided", point.undecided},
+                        {"estimate", estimate_json(point.estimate)},
+                        {"next_events", point.next_events},
+                        {"jumps", point.jumps}});
+  }
+  return json;
 }
 
 Json head_json(const Build& build, const scenario::Scenario& scenario) {
@@ -133,31 +135,24 @@ std::string explanation_text(const scenario::Scenario& scenario, const Explanati
   const Paint paint(options.colour);
   const std::string engine = engine_lines(scenario, explanation.run);
   if (!explanation.effect)
-    return "This run has no symptom to explain.\n" + engine + not_modelled_text(explanation.run.measures.not_modelled);
+    return explaining::no_effect_text(explanation) + "\n" + engine +
+           not_modelled_text(explanation.run.measures.not_modelled);
   std::string text = paragraph("Symptom: " + explanation.effect->text) + engine;
   if (!explanation.causes.empty()) {
     text += explanation.causes.size() == 1 ? "Cause:\n" : "Causes:\n";
     for (const std::string& cause : explanation.causes) text += paragraph(cause, 4).replace(0, 4, "  - ");
   } else {
-    text += paragraph("No fault or setting was identified as the cause" +
-                      (explanation.doubt.empty() ? "." : "; " + explanation.doubt + "."));
+    text += paragraph(explaining::no_cause_text(explanation));
   }
-  text += not_modelled_text(explanation.run.measures.not_modelled);
+  const Effect& effect = *explanation.effect;
+  text += fixes_text(scenario, explanation, effect) + not_modelled_text(explanation.run.measures.not_modelled);
   if (!explanation.steps.empty()) text += "\n" + heading("Causal chain", paint) + steps_text(explanation);
-  if (explanation.luck.runs > 0) {
-    text += "\n" + heading("Counterfactual reruns", paint);
-    const std::string chosen =
-        explanation.leading
-            ? ", selected so that " + cluster::name(*explanation.leading, explanation.run.measures.naming()) +
-                  " is active"
-            : "";
-    text += paragraph(fmt::format("Each row uses {} additional seeds ({} to {}{}):", explanation.luck.runs,
-                                  explanation.seeds.front(), explanation.seeds.back(), chosen));
-    text += tried_text(explanation);
-    text += paragraph("\"Recurs\" counts the reruns with at least half of the symptom. \"Difference\" is the median "
-                      "difference from the unchanged run with the same seed.");
+  if (!explanation.probability.points.empty()) {
+    text += "\n" + heading("Probability over time", paint) + probability_text(explanation, effect);
   }
-  text += "\nHTML report: " + command + " --html run.html\n";
+  if (explanation.luck.runs > 0)
+    text += "\n" + heading("Counterfactual reruns", paint) + tried_text(explanation, effect);
+  text += "\nHTML report of the run: " + command + " --html run.html\n";
   if (!explanation.steps.empty()) text += "[#N] is the event's number in the output of --trace FILE.\n";
   return text;
 }
@@ -232,6 +227,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
       json["effect"]["reasons"] = reasons_json(effect->entry->reasons, explanation.run.measures.naming());
     }
     json["effect"]["open"] = effect->open;
+    json["effect"]["quantity"] = quantity_json(*effect);
   }
   json["steps"] = Json::array();
   for (const scenario::Step& step : explanation.steps) {
@@ -241,13 +237,24 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
                                  {"text", step.text}});
   }
   const auto item_of = [&](const Tried& tried) {
-    Json item{{"what", tried.what == Tried::What::kFault ? "fault" : "setting"},
+    constexpr std::array kTypes{"fault", "operation", "setting"};
+    constexpr std::array kDoubts{"imprecise", "lower_bound", "rare"};
+    Json item{{"what", kTypes.at(static_cast<std::size_t>(tried.what))},
               {"text", tried.text},
               {"verdict", line(tried.verdict)},
               {"runs", tried.runs},
               {"still", tried.still},
               {"usual", tried.usual},
-              {"cost", tried.cost}};
+              {"cost", tried.cost},
+              {"mean", tried.mean},
+              {"unchanged_mean", tried.unchanged_mean},
+              {"difference", tried.difference ? estimate_json(*tried.difference) : Json()},
+              {"forked_at_ns", tried.uses_forks ? time_json(tried.begins) : Json()},
+              {"model_gaps", tried.has_model_gaps},
+              {"reaches_horizon", tried.reaches_horizon},
+              {"set", explaining::set_values(scenario, tried)},
+              {"fix", explanation.effect && explaining::is_fix(tried, *explanation.effect)}};
+    if (tried.verdict == Tried::Verdict::kUnknown) item["doubt"] = kDoubts.at(static_cast<std::size_t>(tried.doubt));
     if (tried.enough_runs > 0) item["enough"] = {{"runs", tried.enough_runs}, {"still", tried.enough_still}};
     if (tried.what == Tried::What::kFault) {
       item["faults"] = Json::array();
@@ -255,7 +262,8 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
         item["faults"].push_back(scenario::parse_document(scenario::to_json(explanation.faults[fault].fault)));
       }
     } else {
-      item["pointers"] = tried.pointers;
+      item["pointers"] = Json::array();
+      for (const scenario::Change& change : tried.changes) item["pointers"].push_back(change.pointer);
       item["changed"] = tried.changed;
     }
     return item;
@@ -266,15 +274,17 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
   for (const Tried& tried : explanation.defaults) json["defaults"].push_back(item_of(tried));
   const Luck& luck = explanation.luck;
   json["luck"] = {
-      {"first_seed", std::to_string(explanation.seeds.empty() ? explanation.seed + 1 : explanation.seeds[0])},
+      {"first_seed", std::to_string(explanation.seed + 1)},
       {"runs", luck.runs},
       {"still", luck.still},
       {"as_much", luck.as_much},
       {"usual", luck.usual},
       {"most", luck.most},
-      {"split_vote", luck.split_vote},
+      {"split_vote", luck.split_votes > 0},
       {"splits", luck.splits},
       {"cost", luck.cost}};
+  json["probability_threshold"] = explanation.probability.threshold;
+  json["probability"] = probability_json(explanation.probability.points);
   json["interrupted"] = explanation.interrupted;
   return dumped(json);
 }

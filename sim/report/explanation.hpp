@@ -18,6 +18,9 @@ namespace kraftsim::report {
 /// One object: "effect", "answer", "steps", "tried", "luck". Durations are nanoseconds of simulated time.
 [[nodiscard]] std::string explanation_json(const Build& build, const scenario::Scenario& scenario,
                                            const scenario::Explanation& explanation);
+/// A self-contained HTML page with a plot of the probability over time. `command` gives this explanation.
+[[nodiscard]] std::string explanation_page(const Build& build, const scenario::Scenario& scenario,
+                                           const scenario::Explanation& explanation, const std::string& command);
 
 /// Analyses the worst 1 % of at least one run. Without a metric, it takes the kind of outage that lasted longest.
 [[nodiscard]] scenario::InCommon explain_sweep(const std::vector<const scenario::RunResult*>& runs,

@@ -62,7 +62,7 @@ Known know(const Pairs& pairs, double matters) {
 
 /// Holm: the least error first, against the strictest bound; the first that fails ends it. Of the two claims about a
 /// metric at most one can be false (Shaffer), so that the bound is as strict as with one for each.
-void find(std::vector<Known>& all, std::span<const Pairs> family, std::span<const Look> looks) {
+void find(std::vector<Known>& all, std::span<const Pairs> family, std::span<const Look> looks, double total_error) {
   struct Claim {
     std::size_t which;
     bool alike;
@@ -77,7 +77,7 @@ void find(std::vector<Known>& all, std::span<const Pairs> family, std::span<cons
   for (std::size_t done = 0; done < claims.size(); ++done) {
     const auto& [which, alike, error] = claims[done];
     const std::size_t perhaps_false = std::min(all.size(), claims.size() - done);
-    if (error > error_of_last(looks, kError / static_cast<double>(perhaps_false))) break;
+    if (error > error_of_last(looks, total_error / static_cast<double>(perhaps_false))) break;
     Judged& judged = all[which].judged;
     const bool more = judged.difference->mean > 0;
     if (alike) {
@@ -130,6 +130,15 @@ std::string line(Finding finding) {
   return {};
 }
 
+Judged judge_one(const Pairs& pairs, std::span<const Look> looks, double matters, double error) {
+  std::vector<Known> all{know(pairs, matters)};
+  Judged& judged = all.front().judged;
+  judged.difference = estimate(all.front().differences, error_of_last(looks, error));
+  find(all, {&pairs, 1}, looks, error);
+  if (!survives_lower_bounds(judged.finding, pairs)) judged.finding = Finding::kOpen;
+  return judged;
+}
+
 Judgement judge(std::span<const Pairs> family, std::vector<Look> before, std::uint64_t seeds, double matters,
                 bool last) {
   std::vector<Known> all;
@@ -151,7 +160,7 @@ Judgement judge(std::span<const Pairs> family, std::vector<Look> before, std::ui
 
   const double error = error_of_last(judgement.looks, kError);
   for (Known& one : all) one.judged.difference = estimate(one.differences, error);
-  find(all, family, judgement.looks);
+  find(all, family, judgement.looks, kError);
   bool all_found = true;
   for (Known& one : all) {
     const Judged& judged = one.judged;

@@ -80,4 +80,8 @@ struct Judgement {
 [[nodiscard]] Judgement judge(std::span<const Pairs> family, std::vector<Look> before, std::uint64_t seeds,
                               double matters, bool last);
 
+/// One comparison at the last of `looks`, which the caller has planned. All of the looks together make a false finding
+/// with a probability of at most `error`, so a caller with several comparisons divides its error rate among them.
+[[nodiscard]] Judged judge_one(const Pairs& pairs, std::span<const Look> looks, double matters, double error);
+
 }  // namespace kraftsim::measure

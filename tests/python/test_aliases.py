@@ -17,15 +17,15 @@ SCENARIO = {
 
 @pytest.mark.parametrize(
     ("options", "expected"),
-    [({}, 20), ({"reruns": 3}, 3), ({"lucks": 3}, 3), ({"reruns": 0}, 0), ({"lucks": 0}, 0)],
+    [({}, None), ({"reruns": 3}, 3), ({"lucks": 3}, 3), ({"reruns": 0}, 0), ({"lucks": 0}, 0)],
 )
-def test_number_of_reruns(monkeypatch: pytest.MonkeyPatch, options: dict[str, int], expected: int) -> None:
+def test_number_of_reruns(monkeypatch: pytest.MonkeyPatch, options: dict[str, int], expected: int | None) -> None:
     requested = []
 
-    def record(*arguments: object) -> tuple[str, str, None]:
-        *_, reruns, _jobs, _options, _progress = arguments
+    def record(*arguments: object) -> tuple[str, str, str, None]:
+        *_, reruns, _forks, _jobs, _options, _progress = arguments
         requested.append(reruns)
-        return "", "{}", None
+        return "", "{}", "", None
 
     monkeypatch.setattr(kraftsim._core, "explain", record)
     kraftsim.explain(SCENARIO, 1, **options)

@@ -12,6 +12,7 @@
 #include "sim/cli/progress.hpp"
 #include "sim/cli/seed.hpp"
 #include "sim/experiment/missing_metrics.hpp"
+#include "sim/explain/places.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -35,11 +36,15 @@ void explain_options(Options& options) {
       ("at", po::value<std::string>()->value_name("TIME"), "explain the symptom at this time, such as 11.9s")
       ("metric", po::value<std::string>()->value_name("NAME"),
        "explain the worst value of this metric (see 'kraftsim list metrics')")
-      ("reruns,lucks", po::value<std::uint64_t>()->default_value(20)->value_name("N"),
-       "number of additional seeds for each counterfactual")
+      ("reruns,lucks", po::value<std::uint64_t>()->value_name("N"),
+       "number of additional seeds for each counterfactual (default: 20 to 320, until it is decided)")
+      ("forks", po::value<std::uint64_t>()->value_name("N"),
+       "number of forks at each time of the probability curve; 0 omits it (default: within a budget, and 0 on the "
+       "Kafka engine)")
       ("seeds", po::value<Seeds>()->default_value(Seeds{{1, 1000}}, "1-1000")->value_name("A-B"),
        "seed range for 'explain sweep', inclusive")
       ("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"), "number of parallel runs");
+  add_html_option(options);
   add_run_options(options, 2);
 }
 
@@ -67,6 +72,29 @@ scenario::Question question(const Arguments& arguments) {
   return question;
 }
 
+std::optional<std::uint64_t> count_of(const Arguments& arguments, const char* option) {
+  if (arguments.count(option) == 0) return std::nullopt;
+  const auto count = arguments[option].as<std::uint64_t>();
+  if (count > scenario::kMostReruns) {
+    throw UsageError(fmt::format("--{}: expected a number from 0 to {}, got {}", option, scenario::kMostReruns,
+                                 static_cast<std::int64_t>(count)));
+  }
+  return count;
+}
+
+/// The options that select the symptom and the size of the experiment, as they were given.
+std::string question_arguments(const Arguments& arguments) {
+  std::string text;
+  for (const char* option : {"event", "at", "metric"}) {
+    if (arguments.count(option) == 0) continue;
+    text += fmt::format(" --{} {}", option, scenario::shell_word(arguments[option].as<std::string>()));
+  }
+  for (const char* option : {"reruns", "forks"}) {
+    if (const auto count = count_of(arguments, option)) text += fmt::format(" --{} {}", option, *count);
+  }
+  return text;
+}
+
 void expect_metric_of_mode(const Arguments& arguments, const scenario::Scenario& scenario) {
   if (arguments.count("metric") == 0) return;
   const measure::Metric& metric = metric_named("metric", arguments["metric"].as<std::string>());
@@ -82,7 +110,7 @@ scenario::Document document(const Arguments& arguments, const std::string& path,
     names_engine = names_engine || set.pointer == scenario::kEnginePointer;
     scenario::Document value = scenario::try_parse_document(set.value);
     if (value.is_discarded()) value = set.value;
-    document[scenario::Document::json_pointer(set.pointer)] = std::move(value);
+    document = scenario::with(document, {{set.pointer, std::move(value)}});
   }
   const std::string coordination = line(scenario.coordination.front());
   document["coordination"] = coordination;
@@ -127,6 +155,9 @@ int explain_main(const Arguments& arguments) {
     if (given.front() != "sweep") {
       throw UsageError(fmt::format("expected FILE or sweep FILE, got '{} {}'", given.front(), given.back()));
     }
+    for (const char* option : {"html", "forks"}) {
+      if (arguments.count(option) > 0) throw UsageError(fmt::format("--{} does not apply to 'explain sweep'", option));
+    }
     return explain_sweep(arguments, given.back());
   }
   const std::string path = given.front();
@@ -136,12 +167,14 @@ int explain_main(const Arguments& arguments) {
   scenario::ExplainOptions options;
   const bool as_saved = arguments["seed"].defaulted();  // the run that the file is about, if it is about one
   options.seed = as_saved ? scenario.replay.seed : arguments["seed"].as<Seed>().value;
-  options.lucks = arguments["reruns"].as<std::uint64_t>();
+  options.lucks = count_of(arguments, "reruns");
+  options.forks = count_of(arguments, "forks");
   options.jobs = jobs(arguments);
   options.shuffle_ties = flag(arguments, "shuffle-ties") || (as_saved && scenario.replay.shuffle_ties);
   const std::string ties = options.shuffle_ties && !flag(arguments, "shuffle-ties") ? " --shuffle-ties" : "";
   const std::string run = fmt::format("{} --seed {} --coordination {}{}{}", scenario::shell_word(path), options.seed,
                                       line(scenario.coordination.front()), scenario.arguments, ties);
+  const std::optional<OutputFile> page = html(arguments);
   announce(arguments, "kraftsim explain " + run);
   warn(arguments, scenario);
   watch_for_interrupt();
@@ -166,6 +199,10 @@ int explain_main(const Arguments& arguments) {
   print(format(arguments) == Format::kJson
             ? report::explanation_json(report::this_build(), scenario, explanation)
             : report::explanation_text(scenario, explanation, "kraftsim run " + run, text_options(arguments)));
+  if (page) {
+    page->write(report::explanation_page(report::this_build(), scenario, explanation,
+                                         "kraftsim explain " + run + question_arguments(arguments)));
+  }
   if (!explanation.interrupted) return kHeld;
   std::fputs("kraftsim: interrupted; some counterfactual reruns were not completed\n", stderr);
   return kInterrupted;
@@ -182,14 +219,13 @@ Command explain_command() {
       .most = 2,
       .help =
           "Traces the most severe symptom of a run, or the one that you select, from the fault to its effect.\n"
-          "It then tests each possible cause with counterfactual reruns: without each fault, and with each\n"
-          "unusual setting reset to its default, each with 20 additional seeds.\n\n"
-          "A fault is a cause if removing it removes the symptom. A symptom absent from most seeds is\n"
-          "timing-dependent.\n\n"
+          "It then tests each possible cause with a paired comparison over other seeds: without each fault and\n"
+          "operation, and with each relevant setting changed. Each confirmed change is printed as a --set.\n\n"
+          "Forks of the run with other random numbers show how rare the symptom is, and when it became likely.\n\n"
           "On the Kafka engine every rerun starts from the beginning; fewer --reruns save time.\n\n"
           "'explain sweep' runs many seeds and reports what the slowest 1% of runs have in common.\n\n"
           "  kraftsim explain demo_like_for_like --coordination kraft\n"
-          "  kraftsim explain demo_like_for_like --seed 7 --at 11.9s --reruns 50\n"
+          "  kraftsim explain demo_like_for_like --seed 7 --at 11.9s --html explain.html\n"
           "  kraftsim explain clients_broker_paused --event records_lost\n"
           "  kraftsim explain election_split_vote_r5 --seed 3 --metric active\n"
           "  kraftsim explain sweep election_leader_killed --seeds 1-1000",

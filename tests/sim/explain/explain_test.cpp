@@ -13,14 +13,13 @@
 #include "sim/scenario/reader.hpp"
 
 using namespace kraftsim::scenario;
-using kraftsim::cluster::NodeId;
 
 namespace {
 
-constexpr std::string_view kHead = R"({"version": 1, "description": "d", "duration": "60s", "coordination": "kraft",
+constexpr std::string_view kHead = R"({"version": 1, "description": "d", "duration": "45s", "coordination": "kraft",
   "cluster": {"controllers": {"count": 3}, "brokers": {"count": 3},
               "topics": [{"count": 2, "partitions": 3, "replication": 3}]},
-  "workload": [{"create_topics": {"every": "500ms"}}], "faults": )";
+  "workload": [{"create_topics": {"every": "2s", "replication": 3}}], "faults": )";
 
 Document document(std::string_view faults) {
   return Document::parse(std::string(kHead) + std::string(faults) + "}");
@@ -29,7 +28,7 @@ Document document(std::string_view faults) {
 Explanation explained(const Document& document, const Question& question = {}) {
   ExplainOptions options;
   options.seed = 3;
-  options.lucks = 6;
+  options.forks = 0;
   return explain(document, "explained.json", question, options);
 }
 
@@ -39,37 +38,6 @@ bool has_step(const Explanation& explanation, std::string_view text) {
 }
 
 }  // namespace
-
-TEST_CASE("a part that is taken over is left to whoever had it") {
-  Parts parts;
-  parts.follow({.controller = NodeId(1), .leader = {}}, {.controller = NodeId(2), .leader = {}});
-  CHECK(parts.of(NodeId(1)) == NodeId(2));
-  CHECK(parts.of(NodeId(2)) == NodeId(1));
-  CHECK(parts.of(NodeId(3)) == NodeId(3));
-  // 2, who plays 1, is down; where 3 leads then, 1 does now. 1 must keep its part: it is to be started again.
-  parts.follow({.controller = NodeId(3), .leader = {}}, {.controller = NodeId(1), .leader = {}});
-  CHECK(parts.of(NodeId(1)) == NodeId(2));
-  CHECK(parts.of(NodeId(3)) == NodeId(1));
-  CHECK(parts.of(NodeId(2)) == NodeId(3));
-}
-
-TEST_CASE("a run with its faults put in again is the same run") {
-  const Document scenario = document(R"([{"at": "5s", "pause": {"node": "follower:any", "for": "2s"}},
-    {"at": "10s", "crash": {"node": "active_controller", "restart_after": "10s"}},
-    {"at": "10s", "cut": {"from": "broker:1", "to": "broker:2", "for": "3s"}}])");
-  const Scenario read = read_text(text_of(scenario), "again.json");
-  const RunResult first = run(read, Coordination::kKraft, 3, {});
-  std::vector<Settled> faults;
-  for (const auto& fault : first.faults) faults.push_back({.fault = fault});
-  REQUIRE(faults.size() == 3);
-  std::size_t results = 0;
-  const auto compare = [&](std::size_t lacks, const RunResult& again, const Parts&) {
-    ++results;
-    CHECK((again.digest == first.digest) == (lacks == 1));
-  };
-  CHECK(run_again(without_faults(read), Coordination::kKraft, 3, faults, {{1}, {}}, {}, compare));
-  CHECK(results == 2);
-}
 
 TEST_CASE("of several faults the one that was needed is named, with the silence that it led to") {
   const Explanation told = explained(document(R"([
@@ -81,7 +49,7 @@ TEST_CASE("of several faults the one that was needed is named, with the silence 
   CHECK(told.tried[0].faults == std::vector<std::size_t>{2});
   CHECK(line(told.tried[0].verdict) == "needed");
   CHECK(told.tried[0].still == 0);
-  CHECK(told.luck.still == 6);
+  CHECK(told.luck.still == told.luck.runs);
   CHECK(line(told.tried[1].verdict) == "makes no difference");
   CHECK(line(told.tried[2].verdict) == "makes no difference");
   CHECK(has_step(told, "(fetch timeout), because"));
@@ -148,30 +116,6 @@ TEST_CASE("a move that stands still is explained by whom its controller waits fo
       return contains(cause, "controller 2") && contains(cause, "zookeeper.metadata.migration.enable=0");
     }));
   }
-}
-
-TEST_CASE("a broken invariant: the last event and those that led to it, each the cause of the next") {
-  using Kind = kraftsim::engine::TraceEntry::Kind;
-  using namespace std::chrono_literals;
-  const NodeId node(1);
-  RunResult run;
-  // What a node does about an event has that event as its cause.
-  run.trace.add({.at = kraft::Time(1s), .event = 1, .cause = 0, .node = node, .kind = Kind::kTimer, .text = "due"});
-  run.trace.add({.at = kraft::Time(1s), .event = 1, .cause = 1, .node = node, .kind = Kind::kNote, .text = "asks"});
-  run.trace.add({.at = kraft::Time(2s), .event = 2, .cause = 0, .node = node, .kind = Kind::kTimer, .text = "other"});
-  run.trace.add({.at = kraft::Time(3s), .event = 3, .cause = 1, .node = node, .kind = Kind::kMessage, .text = "told"});
-  run.trace.add({.at = kraft::Time(3s), .event = 3, .cause = 3, .node = node, .kind = Kind::kNote, .text = "believes"});
-  const std::vector<Step> steps = causes(run, {}, {},
-                                         {.at = kraft::Time(3s),
-                                          .kind = kraftsim::measure::Kind::kFaultOver,
-                                          .nodes = {},
-                                          .text = "it is broken",
-                                          .cause = {},
-                                          .duration = {}});
-  REQUIRE(steps.size() == 3);
-  CHECK(steps[0].text == "controller 1: due; asks");
-  CHECK(steps[1].text == "controller 1: told; believes");
-  CHECK(steps[2].text == "result: it is broken");
 }
 
 TEST_CASE("nothing happens, and nothing is explained") {

@@ -10,8 +10,10 @@ from scenario_cli import THREE_ZONES, entries, kraftsim, on_scenario, run, small
 SECOND = 1_000_000_000
 
 
-def explain(scenario, *options):
-    return json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", "--lucks", "4", *options))
+def explain(scenario, *options, reruns=4):
+    """A candidate without effect needs 20 reruns."""
+    size = ("--lucks", str(reruns), "--forks", "0")
+    return json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", *size, *options))
 
 
 def keys(entry):
@@ -83,7 +85,7 @@ def test_explain_tries_links_and_the_settings_of_single_nodes():
     scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
     scenario["network"] = {"links": [{"from": "broker:2", "to": "broker:3", "latency": "2ms"}]}
     scenario["cluster"]["nodes"] = {"broker:2": {"config": {"controlled.shutdown.enable": False}}}
-    tried = {each["text"]: each["verdict"] for each in explain(scenario)["tried"]}
+    tried = {each["text"]: each["verdict"] for each in explain(scenario, reruns=20)["tried"]}
     assert tried["the link from broker:2 to broker:3"] == "makes no difference"
     assert tried["controlled.shutdown.enable = false on broker:2"] == "makes no difference"
 
@@ -157,8 +159,8 @@ def test_fencing_counts_from_the_fault_that_let_the_session_expire():
 
 def test_explain_does_not_call_an_effect_gone_that_only_came_earlier():
     scenario = small_cluster([{"at": "10s", "crash": {"node": "broker:1"}}])
-    found = explain(scenario, "--what", "brokers_fenced")
-    assert [each["verdict"] for each in found["defaults"]] == ["makes no difference"]
+    found = explain(scenario, "--what", "brokers_fenced", reruns=20)
+    assert verdicts(found)["broker.session.timeout.ms = 9000, the default"] == "makes no difference"
 
 
 def test_explain_says_when_the_default_would_be_worse():
@@ -228,7 +230,7 @@ def test_explain_tests_the_buffer_that_limits_a_catch_up():
     scenario = small_cluster([{"at": "5s", "stop": {"node": "broker:1", "restart_after": "20s"}}])
     scenario["network"] = {"links": [{"from": "brokers", "to": "brokers", "latency": "10ms"}]}
     scenario |= {"duration": "90s", "workload": [], "recovery": {"produce_rate": "3MB/s"}}
-    found = verdicts(explain(scenario, "--event", "catch_up"))
+    found = verdicts(explain(scenario, "--event", "catch_up", reruns=20))
     assert found["replica.socket.receive.buffer.bytes = 65536, the default"] == "needed"
     assert found["socket.send.buffer.bytes = 102400, the default"] == "makes no difference"
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/stats/proportion.hpp"
 #include "sim/stats/statistics.hpp"
 
 namespace {
@@ -135,3 +136,14 @@ TEST_CASE("how many events to expect where some were seen") {
 }
 
 }  // namespace
+
+TEST_CASE("proportions have Clopper-Pearson intervals and the p-values of Fisher's test") {
+  using kraftsim::measure::Proportion;
+  const auto interval = exact_estimate(Proportion{.hits = 3, .trials = 20});
+  CHECK(interval.low == doctest::Approx(0.03207094));
+  CHECK(interval.high == doctest::Approx(0.37892683));
+  CHECK(exact_estimate(Proportion{.hits = 0, .trials = 10}).high == doctest::Approx(0.3084971));
+  CHECK(exact_estimate(Proportion{.hits = 10, .trials = 10}).low == doctest::Approx(0.6915029));
+  CHECK(error_of_equal(Proportion{.hits = 1, .trials = 4}, {.hits = 3, .trials = 4}) == doctest::Approx(34.0 / 70));
+  CHECK(error_of_equal(Proportion{.hits = 0, .trials = 9}, {.hits = 0, .trials = 90}) == doctest::Approx(1));
+}

@@ -1,0 +1,286 @@
+// Selects the effect that a question means, and defines its quantity and its scope.
+#include "sim/explain/effect.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <stdexcept>
+#include <utility>
+
+#include "sim/explain/chain.hpp"
+
+namespace kraftsim::scenario {
+namespace {
+
+using measure::about;
+using measure::Entry;
+using Quantity = Effect::Quantity;
+
+/// The same event comes this much sooner or later with another seed.
+constexpr Duration kShift = std::chrono::seconds(3);
+
+/// What was not to be had, the root of the others first where two lasted equally long.
+constexpr std::array kOutages{measure::Kind::kMoveEnded,          measure::Kind::kMoveStuck,
+                              measure::Kind::kMoveStood,          measure::Kind::kControllerLost,
+                              measure::Kind::kPartitionsUnserved, measure::Kind::kWritingStood,
+                              measure::Kind::kReadingStood,       measure::Kind::kChangesStood};
+constexpr int kOfMove = 3;  // of these the first, which keep a move to KRaft from going on
+constexpr std::array kOthers{
+    measure::Kind::kMetadataLost,     measure::Kind::kRecordsLost,     measure::Kind::kVoterBehind,
+    measure::Kind::kIncompatibleNode, measure::Kind::kCrashLoop,       measure::Kind::kStartLimitReached,
+    measure::Kind::kProbeFailed,      measure::Kind::kSessionsExpired, measure::Kind::kBrokersFenced,
+    measure::Kind::kProcessEnded,     measure::Kind::kChangesHung,     measure::Kind::kRegistrationFailed,
+    measure::Kind::kUncleanElection,  measure::Kind::kController,      measure::Kind::kEnsembleLeader,
+    measure::Kind::kIsrShrunk};
+
+int rank(measure::Kind kind) {
+  const auto outage = std::ranges::find(kOutages, kind);
+  if (outage != kOutages.end()) return static_cast<int>(outage - kOutages.begin());
+  const auto other = std::ranges::find(kOthers, kind);
+  if (other == kOthers.end()) return -1;  // the faults themselves, and what merely ends something
+  return static_cast<int>(kOutages.size() + static_cast<std::size_t>(other - kOthers.begin()));
+}
+
+/// With each entry at the time when it began.
+std::vector<Entry> by_start(std::vector<Entry> events) {
+  for (Entry& entry : events) entry.at = start_of(entry);
+  return events;
+}
+
+/// The metric that equals the quantity of this kind of event in a whole run; null if there is none.
+const measure::Metric* metric_of(measure::Kind kind) {
+  using enum measure::Kind;
+  constexpr std::array kMetrics{std::pair(kControllerLost, "unavailable_controller_longest"),
+                                std::pair(kPartitionsUnserved, "unavailable_partitions_longest"),
+                                std::pair(kWritingStood, "unavailable_writing_longest"),
+                                std::pair(kReadingStood, "unavailable_reading_longest"),
+                                std::pair(kChangesStood, "unavailable_changes_longest"),
+                                std::pair(kRecordsLost, "records_lost"),
+                                std::pair(kMetadataLost, "metadata_lost")};
+  const auto row = std::ranges::find(kMetrics, kind, [](const auto& each) { return each.first; });
+  return row == kMetrics.end() ? nullptr : measure::find_metric(row->second);
+}
+
+bool has_fixed_times(const cluster::Fault& fault) {
+  return fault.latest <= fault.at && fault.when.empty() && !fault.condition && fault.every.is_constant() &&
+         !holds_alternative<cluster::RollingRestartFault>(fault.action);
+}
+
+/// From the entry's last recorded cause on, without the consequences of the faults that follow its end. A fault whose
+/// time depends on the seed bounds the scope only with its earliest time.
+Scope scope_of(const Scenario& scenario, const measure::Measures& measures, const Entry& entry) {
+  Scope scope;
+  bool is_fixed = true;
+  for (const std::size_t cause : entry.faults) {
+    const measure::Struck& struck = measures.faults[cause];
+    const cluster::Fault* const fault = struck.planned ? &scenario.faults[*struck.planned] : nullptr;
+    is_fixed = is_fixed && fault != nullptr && has_fixed_times(*fault);
+    if (fault == nullptr || !fault->when.empty() || struck.at > entry.at) continue;
+    scope.from = std::max(scope.from, has_fixed_times(*fault) ? struck.at : fault->at);
+  }
+  for (const measure::Struck& struck : measures.faults) {
+    if (!is_fixed || entry.open || struck.at <= end_of(entry) || !struck.planned) continue;
+    const cluster::Fault& fault = scenario.faults[*struck.planned];
+    const Time earliest = has_fixed_times(fault) ? struck.at : fault.when.empty() ? fault.at : Time{};
+    if (earliest > end_of(entry)) scope.later_faults = std::min(scope.later_faults, earliest);
+  }
+  return scope;
+}
+
+/// Narrows the scope so that a separate event of the same kind, which would hide the entry, lies outside it.
+void exclude_others(const std::vector<Entry>& events, const Entry& entry, bool equal_ones_too, Scope& scope) {
+  for (const Entry& other : events) {
+    if (&other == &entry || other.kind != entry.kind || other.client != entry.client) continue;
+    if (other.duration <= entry.duration && !equal_ones_too) continue;
+    if (end_of(other) < entry.at && end_of(other) >= scope.from) {
+      scope.from = end_of(other) + std::min(kShift, (entry.at - end_of(other)) / 2);
+    } else if (other.at > end_of(entry) && other.at < scope.later_faults) {
+      scope.to = std::min(scope.to, other.at - std::min(kShift, (other.at - end_of(entry)) / 2));
+    }
+  }
+}
+
+/// The effect as an entry, where the narrative has none.
+Entry as_entry(Time at, std::optional<Duration> duration, std::string text, std::vector<std::size_t> faults = {}) {
+  return {.at = at,
+          .kind = measure::Kind::kFaultOver,
+          .text = std::move(text),
+          .duration = duration,
+          .faults = std::move(faults)};
+}
+
+Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events,
+                 const measure::Metric& metric) {
+  const measure::Censored samples(metric.observed(run.measures));
+  if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", metric.name));
+  const bool is_time = metric.unit == measure::Unit::kNanoseconds;
+  const measure::Sample largest = *samples.max();
+  const std::string size =
+      (largest.open ? "at least " : "") + (is_time ? about(Duration(largest.value)) : measure::grouped(largest.value));
+  Effect effect{.quantity = Quantity::kMetric,
+                .text = fmt::format("{} is {} ({})", metric.name, size, metric.what),
+                .metric = &metric,
+                .until = run.measures.end,
+                .size = largest.value,
+                .is_time = is_time,
+                .open = largest.open};
+  for (const Entry& entry : events) {
+    const bool has_the_value = is_time ? entry.duration == Duration(largest.value) : entry.count > 0;
+    if (!effect.entry && has_the_value && metric_of(entry.kind) == &metric) effect.entry = entry;
+  }
+  for (std::size_t i = 0; metric.per == "failover" && i < run.measures.failovers.size(); ++i) {
+    const measure::Failover& failover = run.measures.failovers[i];
+    if (const auto sample = metric.sample(run.measures, i); !sample || sample->value != effect.size) continue;
+    const Duration length = failover.at(cluster::Phase::kActive).value_or(run.measures.end - failover.fault_at);
+    effect.entry = as_entry(failover.fault_at, length, effect.text, failover.faults);
+    effect.scope = scope_of(scenario, run.measures, *effect.entry);
+    effect.scope.from = std::min(effect.scope.from, failover.fault_at);
+  }
+  if (effect.entry && is_time) effect.until = end_of(*effect.entry);
+  return effect;
+}
+
+/// `entry` is one of `events`. Unless a time selects it, a loss counts in the whole run.
+Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events, const Entry& entry,
+                 bool is_selected_by_time) {
+  using enum measure::Kind;
+  Effect effect{.text = entry.text, .entry = entry, .until = end_of(entry), .size = 1, .open = entry.open};
+  if (entry.kind == kRollIncomplete) {
+    effect.quantity = Quantity::kRollGivesUp;
+    if (!entry.open) return effect;
+    effect = of_metric(scenario, run, events, *measure::find_metric("rolling_restart_duration"));
+    effect.text = entry.text;
+    effect.entry = entry;
+    return effect;
+  }
+  const bool is_loss = entry.kind == kRecordsLost || entry.kind == kMetadataLost;
+  effect.is_time = !is_loss && entry.duration > Duration{};
+  effect.quantity = is_loss ? Quantity::kTotal : effect.is_time ? Quantity::kLongest : Quantity::kNodes;
+  if (effect.quantity != Quantity::kNodes) effect.metric = metric_of(entry.kind);
+  if (!is_loss || is_selected_by_time) {
+    effect.scope = scope_of(scenario, run.measures, entry);
+    exclude_others(events, entry, is_selected_by_time && effect.quantity == Quantity::kNodes, effect.scope);
+  }
+  effect.size = effect.is_time ? entry.duration->count() : measure_effect(effect, run).value;
+  if (is_loss && effect.size > entry.count) {
+    effect.text += fmt::format("; {} {} in total", is_selected_by_time ? "these faults lose" : "the run loses",
+                               measure::grouped(effect.size));
+    for (const Entry& later : events) {
+      if (later.kind != entry.kind || later.at >= effect.scope.later_faults) continue;
+      effect.until = std::max(effect.until, later.at);
+    }
+  }
+  return effect;
+}
+
+Effect of_violation(const RunResult& run, const std::string& invariant) {
+  Effect effect{.quantity = Quantity::kViolation,
+                .text = invariant + ": " + run.detail,
+                .entry = as_entry(run.violated_at, {}, invariant + " is violated"),
+                .invariant = invariant,
+                .until = run.violated_at,
+                .size = 1};
+  const auto missed = std::ranges::find(run.expect, std::optional(false), &ExpectationResult::held);
+  if (invariant == "Expectation" && missed != run.expect.end()) {
+    effect.quantity = Quantity::kExpectation;
+    effect.text = "an expectation failed: " + run.detail;
+    effect.entry->text = "an expectation failed";
+    effect.expectation = static_cast<std::size_t>(missed - run.expect.begin());
+  }
+  return effect;
+}
+
+/// The default effect, which is among the events that the timeline shows.
+const Entry* worst(const std::vector<Entry>& events) {
+  const Entry* found = nullptr;
+  const auto length = [](const Entry& entry) { return entry.duration.value_or(Duration{}); };
+  for (const Entry& entry : events) {
+    if (!entry.visibility.is_shown() || std::ranges::find(kOutages, entry.kind) == kOutages.end()) continue;
+    if (found != nullptr && entry.open != found->open) {  // an outage that has not ended has priority
+      if (entry.open) found = &entry;
+      continue;
+    }
+    // What follows from something else lasts a little longer than that.
+    const Duration margin = found != nullptr ? length(*found) / 5 : Duration{};
+    const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
+    if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
+  }
+  if (found != nullptr) return found;
+  for (const Entry& entry : events) {
+    if (!entry.visibility.is_shown()) continue;
+    if (rank(entry.kind) >= 0 && (found == nullptr || rank(entry.kind) < rank(found->kind))) found = &entry;
+  }
+  return found;
+}
+
+/// Who asks about a move means why it did not go on, if it did not.
+bool is_asked_for(const Entry& entry, measure::Kind kind) {
+  return entry.kind == kind || (kind == measure::Kind::kMove && rank(entry.kind) >= 0 && rank(entry.kind) < kOfMove);
+}
+
+/// What was going on at that time; failing that, what began next to it.
+const Entry* closest(const std::vector<Entry>& events, const Question& question) {
+  const Entry* found = nullptr;
+  Duration found_away{};
+  for (const Entry& entry : events) {
+    const bool is_default = rank(entry.kind) >= 0 && entry.visibility.is_shown();
+    if (question.kind ? !is_asked_for(entry, *question.kind) : !is_default) continue;
+    const Time at = question.at.value_or(entry.at);
+    const Time over = end_of(entry);
+    const Duration away = at < entry.at ? entry.at - at : at > over ? at - over : Duration{};
+    const bool longer = found != nullptr && away == found_away &&
+                        entry.duration.value_or(Duration{}) > found->duration.value_or(Duration{});
+    if (found != nullptr && away >= found_away && !longer) continue;
+    found = &entry;
+    found_away = away;
+  }
+  return found;
+}
+
+}  // namespace
+
+std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& run, const Question& question) {
+  const std::vector<Entry> events = by_start(run.measures.events);
+  const auto of_entry = [&](const Entry& entry) {
+    return effect_of(scenario, run, events, entry, question.at.has_value());
+  };
+  if (question.metric) {
+    const measure::Metric* metric = measure::find_metric(*question.metric);
+    if (metric == nullptr)
+      throw std::invalid_argument(fmt::format("unknown metric '{}'; see 'kraftsim list metrics'", *question.metric));
+    return of_metric(scenario, run, events, *metric);
+  }
+  if (question.kind || question.at) {
+    const Entry* entry = closest(events, question);
+    if (entry == nullptr) {
+      throw std::invalid_argument(question.kind
+                                      ? fmt::format("this run has no event of type '{}'", line(*question.kind))
+                                      : std::string("this run has no event to explain"));
+    }
+    const Time over = entry->at + entry->duration.value_or(Duration{});
+    if (question.at && (*question.at + kShift < entry->at || *question.at > over + kShift)) {
+      throw std::invalid_argument(fmt::format("no symptom at {}; the nearest is at {}: {}",
+                                              about(question.at->time_since_epoch()),
+                                              about(entry->at.time_since_epoch()), entry->text));
+    }
+    return of_entry(*entry);
+  }
+  if (run.invariant) return of_violation(run, *run.invariant);
+  for (const measure::Kind loss : {measure::Kind::kMetadataLost, measure::Kind::kRecordsLost}) {
+    if (const auto lost = std::ranges::find(events, loss, &Entry::kind); lost != events.end()) return of_entry(*lost);
+  }
+  const auto gave_up = [](const Entry& entry) { return entry.kind == measure::Kind::kRollIncomplete && !entry.open; };
+  if (const auto roll = std::ranges::find_if(events, gave_up); roll != events.end()) return of_entry(*roll);
+  if (run.verdict == Verdict::kInconclusive && run.expect.empty()) {
+    return Effect{.quantity = Quantity::kInconclusive,
+                  .text = "the run is inconclusive: " + run.detail,
+                  .until = run.measures.end,
+                  .size = 1};
+  }
+  if (const Entry* entry = worst(events)) return of_entry(*entry);
+  return {};
+}
+
+}  // namespace kraftsim::scenario

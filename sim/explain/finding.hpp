@@ -1,0 +1,33 @@
+// Decides the verdict of one candidate from its reruns and the paired reruns of the unchanged scenario.
+// The tests are those of `compare` (sim/stats/paired.hpp). Internal to this folder.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "sim/explain/explain.hpp"
+#include "sim/explain/reruns.hpp"
+#include "sim/stats/looks.hpp"
+
+namespace kraftsim::scenario {
+
+/// Nothing is concluded unless this many unchanged reruns have the effect: fewer can all agree by chance.
+inline constexpr std::uint64_t kFewestRecurrences = 4;
+
+/// Pairs of reruns, at the last of the interim analyses so far. Both lists have the same size.
+struct Evidence {
+  std::span<const Rerun> unchanged;
+  std::span<const Rerun> changed;
+  std::span<const measure::Look> looks;
+  double error = 0;  // of a false finding in all analyses of this candidate
+};
+
+[[nodiscard]] std::uint64_t recurrences(const Effect& effect, std::span<const Rerun> reruns);
+/// The median and the mean of the values, or 0 without any.
+[[nodiscard]] std::int64_t median_value(std::span<const Rerun> reruns);
+[[nodiscard]] double mean_value(std::span<const Rerun> reruns);
+
+/// Sets the verdict and the figures of `tried`. Returns whether more reruns could change the verdict.
+[[nodiscard]] bool find_verdict(const Effect& effect, const Evidence& evidence, Tried& tried);
+
+}  // namespace kraftsim::scenario

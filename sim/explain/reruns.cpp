@@ -1,0 +1,140 @@
+// A native fork is a copy of a run that has reached the fork's time. On an external engine each fork replays the run.
+#include "sim/explain/reruns.hpp"
+
+#include <algorithm>
+#include <mutex>
+#include <optional>
+
+#include "sim/explain/explain.hpp"
+#include "sim/explain/stepping.hpp"
+#include "sim/support/threads.hpp"
+#include "sim/support/workers.hpp"
+
+namespace kraftsim::scenario {
+namespace reruns {
+namespace {
+
+// What starting or copying a run and one step of an external engine cost, in native events.
+constexpr std::uint64_t kWorkOfStart = 400;
+constexpr std::uint64_t kWorkOfEngineStep = 75;
+
+/// Consecutive reruns of one series, which one thread performs.
+struct Job {
+  std::size_t request = 0;
+  std::uint64_t first = 0;
+  std::uint64_t end = 0;
+};
+
+bool copies_runs(const Series& series, const ExplainOptions& options) {
+  return series.fork_at > Time{} && !options.always_replay && !uses_external_engine(series.scenario->clusters.front());
+}
+
+Run start(const Scenario& scenario, std::uint64_t seed, const Effect& effect, const ExplainOptions& options) {
+  return {scenario,
+          scenario.coordination.front(),
+          seed,
+          {.shuffle_ties = options.shuffle_ties, .keep_going = {}, .verdict_only = effect.is_verdict()}};
+}
+
+/// Continues the run until the effect is decided or the horizon is reached. None if it is interrupted.
+std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effect, const KeepGoing& keep_going) {
+  const std::uint64_t events_before = series.fork_at > Time{} ? run.plane().world().events() : 0;
+  const bool is_extensible = effect.horizon > series.scenario->duration;
+  for (Duration duration = series.scenario->duration;;) {
+    // Only a run that has not reached its last instant can be extended.
+    if (!run_before(run, is_extensible ? Time(duration) : kraft::kNever, keep_going)) return std::nullopt;
+    const RunResult result = run.result();
+    const Measurement size = measure_effect(effect, result);
+    const bool is_enough = series.enough && size.value >= *series.enough;
+    if ((size.is_growing || size.may_follow) && !is_enough && !run.is_over() && duration < effect.horizon) {
+      duration = std::min(2 * duration, effect.horizon);
+      run.set_duration(duration);
+      continue;
+    }
+    return Rerun{.value = size.value,
+                 .open = size.is_cut_short || size.is_growing,
+                 .reaches_horizon =
+                     effect.is_time && is_extensible && size.is_growing && !run.is_over() && duration == effect.horizon,
+                 .split_votes = size.split_votes,
+                 .model_gap = size.model_gap,
+                 .duration = duration,
+                 .work = kWorkOfStart + result.events - events_before + kWorkOfEngineStep * result.engine_steps};
+  }
+}
+
+/// Passes each rerun of the job to `record`, with its number.
+void perform(const Job& job, const Series& series, const Effect& effect, const ExplainOptions& options,
+             const KeepGoing& keep_going, const std::function<void(std::uint64_t, const Rerun&)>& record) {
+  const bool forks = series.fork_at > Time{};
+  Run prefix = start(*series.scenario, forks ? options.seed : options.seed + job.first + 1, effect, options);
+  if (forks && !run_before(prefix, series.fork_at, keep_going)) return;
+  for (std::uint64_t number = job.first; number < job.end; ++number) {
+    std::optional<Run> copy;
+    Run& run = number + 1 == job.end ? prefix : copy.emplace(prefix);
+    if (forks && !run.is_over()) run.add(Reseeding{.at = series.fork_at, .seed = number + 1});
+    const std::optional<Rerun> rerun = complete(run, series, effect, keep_going);
+    if (!rerun) return;
+    record(number, *rerun);
+  }
+}
+
+}  // namespace
+}  // namespace reruns
+
+std::uint64_t Series::work_per_rerun() const {
+  std::uint64_t sum = 0;
+  for (const Rerun& rerun : reruns) sum += rerun.work;
+  return sum / std::max<std::uint64_t>(1, reruns.size());
+}
+
+void Reruns::extend(const std::vector<Request>& requests) {
+  using namespace reruns;
+  if (is_interrupted_) return;
+  std::vector<Job> jobs;
+  std::vector<std::vector<std::optional<Rerun>>> results;
+  std::uint64_t planned = 0;
+  for (const auto& [series, size] : requests) {
+    const std::uint64_t missing = size - std::min<std::uint64_t>(size, series->reruns.size());
+    const std::uint64_t per_job =
+        copies_runs(*series, *options_) ? 1 + missing / static_cast<std::uint64_t>(std::max(1, options_->jobs)) : 1;
+    for (std::uint64_t first = size - missing; first < size; first += per_job) {
+      jobs.push_back({.request = results.size(), .first = first, .end = std::min(size, first + per_job)});
+    }
+    results.emplace_back(missing);
+    planned += missing;
+  }
+  Mutex mutex;
+  std::uint64_t done = 0;
+  Workers workers(jobs.size(), options_->keep_going);
+  const KeepGoing keep_going = [&] { return workers.keep_going(); };
+  workers.work(options_->jobs, [&](std::uint64_t index) {
+    const Job& job = jobs[index];
+    const Series& series = *requests[job.request].series;
+    const auto record = [&](std::uint64_t number, const Rerun& rerun) {
+      const std::lock_guard lock(mutex);
+      results[job.request][number - series.reruns.size()] = rerun;
+      if (options_->on_progress) options_->on_progress(++done, planned);
+    };
+    unless_interrupted(keep_going, [&] { perform(job, series, *effect_, *options_, keep_going, record); });
+  });
+  is_interrupted_ = workers.interrupted();
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    for (const std::optional<Rerun>& rerun : results[i]) {
+      if (!rerun) break;
+      requests[i].series->reruns.push_back(*rerun);
+      work_ += rerun->work;
+    }
+  }
+}
+
+Rerun Reruns::original(const Scenario& scenario) {
+  std::optional<Rerun> rerun;
+  unless_interrupted(options_->keep_going, [&] {
+    Run run = reruns::start(scenario, options_->seed, *effect_, *options_);
+    rerun = reruns::complete(run, {.scenario = &scenario}, *effect_, options_->keep_going);
+  });
+  is_interrupted_ = is_interrupted_ || !rerun;
+  return rerun.value_or(Rerun{.value = effect_->size});
+}
+
+}  // namespace kraftsim::scenario

@@ -1,0 +1,249 @@
+// Faults and operations have long descriptions, so the table of reruns numbers them in order of time.
+#include "sim/report/explanation_words.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/narrative/timeline.hpp"
+#include "sim/support/layout.hpp"
+#include "sim/support/shell_word.hpp"
+
+namespace kraftsim::report::explaining {
+namespace {
+
+using measure::moment;
+using scenario::Effect;
+using scenario::Explanation;
+using scenario::Tried;
+using Quantity = Effect::Quantity;
+
+/// A mean of the effect's quantity.
+std::string amount(const Effect& effect, double size) {
+  if (effect.is_binary()) return percent_text(size);
+  if (size == 0) return "0";
+  if (effect.is_time) return duration_text(std::llround(size));
+  return size < 10 ? fmt::format("{:.2g}", size) : cluster::grouped(std::llround(size));
+}
+
+std::string signed_amount(const Effect& effect, double size) {
+  if (size == 0) return "0";
+  return (size < 0 ? "-" : "+") + amount(effect, effect.is_binary() ? std::min(1.0, std::abs(size)) : std::abs(size));
+}
+
+/// `line(verdict)` is the JSON value.
+std::string verdict_text(const Tried& tried) {
+  const std::string enough = fmt::format(": {} of {}", tried.enough_still, tried.enough_runs);
+  switch (tried.verdict) {
+    case Tried::Verdict::kNeeded: return "necessary";
+    case Tried::Verdict::kEnough: return "sufficient alone" + enough;
+    case Tried::Verdict::kTogether: return "jointly sufficient" + enough;
+    case Tried::Verdict::kAdds: return "contributes";
+    case Tried::Verdict::kReduces: return "worse";
+    case Tried::Verdict::kIrrelevant: return "no effect";
+    case Tried::Verdict::kUnknown: return "unknown";
+  }
+  return {};
+}
+
+kraft::Time time_of(const Explanation& explanation, const Tried& tried) {
+  return tried.faults.empty() ? tried.begins : explanation.faults[tried.faults.front()].fault.at;
+}
+
+std::vector<const Tried*> numbered(const Explanation& explanation) {
+  std::vector<const Tried*> items = candidates(explanation);
+  std::erase_if(items, [](const Tried* tried) { return tried->what == Tried::What::kSetting; });
+  std::ranges::stable_sort(items, {}, [&](const Tried* tried) { return time_of(explanation, *tried); });
+  return items;
+}
+
+std::string row_name(const std::vector<const Tried*>& numbered, const Tried& tried) {
+  if (tried.what == Tried::What::kSetting) return "with " + tried.changed;
+  return fmt::format("without {} ({})", tried.what == Tried::What::kFault ? "fault" : "operation",
+                     std::ranges::find(numbered, &tried) - numbered.begin() + 1);
+}
+
+std::string doubt_text(Tried::Doubt doubt) {
+  switch (doubt) {
+    case Tried::Doubt::kImprecise:
+      return "the reruns show neither a difference of 10 % nor equivalence (raise --reruns)";
+    case Tried::Doubt::kLowerBound:
+      return "some reruns give only a lower bound, because they end first or depend on behaviour that is not modelled";
+    case Tried::Doubt::kRare: return "the symptom recurs too rarely for a comparison";
+  }
+  return {};
+}
+
+std::string scope_text(const scenario::Scope& scope) {
+  std::string text;
+  if (scope.from > kraft::Time{}) text += " from " + moment(scope.from) + (scope.to == kraft::kNever ? " on" : "");
+  if (scope.to != kraft::kNever) text += " until " + moment(scope.to);
+  if (scope.later_faults != kraft::kNever) {
+    text += fmt::format(", except those caused by the faults from {} on", moment(scope.later_faults));
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<const Tried*> candidates(const Explanation& explanation) {
+  std::vector<const Tried*> all;
+  for (const auto* list : {&explanation.tried, &explanation.defaults}) {
+    for (const Tried& tried : *list) all.push_back(&tried);
+  }
+  return all;
+}
+
+std::vector<std::string> set_values(const scenario::Scenario& scenario, const Tried& tried) {
+  std::vector<std::string> values;
+  for (const auto& [pointer, value] : tried.changes) {
+    // A string needs its quotes only if it would otherwise be read as JSON.
+    const bool is_word = value.is_string() && scenario::try_parse_document(value.get<std::string>()).is_discarded();
+    values.push_back(pointer + "=" + (is_word ? value.get<std::string>() : value.dump()));
+  }
+  if (tried.longest_rerun > scenario.duration) {
+    values.push_back("/duration=" + scenario::duration_value(tried.longest_rerun));
+  }
+  return values;
+}
+
+bool is_fix(const Tried& tried, const Effect& effect) {
+  return tried.what == Tried::What::kSetting && tried.is_remedy && tried.is_cause() && !tried.has_model_gaps &&
+         (effect.metric == nullptr || !effect.metric->more_is_better);
+}
+
+std::string percent_text(double fraction) {
+  const double percent = 100 * fraction;
+  if (percent == 0 || percent >= 9.5) return fmt::format("{:.0f} %", percent);
+  // Two significant digits down to 1 %, and one below.
+  const int decimals = std::max(1, -static_cast<int>(std::floor(std::log10(percent / 0.95))));
+  return fmt::format("{:.{}f} %", percent, decimals);
+}
+
+std::string instant_text(kraft::Time at) {
+  return fmt::format("{:.3f} s", static_cast<double>(kraft::nanos(at)) / 1e9);
+}
+
+std::string probability_text(const measure::Estimate& estimate) {
+  return fmt::format("{} ({} to {})", percent_text(estimate.mean), percent_text(estimate.low),
+                     percent_text(estimate.high));
+}
+
+std::string quantity_text(const Effect& effect) {
+  const std::string events =
+      effect.entry && !effect.is_verdict() ? fmt::format("events of the type \"{}\"", title(effect.entry->kind)) : "";
+  switch (effect.quantity) {
+    case Quantity::kLongest: return "the longest of the " + events + scope_text(effect.scope);
+    case Quantity::kTotal: return "the total of the " + events + scope_text(effect.scope);
+    case Quantity::kNodes: return "the number of nodes with " + events + scope_text(effect.scope);
+    case Quantity::kMetric:
+      return fmt::format("the largest sample of {}{}", effect.metric->name, scope_text(effect.scope));
+    case Quantity::kViolation: return "whether " + effect.invariant + " is violated";
+    case Quantity::kExpectation: return "whether this expectation fails";
+    case Quantity::kInconclusive: return "whether the run is inconclusive";
+    case Quantity::kRollGivesUp: return "whether a rolling restart gives up";
+  }
+  return {};
+}
+
+std::string no_effect_text(const Explanation& explanation) {
+  return explanation.interrupted ? "The run was interrupted before its end." : "This run has no symptom to explain.";
+}
+
+std::string no_cause_text(const Explanation& explanation) {
+  return "No fault or setting was identified as the cause" +
+         (explanation.doubt.empty() ? "." : "; " + explanation.doubt + ".");
+}
+
+std::string rarity_text(const Explanation& explanation, const Effect& effect) {
+  const scenario::ProbabilityPoint& seeds = explanation.probability.points.front();
+  const auto threshold = static_cast<double>(explanation.probability.threshold);
+  const bool has_size = effect.is_time || threshold > 1;
+  return fmt::format("{} with {} of {} other seeds: {}.",
+                     has_size ? "The symptom reaches " + amount(effect, threshold) : "The symptom occurs",
+                     count_text(seeds.severe.hits), count_text(seeds.severe.trials), probability_text(seeds.estimate));
+}
+
+std::string method_text(const Explanation& explanation, const Effect& effect) {
+  std::string text =
+      fmt::format("The reruns use the seeds from {} on, and measure {}.", explanation.seed + 1, quantity_text(effect));
+  if (effect.is_permanent) {
+    text += fmt::format(" The symptom does not end if the run is extended to {}, so it is measured up to that time.",
+                        measure::about(effect.horizon));
+  } else if (std::ranges::any_of(candidates(explanation), &Tried::reaches_horizon)) {
+    text += fmt::format(" Some reruns are not decided when they are extended to {}, and are measured up to that time.",
+                        measure::about(effect.horizon));
+  }
+  if (effect.open && !effect.is_permanent && effect.full_size > effect.size) {
+    text += fmt::format(" The symptom reaches {} if this run is extended.",
+                        amount(effect, static_cast<double>(effect.full_size)));
+  }
+  return text + fmt::format(" The intervals and findings hold together with {} confidence.",
+                            percent_text(1 - scenario::kReportError));
+}
+
+Rows fix_rows(const scenario::Scenario& scenario, const Explanation& explanation, const Effect& effect) {
+  Rows rows;
+  for (const Tried* tried : candidates(explanation)) {
+    if (!is_fix(*tried, effect)) continue;
+    std::vector<std::string> arguments;
+    for (const std::string& value : set_values(scenario, *tried)) {
+      arguments.push_back("--set " + scenario::shell_word(value));
+    }
+    rows.push_back({fmt::format("{}", fmt::join(arguments, " ")),
+                    fmt::format("{} instead of {} {}", amount(effect, tried->mean),
+                                amount(effect, tried->unchanged_mean), effect.is_binary() ? "of runs" : "on average")});
+  }
+  return rows;
+}
+
+Rows rerun_rows(const Explanation& explanation, const Effect& effect) {
+  const auto recurs = [](std::uint64_t still, std::uint64_t runs) { return fmt::format("{} of {}", still, runs); };
+  const scenario::Luck& luck = explanation.luck;
+  Rows rows{{"rerun", "recurs", "mean", "difference", "finding"},
+            {"unchanged", recurs(luck.still, luck.runs), amount(effect, luck.mean), "", ""}};
+  const std::vector<const Tried*> items = numbered(explanation);
+  for (const Tried* tried : candidates(explanation)) {
+    std::string difference;
+    if (const auto& interval = tried->difference) {
+      difference = signed_amount(effect, interval->low);
+      if (const std::string high = signed_amount(effect, interval->high); high != difference)
+        difference += " to " + high;
+    }
+    const bool has_runs = tried->runs > 0;
+    rows.push_back({row_name(items, *tried), has_runs ? recurs(tried->still, tried->runs) : "",
+                    has_runs ? amount(effect, tried->mean) : "", difference,
+                    verdict_text(*tried) + (tried->uses_forks && has_runs ? ", in forks" : "")});
+  }
+  return rows;
+}
+
+std::vector<std::string> rerun_notes(const Explanation& explanation) {
+  std::vector<std::string> notes;
+  for (const Tried* tried : numbered(explanation)) {
+    notes.push_back(fmt::format("({}) {}: {}", notes.size() + 1, moment(time_of(explanation, *tried)), tried->text));
+  }
+  const std::vector<const Tried*> all = candidates(explanation);
+  if (std::ranges::any_of(all, &Tried::uses_forks)) {
+    notes.emplace_back(
+        "Other seeds rarely have the symptom. A finding \"in forks\" compares forks of this run from the time of that "
+        "fault or operation, and applies to this run only.");
+  }
+  if (std::ranges::any_of(all, &Tried::has_model_gaps)) {
+    notes.emplace_back(
+        "Some reruns depend on behaviour that is not modelled and may add to the symptom. Their findings concern only "
+        "the modelled part, and confirm no change.");
+  }
+  for (const auto doubt : {Tried::Doubt::kImprecise, Tried::Doubt::kLowerBound, Tried::Doubt::kRare}) {
+    const auto count = std::ranges::count_if(
+        all, [&](const Tried* tried) { return tried->verdict == Tried::Verdict::kUnknown && tried->doubt == doubt; });
+    if (count == 0) continue;
+    notes.push_back(fmt::format("Unknown in {}: {}.", count_text(static_cast<std::uint64_t>(count), "row", "rows"),
+                                explanation.interrupted ? "the reruns were interrupted" : doubt_text(doubt)));
+  }
+  return notes;
+}
+
+}  // namespace kraftsim::report::explaining

@@ -1,0 +1,188 @@
+"""The verdicts of `explain` are those of an experiment, and its chain and its probabilities follow the run."""
+
+import json
+import re
+
+import pytest
+from scenario_cli import kraftsim, on_scenario
+
+SECOND = 1_000_000_000
+ISOLATED_LEADER = {
+    "duration": "50s",
+    "cluster": {"topics": [{"names": ["t"], "replication": 3}]},
+    "workload": [{"clients": {"producers": 1, "acks": 1}}],
+    "faults": [
+        {
+            "at": "2s",
+            "cut": {"from": "partition_leader:t-0", "to": ["brokers", "coordinators"], "both": True, "for": "35s"},
+        }
+    ],
+}
+DISTANT_VOTERS = {
+    "duration": "16s",
+    "cluster": {"brokers": {"count": 0}},
+    "network": {"latency": {"p50": "15ms", "p99": "18ms"}},
+    "faults": [{"at": "1s", "crash": {"node": "active_controller"}}],
+}
+
+
+def explain(scenario, *options):
+    return json.loads(on_scenario("explain", scenario, "--format", "json", "--quiet", *options))
+
+
+def candidate(explanation, text):
+    (found,) = [each for each in explanation["tried"] + explanation["defaults"] if re.search(text, each["text"])]
+    return found
+
+
+def metric(scenario, name, settings=()):
+    options = [word for value in settings for word in ("--set", value)]
+    (side,) = json.loads(on_scenario("sweep", scenario, "--seeds", "1", "--format", "json", *options))["sides"]
+    return side["metrics"][name]["max"]
+
+
+def chain(explanation):
+    return [step["text"] for step in explanation["steps"]]
+
+
+def test_acks_causes_a_loss_that_the_newest_release_has_too():
+    scenario = ISOLATED_LEADER | {"kafka": "2.0", "coordination": "zookeeper"}
+    found = explain(scenario, "--forks", "0")
+    assert found["effect"]["size"] == metric(scenario, "records_lost") > 50
+    assert candidate(found, "^kafka = 2.0")["verdict"] == "makes no difference"
+    acks = candidate(found, "^acks = 1")
+    assert (acks["verdict"], acks["fix"], acks["set"]) == ("needed", True, ["/workload/0/clients/acks=all"])
+    assert metric(scenario, "records_lost", acks["set"]) == 0
+
+
+def test_a_fault_whose_effect_is_not_modelled_is_not_without_effect():
+    scenario = ISOLATED_LEADER | {"duration": "30s"}
+    scenario["faults"] = [
+        {"at": "1s", "slow_cpu": {"node": "brokers", "percent": 300, "for": "20s"}},
+        {"at": "2s", "crash": {"node": "partition_leader:t-0"}},
+    ]
+    found = explain(scenario, "--event", "writing_stood", "--forks", "0")
+    assert (candidate(found, "slowed")["verdict"], candidate(found, "is killed")["verdict"]) == ("unknown", "needed")
+    session = candidate(found, "^broker.session.timeout.ms")
+    assert (session["verdict"], session["model_gaps"], session["fix"]) == ("adds to it", True, False)
+
+
+def roll(**options):
+    fault = {"at": "1s", "rolling_restart": {"node": "brokers", "downtime": "10s", "timeout": "1s"} | options}
+    return {"duration": "15s", "cluster": {"topics": [{"replication": 3}]}, "faults": [fault]}
+
+
+def test_a_rerun_is_extended_until_its_rolling_restart_ends():
+    found = explain(roll(), "--forks", "0")
+    assert found["effect"]["kind"] == "rolling_restart_incomplete"
+    fix = candidate(found, "^rolling_restart.timeout")
+    assert fix["verdict"] == "needed"
+    assert metric(roll(), "rolling_restarts_incomplete", fix["set"]) == 0
+
+
+def test_a_rolling_restart_that_only_keeps_waiting_is_unknown():
+    scenario = roll()
+    scenario["faults"].insert(0, {"at": "0s", "crash": {"node": "broker:3"}})
+    waits = candidate(explain(scenario, "--forks", "0"), "^rolling_restart.timeout")
+    assert (waits["verdict"], waits["doubt"], waits["fix"]) == ("unknown", "lower_bound", False)
+
+
+def test_an_earlier_failover_has_no_effect_and_noise_is_no_finding():
+    crash = {"crash": {"node": "coordinator:leader", "restart_after": "5s"}}
+    scenario = {
+        "duration": "30s",
+        "cluster": {"controllers": {"count": 5}, "brokers": {"count": 0}},
+        "faults": [{"at": at} | crash for at in ("1s", "11s", "21s")],
+    }
+
+    def verdicts(*options):
+        found = explain(scenario, "--at", "11.5s", "--forks", "0", *options)
+        by_time = {each["faults"][0]["at"]: each["verdict"] for each in found["tried"]}
+        return by_time, candidate(found, "fetch.timeout")["verdict"]
+
+    assert verdicts() == ({"11s": "needed", "1s": "makes no difference"}, "adds to it")
+    for seed in range(1, 9):
+        faults, timeout = verdicts("--reruns", "6", "--seed", str(seed))
+        assert (faults["1s"], timeout in ("adds to it", "unknown")) == ("unknown", True)
+
+
+def test_a_fault_at_a_random_time_is_found_in_every_rerun():
+    faults = [{"between": ["1s", "30s"], "crash": {"node": "active_controller", "restart_after": "5s"}}]
+    found = explain(DISTANT_VOTERS | {"duration": "40s", "faults": faults}, "--reruns", "20", "--forks", "0")
+    assert (found["luck"]["still"], found["tried"][0]["verdict"]) == (20, "needed")
+
+
+def test_an_open_outage_is_the_default_symptom():
+    faults = [
+        {"at": "1s", "crash": {"node": "majority", "restart_after": "20s"}},
+        {"at": "30s", "crash": {"node": "majority"}},
+    ]
+    found = explain(DISTANT_VOTERS | {"duration": "40s", "faults": faults}, "--forks", "0")
+    assert (found["effect"]["at_ns"], found["effect"]["quantity"]["permanent"]) == (30 * SECOND, True)
+    faults = {each["faults"][0]["at"]: each["verdict"] for each in found["tried"] if each["what"] == "fault"}
+    assert faults == {"30s": "needed", "1s": "makes no difference"}
+    assert candidate(found, "^supervision.manager")["set"][0] == "/cluster/supervision/manager=systemd"
+    assert candidate(found, "^supervision.manager")["verdict"] == "needed"
+
+
+def test_a_change_that_acts_after_the_end_of_the_run_is_not_without_effect():
+    scenario = {
+        "duration": "6s",
+        "cluster": {
+            "controllers": {"config": {"broker.session.timeout.ms": 30000}},
+            "topics": [{"partitions": 3, "replication": 3}],
+        },
+        "faults": [{"at": "1s", "crash": {"node": "broker:1", "restart_after": "100s"}}],
+    }
+    session = candidate(explain(scenario, "--forks", "0"), "^broker.session.timeout.ms = 30000")
+    assert session["verdict"] == "adds to it"
+    assert session["difference"]["mean"] == pytest.approx(-21 * SECOND, rel=0.1)
+
+
+def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
+    scenario = {
+        "duration": "4s",
+        "warm_up": "2s",
+        "cluster": {"controllers": {"count": 2, "kraft_version": 1}, "brokers": {"count": 0}},
+        "workload": [{"remove_voter": {"at": "1s", "controller": 1}}],
+        "liveness": {"core": "all"},
+    }
+    scenario["cluster"]["nodes"] = {"controller:2": {"config": {"controller.quorum.election.timeout.ms": 3000}}}
+    options = ("--faults", "crash", "--stop-at-first", "--out", str(tmp_path), "--format", "json")
+    (failure,) = json.loads(on_scenario("explore", scenario, *options))["failures"]
+    found = json.loads(kraftsim("explain", failure["file"], "--forks", "50", "--format", "json"))
+    text = "\n".join(chain(found))
+    assert re.search(r"(?s)is removed from the voter set.*(is killed|loses power).*log is behind.*this recurs", text)
+    assert not re.search(r"kind=|<-|\bn\d", text)
+    fault, operation = (next(each for each in found["tried"] if each["what"] == what) for what in ("fault", "operation"))
+    assert (fault["verdict"], fault["forked_at_ns"] > SECOND) == ("needed", True)
+    # The crash is timed to a message, which forks from before the removal rarely send at that instant.
+    assert (operation["verdict"], operation["doubt"]) == ("unknown", "rare")
+    assert "is removed" in next(point["next_events"] for point in found["probability"] if point["jumps"])
+
+
+def test_the_probability_rises_at_each_split_vote():
+    sweep = json.loads(on_scenario("explain", DISTANT_VOTERS, "--seed", "1922", "--format", "json"))
+    splits = [step["at_ns"] for step in sweep["steps"] if step["text"].startswith("split vote")]
+    points = sweep["probability"]
+    assert len(splits) == 3 and points[0]["estimate"]["high"] < 0.05 and points[-1]["estimate"]["mean"] == 1
+    for at in splits:
+        index = [point["at_ns"] for point in points].index(at)
+        assert points[index]["jumps"] and points[index]["next_events"].startswith("split vote")
+        assert points[index]["estimate"]["high"] < points[index + 1]["estimate"]["low"]
+    assert f"3 split votes; the symptom is this severe with {points[0]['hits']} of" in sweep["answer"]
+
+
+def test_a_set_that_removes_a_value_is_applied_as_in_run():
+    faults = [{"at": "0s", "pause": {"node": "coordinators", "for": "9s"}}, *DISTANT_VOTERS["faults"]]
+    options = ("--reruns", "4", "--forks", "0")
+    found = explain(DISTANT_VOTERS | {"faults": faults}, "--set", "/faults/0=null", *options)
+    assert found["steps"] == explain(DISTANT_VOTERS, *options)["steps"]
+
+
+def test_the_page_keeps_user_text_as_text(tmp_path):
+    page = tmp_path / "explain.html"
+    scenario = DISTANT_VOTERS | {"name": "<script>alert(1)</script>"}
+    found = explain(scenario, "--reruns", "4", "--forks", "10", "--html", str(page))
+    assert "<script>" not in page.read_text()
+    assert page.read_text().count('class="interval"') == len(found["probability"]) > 3
