@@ -101,14 +101,20 @@ std::vector<Finding> ControllerAudit::after_event(const kraft_host::KraftCluster
                                                   const world::PayloadRef& request, const CommittedHistory& committed) {
   using namespace controller_audit;
   std::vector<Finding> findings;
+  Process& process = processes_[host.id];
+  if (process.incarnation != host.incarnation) process = {.incarnation = host.incarnation};
   if (const auto& fault = cluster.controller_fault()) {
     const ControllerStep* step = cluster.controller_steps().empty() ? nullptr : &cluster.controller_steps().front();
     const Body* body = step != nullptr && step->arrival ? &rpc_in(request).body : nullptr;
-    add(check_controller_fault(host.id, *fault, step == nullptr ? nullptr : step->before.get(), body, stale_),
-        findings);
+    const kraft::metadata::Image* const before = step == nullptr ? nullptr : step->before.get();
+    std::optional<Finding> finding = check_controller_fault(host.id, *fault, before, body, stale_);
+    // A request that an earlier step has only queued may have provoked it.
+    for (const Open& open : process.open) {
+      if (!finding || finding->signature || !process.term || !process.term->has_queued_requests) break;
+      finding = check_controller_fault(host.id, *fault, before, &rpc_in(open.request).body, stale_);
+    }
+    add(std::move(finding), findings);
   }
-  Process& process = processes_[host.id];
-  if (process.incarnation != host.incarnation) process = {.incarnation = host.incarnation};
   if (host.controller() == nullptr) return findings;  // the process has ended in this event
   for (const ControllerStep& step : cluster.controller_steps()) {
     follow(step, host, request, process, findings);
