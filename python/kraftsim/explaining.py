@@ -54,7 +54,7 @@ class Explanation:
             axes.plot([number, number + 1], pair, **style)
         axes.vlines(range(len(points)), [max(low, floor) for low in lows], highs, color="C0")
         axes.plot([mean or float("nan") for mean in means], "o", color="C0")
-        axes.set_xticks(range(len(points)), [f"{point['at_ns'] / SECOND_NS:.2f}" for point in points], rotation=45)
+        axes.set_xticks(range(len(points)), [f"{point['at_ns'] / SECOND_NS:.3f}" for point in points], rotation=45)
         axes.set(yscale="log", ylim=(floor, 1.5), xlabel="time of the fork (s)", ylabel="probability of the symptom")
         return axes.figure
 
@@ -86,15 +86,15 @@ def explain(scenario: Source, seed: int | None = None, *, what: str | None = Non
 
         print(kraftsim.explain("demo", seed=7, coordination="kraft"))
 
-    By default the symptom is the invariant violation, or else the longest outage. `at`, `what` and `metric` select a
-    different one.
+    By default the symptom is a violation, a loss, a rolling restart that gave up, an open outage or the longest one, in
+    that order. `at`, `what` and `metric` select a different one.
 
     - scenario: any source that `load` accepts.
     - seed: the seed of the run. Default: the run in the scenario's "replay" section, or seed 1.
     - at: explain the symptom at this time ("11s", a timedelta or seconds).
     - what: explain an entry of this kind in the event narrative, such as "controller_lost".
     - metric: explain the worst value of this metric.
-    - coordination: the metadata mode, "kraft" or "zookeeper". Default: the scenario's first mode.
+    - coordination: the metadata mode, "kraft", "zookeeper" or "migration". Default: the scenario's first mode.
     - reruns: the number of additional seeds for each counterfactual. Default: 20 to 320, until it is decided.
     - lucks: an earlier name for `reruns`.
     - forks: the number of forks at each time of the probability curve; 0 omits it. Default: as many as a fixed budget

@@ -3,7 +3,7 @@
 #include "sim/explain/chain.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -25,6 +25,8 @@ constexpr std::size_t kMostSteps = 16;
 /// A verdict or a metric of a whole run has no recorded causes.
 bool is_an_event(const Effect& effect) { return effect.entry && !effect.is_verdict(); }
 
+bool is_step_of(const Step& step, const Entry& entry) { return step.at == entry.at && step.text == entry.text; }
+
 class Chain {
  public:
   Chain(const Explanation& explanation, const Effect& effect)
@@ -40,6 +42,7 @@ class Chain {
     tell_silence(effect_);
     for (const Entry& entry : chain_entries(run_.measures, effect)) {
       if (!is_event_ && !entry.faults.empty() && !intersect(entry.faults, effect_.faults)) continue;
+      if (is_operation(entry)) std::erase_if(steps_, [&](const Step& root) { return is_step_of(root, entry); });
       tell_silence(entry);
       add(entry.at, entry.nodes, entry.text).is_kept = is_operation(entry);
     }
@@ -77,16 +80,13 @@ class Chain {
     for (const Tried& tried : candidates) {
       const bool has_recorded = std::ranges::any_of(tried.faults, is_recorded);
       if (!tried.is_cause() && !has_recorded && (is_event_ || tried.verdict != Tried::Verdict::kUnknown)) continue;
-      const auto is_its_entry = [&](const Entry& entry) { return is_operation(entry) && entry.at == tried.begins; };
-      if (tried.what == Tried::What::kOperation &&
-          std::ranges::none_of(run_.measures.story, is_its_entry)) {
-        add(tried.begins, {}, tried.text).is_kept = true;
-      }
+      if (tried.what == Tried::What::kOperation) add(tried.begins, {}, tried.text).is_kept = true;
       for (const std::size_t index : tried.faults) {
-        const bool is_main = has_recorded ? is_recorded(index) : index == tried.faults.back();
+        const bool is_main = has_recorded ? is_recorded(index) : index == tried.faults.front();
         if (is_event_ && !is_main) continue;
         const Settled& fault = faults_[index];
-        add(fault.fault.at, fault.nodes, words(fault, run_.measures.naming())).is_kept = is_main;
+        add(fault.fault.at, fault.nodes, words(fault, run_.measures.naming())).is_kept =
+            is_main || index == std::ranges::min(tried.faults);
         if (fault.recorded.size() == 1 || !is_event_)
           std::ranges::copy(fault.recorded, std::back_inserter(effect_.faults));
         roots.push_back(index);
@@ -107,7 +107,7 @@ class Chain {
 
   /// A broker that its clients or the other brokers miss, and the controller does not: nobody takes over from it.
   void tell_still_heard(const std::vector<std::size_t>& roots) {
-    std::set<NodeId> brokers;
+    std::map<NodeId, Time> brokers;  // from when on
     for (const std::size_t root : roots) {
       const cluster::Fault& fault = faults_[root].fault;
       const Duration length = cluster::length(fault.action);
@@ -115,15 +115,16 @@ class Chain {
       const bool of_a_disk = holds_alternative<cluster::FailLogDirFault>(fault.action);  // which the broker reports
       if (is_over || of_a_disk || cluster::effects(fault.action).ends_processes) continue;
       for (const NodeId node : faults_[root].nodes) {
-        if (cluster::is_broker(node)) brokers.insert(node);
+        if (cluster::is_broker(node)) brokers.try_emplace(node, std::max(effect_.at, fault.at));
       }
     }
-    for (const NodeId broker : brokers) {
+    for (const auto& each : brokers) {
+      const NodeId broker = each.first;
       const auto is_fenced = [&](const measure::Fenced& fenced) {
         return fenced.broker == broker && fenced.from <= ends_ && fenced.to.value_or(ends_) >= effect_.at;
       };
       if (std::ranges::any_of(run_.measures.fencings, is_fenced)) continue;
-      add(effect_.at, {broker}, name(broker) + " is not fenced, so no new leaders are elected for its partitions");
+      add(each.second, {broker}, name(broker) + " is not fenced, so no new leaders are elected for its partitions");
     }
   }
 
@@ -148,9 +149,11 @@ class Chain {
       if (is_event_ && over < effect_.at && !intersect(failover.faults, effect_.faults)) continue;
       const measure::ElectionRound& first = failover.rounds.front();
       if (failover.previous_leader && first.type <= cluster::RoundType::kVote && first.at <= ends_) {
+        const std::string replaced =
+            first.candidate == failover.previous_leader ? "" : " to replace " + name(*failover.previous_leader);
         add(first.at, {first.candidate, *failover.previous_leader},
-            fmt::format("{} starts an election to replace {} ({}){}", name(first.candidate),
-                        name(*failover.previous_leader), first.trigger, because_of(failover.faults)));
+            fmt::format("{} starts an election{} ({}){}", name(first.candidate), replaced, first.trigger,
+                        because_of(failover.faults)));
       }
       std::ranges::move(election_steps(failover, ends_, run_.measures.naming()), std::back_inserter(steps_));
     }

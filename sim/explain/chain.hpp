@@ -26,6 +26,7 @@ struct Settled {
 };
 /// In order of time.
 [[nodiscard]] std::vector<Settled> faults_of(const RunResult& run);
+[[nodiscard]] bool is_recorded_cause(const Settled& fault, const Effect& effect);
 /// "controller 2, the active controller, is killed". `brief` omits the roles if it has several nodes.
 [[nodiscard]] std::string words(const Settled& fault, cluster::Naming naming, bool brief = false);
 

@@ -12,7 +12,7 @@ namespace kraftsim::scenario {
 
 /// It describes the unchanged reruns, and makes no statistical claim.
 void Explainer::judge_luck() {
-  const std::vector<Rerun>& seeds = unchanged({}).reruns;
+  const std::vector<Rerun>& seeds = baseline({}).reruns;
   Luck& luck = result_.luck;
   std::vector<Rerun> unsplit;
   for (const Rerun& rerun : seeds) {
@@ -28,7 +28,7 @@ void Explainer::judge_luck() {
   if (luck.runs < kFewestRecurrences || effect_.is_binary() || std::ranges::any_of(seeds, &Rerun::open)) return;
   // A split vote delays only a failover, and whatever waits for it.
   const bool of_failover = effect_.entry && !is_about_partitions(*effect_.entry) && effect_.is_time;
-  if (of_failover && !unsplit.empty()) luck.split_votes = measure_effect(effect_, result_.run).split_votes;
+  if (of_failover && !unsplit.empty()) luck.split_votes = measure_effect(effect_, scenario_, result_.run).split_votes;
   const bool is_unusual = 5 * luck.as_much <= luck.runs;
   const std::int64_t added = effect_.full_size - (luck.split_votes > 0 ? median_value(unsplit) : luck.usual);
   if ((is_unusual || luck.split_votes > 0) && 5 * added >= effect_.full_size) luck.cost = added;
@@ -63,7 +63,7 @@ void Explainer::answer() {
   const auto basis = [&](const Tried& tried) {
     if (effect_.is_binary() || tried.unchanged_mean - tried.mean < static_cast<double>(effect_.size))
       return std::string();
-    return fmt::format(" in reruns, whose mean is {}", amount(tried.unchanged_mean));
+    return fmt::format("; it averages {} with other seeds", amount(tried.unchanged_mean));
   };
   std::vector<std::string> together;
   for (const Tried& tried : result_.tried) {
@@ -74,6 +74,12 @@ void Explainer::answer() {
     if (tried.verdict == kEnough) add(what + " (sufficient alone, like other faults in this run)");
     if (tried.verdict == kTogether) together.push_back(what);
     if (tried.verdict == kAdds) add(fmt::format("{} (adds {}{})", what, gain(tried), basis(tried)));
+  }
+  const bool has_redundant = std::ranges::any_of(result_.tried, [](const Tried& each) { return each.enough_runs > 0; });
+  for (const Tried& tried : result_.tried) {
+    if (has_redundant || tried.verdict != kIrrelevant || tried.faults.empty()) continue;
+    if (!is_recorded_cause(result_.faults[tried.faults.front()], effect_)) continue;
+    add(tried.text + " (a recorded cause, but without it the symptom arises in another way)");
   }
   if (!together.empty()) add(fmt::format("{} (sufficient only in combination)", fmt::join(together, ", and ")));
   for (const Tried& setting : result_.defaults) {

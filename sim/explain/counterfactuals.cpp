@@ -55,10 +55,16 @@ Series& Explainer::unchanged(Time fork_at) {
   return unchanged_.try_emplace(fork_at, Series{.scenario = &scenario_, .fork_at = fork_at}).first->second;
 }
 
+/// The reruns that those of a candidate are paired with.
+Series& Explainer::baseline(Time fork_at) {
+  return pinned_scenario_ && fork_at == Time{} ? pinned_seeds_ : unchanged(fork_at);
+}
+
 /// None if the change contradicts another setting.
 std::optional<Scenario> Explainer::variant(const Tried& candidate) const {
   try {
-    return read_text(text_of(with(document_, candidate.changes)), scenario_.path);
+    const Document base = candidate.uses_forks ? document_ : with(document_, result_.pins);
+    return read_text(text_of(with(base, candidate.changes)), scenario_.path);
   } catch (const ScenarioError&) {
     return std::nullopt;
   }
@@ -66,7 +72,7 @@ std::optional<Scenario> Explainer::variant(const Tried& candidate) const {
 
 bool Explainer::is_rare() {
   using namespace counterfactuals;
-  Series& seeds = unchanged({});
+  Series& seeds = baseline({});
   const std::vector<measure::Look> looks = planned_looks(options_);
   for (std::size_t i = 0; i < looks.size() && i < kAnalysesOfRarity; ++i) {
     const std::vector<Reruns::Request> request{{.series = &seeds, .size = looks[i].seeds}};
@@ -95,12 +101,12 @@ void Explainer::test(const std::vector<Tried*>& candidates) {
     std::vector<Reruns::Request> requests;
     std::set<Time> fork_times;
     for (Experiment& experiment : undecided) fork_times.insert(experiment.changed.fork_at);
-    for (const Time at : fork_times) requests.push_back({.series = &unchanged(at), .size = looks[look].seeds});
+    for (const Time at : fork_times) requests.push_back({.series = &baseline(at), .size = looks[look].seeds});
     for (Experiment& each : undecided) requests.push_back({.series = &each.changed, .size = looks[look].seeds});
     if (look > 0 && reruns_.work() + work_to_reach(requests) > kBudget) break;
     reruns_.extend(requests);
     undecided.remove_if([&](const Experiment& experiment) {
-      const std::span<const Rerun> before = unchanged(experiment.changed.fork_at).reruns;
+      const std::span<const Rerun> before = baseline(experiment.changed.fork_at).reruns;
       const std::span<const Rerun> after = experiment.changed.reruns;
       if (std::min(before.size(), after.size()) < looks[look].seeds) return true;  // interrupted
       const Evidence evidence{.unchanged = before.first(after.size()),
@@ -148,9 +154,10 @@ void Explainer::find_what_is_enough() {
   };
   if (with_only({}).verdict != Tried::Verdict::kNeeded) return;
   for (Tried* const fault : faults) {
+    if (fault->is_cause()) continue;  // its verdict says more
     if (const Tried alone = with_only({fault}); alone.keeps_most) conclude(*fault, Tried::Verdict::kEnough, alone);
   }
-  if (std::ranges::count(faults, Tried::Verdict::kEnough, &Tried::verdict) > 0) return;
+  if (std::ranges::any_of(faults, &Tried::is_cause)) return;
   // Each fault is left out for good if most of the effect remains without it.
   std::vector<Tried*> rest = faults;
   std::optional<Tried> evidence;

@@ -28,7 +28,8 @@ void add_resets(const Stated& object, const ObjectType& type, std::initializer_l
     const std::string key(field.name);
     if (std::ranges::count(kinds, field.kind) == 0 || !is_option(type, field) || !object.value->contains(key)) continue;
     const std::string stated = plain(object.value->at(key));
-    if (stated == field.fallback || (field.fallback.empty() && field.kind != Kind::kDuration)) continue;
+    const bool is_amount = field.kind == Kind::kDuration || field.kind == Kind::kRate;
+    if (stated == field.fallback || (field.fallback.empty() && !is_amount)) continue;
     Document usual;
     if (field.kind == Kind::kBoolean) usual = field.fallback == "true";
     if (field.kind == Kind::kChoice) usual = field.fallback;
@@ -46,7 +47,7 @@ std::set<std::size_t> relevant_faults(const std::vector<Settled>& faults, const 
     // A rolling restart that waits for something else has not injected a fault that the run could record.
     const bool is_about_it = effect.entry && effect.entry->kind == measure::Kind::kRollIncomplete &&
                              holds_alternative<cluster::RollingRestartFault>(fault.fault.action);
-    if (has_causes && !is_about_it ? intersect(effect.entry->faults, fault.recorded) : fault.fault.at <= effect.until) {
+    if (has_causes && !is_about_it ? is_recorded_cause(fault, effect) : fault.fault.at <= effect.until) {
       relevant.insert(fault.planned);
     }
   }
@@ -61,6 +62,7 @@ void add_declared_options(const Document& document, const Scenario& scenario, co
   using namespace declared_options;
   const std::vector<Stated> items = fault_items(document);
   for (const std::size_t planned : relevant_faults(explanation.faults, effect)) {
+    if (std::ranges::count(effect.scope.unrelated, scenario.faults[planned]) > 0) continue;
     for (const Stated& action : find_stated(document, items.at(planned).pointer + "/*")) {
       const Field* const field = object_type("fault").find(action.name);
       if (field == nullptr || field->kind != Kind::kObject || action.name == "when") continue;
@@ -73,6 +75,9 @@ void add_declared_options(const Document& document, const Scenario& scenario, co
   }
   for (const Stated& clients : find_stated(document, "/workload/*/clients")) {
     add_resets(clients, object_type("clients"), {Kind::kChoice}, "", tried);
+  }
+  for (const Stated& reassignment : find_stated(document, "/workload/*/reassign")) {
+    add_resets(reassignment, object_type("reassign"), {Kind::kRate}, "reassign.", tried);
   }
   for (const Stated& migration : find_stated(document, "/migration")) {
     add_resets(migration, object_type("migration"), {Kind::kBoolean}, "migration.", tried);

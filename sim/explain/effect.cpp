@@ -68,6 +68,19 @@ bool has_fixed_times(const cluster::Fault& fault) {
          !holds_alternative<cluster::RollingRestartFault>(fault.action);
 }
 
+/// The fault is not a recorded cause of the entry. It began only after the entry's end, or has caused a separate event.
+bool is_unrelated(const measure::Measures& measures, std::size_t planned, const Entry& entry) {
+  const auto is_it = [&](std::size_t fault) { return measures.faults[fault].planned == planned; };
+  const auto began_before = [&](const measure::Struck& each) {
+    return each.planned == planned && each.at <= end_of(entry);
+  };
+  const auto is_caused = [&](const Entry& other) {
+    return other.kind == entry.kind && std::ranges::any_of(other.faults, is_it);
+  };
+  return std::ranges::none_of(entry.faults, is_it) &&
+         (std::ranges::none_of(measures.faults, began_before) || std::ranges::any_of(measures.events, is_caused));
+}
+
 /// From the entry's last recorded cause on, without the consequences of the faults that follow its end. A fault whose
 /// time depends on the seed bounds the scope only with its earliest time.
 Scope scope_of(const Scenario& scenario, const measure::Measures& measures, const Entry& entry) {
@@ -86,17 +99,24 @@ Scope scope_of(const Scenario& scenario, const measure::Measures& measures, cons
     const Time earliest = has_fixed_times(fault) ? struck.at : fault.when.empty() ? fault.at : Time{};
     if (earliest > end_of(entry)) scope.later_faults = std::min(scope.later_faults, earliest);
   }
+  for (std::size_t planned = 0; planned < scenario.faults.size(); ++planned) {
+    if (!has_fixed_times(scenario.faults[planned]) && is_unrelated(measures, planned, entry)) {
+      scope.unrelated.push_back(scenario.faults[planned]);
+    }
+  }
   return scope;
 }
 
 /// Narrows the scope so that a separate event of the same kind, which would hide the entry, lies outside it.
-void exclude_others(const std::vector<Entry>& events, const Entry& entry, bool equal_ones_too, Scope& scope) {
+void exclude_others(const Scenario& scenario, const measure::Measures& measures, const std::vector<Entry>& events,
+                    const Entry& entry, bool equal_ones_too, Scope& scope) {
   for (const Entry& other : events) {
     if (&other == &entry || other.kind != entry.kind || other.client != entry.client) continue;
     if (other.duration <= entry.duration && !equal_ones_too) continue;
+    if (!scope.admits(scenario, measures, other.at, other.faults)) continue;
     if (end_of(other) < entry.at && end_of(other) >= scope.from) {
       scope.from = end_of(other) + std::min(kShift, (entry.at - end_of(other)) / 2);
-    } else if (other.at > end_of(entry) && other.at < scope.later_faults) {
+    } else if (other.at > end_of(entry)) {
       scope.to = std::min(scope.to, other.at - std::min(kShift, (other.at - end_of(entry)) / 2));
     }
   }
@@ -111,9 +131,25 @@ Entry as_entry(Time at, std::optional<Duration> duration, std::string text, std:
           .faults = std::move(faults)};
 }
 
+/// The samples of the metric, or only that of the last failover that began by `at`.
+std::vector<measure::Sample> samples_of(const measure::Metric& metric, const measure::Measures& measures,
+                                        std::optional<Time> at) {
+  if (!at) return metric.observed(measures);
+  if (metric.per != "failover") {
+    throw std::invalid_argument(
+        fmt::format("a time selects a failover, but '{}' is not a metric of failovers", metric.name));
+  }
+  std::vector<measure::Sample> samples;
+  for (std::size_t i = 0; i < measures.failovers.size() && measures.failovers[i].fault_at <= *at; ++i) {
+    samples.clear();
+    if (const auto sample = metric.sample(measures, i)) samples.push_back(*sample);
+  }
+  return samples;
+}
+
 Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vector<Entry>& events,
-                 const measure::Metric& metric) {
-  const measure::Censored samples(metric.observed(run.measures));
+                 const measure::Metric& metric, std::optional<Time> at = {}) {
+  const measure::Censored samples(samples_of(metric, run.measures, at));
   if (!samples.max()) throw std::invalid_argument(fmt::format("this run has no sample of '{}'", metric.name));
   const bool is_time = metric.unit == measure::Unit::kNanoseconds;
   const measure::Sample largest = *samples.max();
@@ -133,6 +169,7 @@ Effect of_metric(const Scenario& scenario, const RunResult& run, const std::vect
   for (std::size_t i = 0; metric.per == "failover" && i < run.measures.failovers.size(); ++i) {
     const measure::Failover& failover = run.measures.failovers[i];
     if (const auto sample = metric.sample(run.measures, i); !sample || sample->value != effect.size) continue;
+    if (at && failover.fault_at > *at) break;
     const Duration length = failover.at(cluster::Phase::kActive).value_or(run.measures.end - failover.fault_at);
     effect.entry = as_entry(failover.fault_at, length, effect.text, failover.faults);
     effect.scope = scope_of(scenario, run.measures, *effect.entry);
@@ -161,9 +198,10 @@ Effect effect_of(const Scenario& scenario, const RunResult& run, const std::vect
   if (effect.quantity != Quantity::kNodes) effect.metric = metric_of(entry.kind);
   if (!is_loss || is_selected_by_time) {
     effect.scope = scope_of(scenario, run.measures, entry);
-    exclude_others(events, entry, is_selected_by_time && effect.quantity == Quantity::kNodes, effect.scope);
+    exclude_others(scenario, run.measures, events, entry, is_selected_by_time && effect.quantity == Quantity::kNodes,
+                   effect.scope);
   }
-  effect.size = effect.is_time ? entry.duration->count() : measure_effect(effect, run).value;
+  effect.size = effect.is_time ? entry.duration->count() : measure_effect(effect, scenario, run).value;
   if (is_loss && effect.size > entry.count) {
     effect.text += fmt::format("; {} {} in total", is_selected_by_time ? "these faults lose" : "the run loses",
                                measure::grouped(effect.size));
@@ -203,7 +241,7 @@ const Entry* worst(const std::vector<Entry>& events) {
       continue;
     }
     // What follows from something else lasts a little longer than that.
-    const Duration margin = found != nullptr ? length(*found) / 5 : Duration{};
+    const Duration margin = found != nullptr && found->kind != entry.kind ? length(*found) / 5 : Duration{};
     const bool comes_first = found != nullptr && rank(entry.kind) < rank(found->kind);
     if (found == nullptr || length(entry) + (comes_first ? margin : -margin) > length(*found)) found = &entry;
   }
@@ -250,7 +288,8 @@ std::optional<Effect> choose_effect(const Scenario& scenario, const RunResult& r
     const measure::Metric* metric = measure::find_metric(*question.metric);
     if (metric == nullptr)
       throw std::invalid_argument(fmt::format("unknown metric '{}'; see 'kraftsim list metrics'", *question.metric));
-    return of_metric(scenario, run, events, *metric);
+    Effect effect = of_metric(scenario, run, events, *metric, question.at);
+    return effect.size > 0 || effect.open ? std::optional(std::move(effect)) : std::nullopt;
   }
   if (question.kind || question.at) {
     const Entry* entry = closest(events, question);

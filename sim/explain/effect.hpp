@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/measure/metrics.hpp"
 #include "sim/run/run.hpp"
@@ -21,8 +22,13 @@ struct Scope {
   Time from{};                        // an event that began earlier counts from here
   Time to = kraft::kNever;            // an event that begins later does not count
   Time later_faults = kraft::kNever;  // nor does one with a recorded cause that begins at this time or later
+  /// Faults whose times depend on the seed and that had no part in the effect. Events that they start do not count.
+  std::vector<cluster::Fault> unrelated{};
 
   [[nodiscard]] bool has_no_end() const { return to == kraft::kNever && later_faults == kraft::kNever; }
+  /// Whether an event with these recorded causes is excluded by neither the end of the scope nor its faults.
+  [[nodiscard]] bool admits(const Scenario& scenario, const measure::Measures& measures, Time start,
+                            const std::vector<std::size_t>& causes) const;
 };
 
 /// What is to be explained.
@@ -85,6 +91,6 @@ struct Measurement {
   std::int64_t split_votes = 0;  // of the failovers in the effect's scope
   std::string model_gap{};       // behaviour that is not modelled and may add to the quantity; empty if there is none
 };
-[[nodiscard]] Measurement measure_effect(const Effect& effect, const RunResult& run);
+[[nodiscard]] Measurement measure_effect(const Effect& effect, const Scenario& scenario, const RunResult& run);
 
 }  // namespace kraftsim::scenario

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
@@ -16,6 +17,7 @@
 #include "sim/explain/places.hpp"
 #include "sim/explain/stepping.hpp"
 #include "sim/external/machine/environment.hpp"
+#include "sim/stats/paired.hpp"
 #include "sim/support/suggest.hpp"
 
 namespace kraftsim::scenario {
@@ -31,7 +33,12 @@ Duration horizon_of(const Scenario& scenario, const Effect& effect) {
   return std::max<Duration>(kMostExtension * scenario.duration, std::chrono::minutes(2));
 }
 
-bool is_causing_fault(const Tried& tried) { return tried.what == Tried::What::kFault && tried.is_cause(); }
+/// A fault that seems to have no effect can be hidden by another one, unless some fault is necessary.
+bool may_have_redundant_faults(const std::vector<Tried>& tried) {
+  auto faults = std::views::filter(tried, [](const Tried& each) { return each.what == Tried::What::kFault; });
+  return std::ranges::distance(faults) > 1 && !std::ranges::all_of(faults, &Tried::is_cause) &&
+         std::ranges::count(faults, Tried::Verdict::kNeeded, &Tried::verdict) == 0;
+}
 
 /// The combination includes the change of another candidate, which alone does as much.
 bool adds_nothing(const Tried& combination, const std::vector<Tried>& singles) {
@@ -46,7 +53,7 @@ bool adds_nothing(const Tried& combination, const std::vector<Tried>& singles) {
 
 void Explainer::explain() {
   effect_.horizon = horizon_of(scenario_, effect_);
-  const Measurement size = measure_effect(effect_, result_.run);
+  const Measurement size = measure_effect(effect_, scenario_, result_.run);
   effect_.full_size = size.value;
   if (size.is_growing && effect_.horizon > scenario_.duration) {
     const Rerun extended = reruns_.original(scenario_);
@@ -73,13 +80,19 @@ void Explainer::explain() {
   const std::size_t most_tests = candidates.size() + tickets.size() + (faults > 1 ? 2 * faults + 1 : 0);
   error_per_test_ = (kReportError - kErrorOfJumps) / static_cast<double>(std::max<std::size_t>(1, most_tests));
 
+  result_.pins = pinned_times(document_, result_.faults, effect_);
+  if (!result_.pins.empty()) {
+    pinned_seeds_.scenario =
+        &pinned_scenario_.emplace(read_text(text_of(with(document_, result_.pins)), scenario_.path));
+    reruns_.extend({{.series = &unchanged({}), .size = options_.lucks.value_or(measure::kLeastPairs)}});
+  }
   is_rare_ = is_rare();
   test(candidates);
   for (Tried& each : tried) {
     if (each.is_cause() && each.changes.front().pointer == kReleasePointer) name_tickets(each, tickets);
   }
   std::erase_if(result_.defaults, [&](const Tried& each) { return adds_nothing(each, tried); });
-  if (faults > 1 && !is_rare_ && std::ranges::none_of(tried, is_causing_fault)) find_what_is_enough();
+  if (!is_rare_ && may_have_redundant_faults(tried)) find_what_is_enough();
   for (std::vector<Tried>* const list : {&tried, &result_.defaults}) {
     std::ranges::stable_sort(*list, {}, [](const Tried& each) {
       return std::pair(each.verdict, each.is_cause() ? each.mean - each.unchanged_mean : 0);

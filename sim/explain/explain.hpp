@@ -90,6 +90,7 @@ struct Explanation {
   std::vector<Step> steps;       // from the root to the effect
   std::vector<Tried> tried;      // what was needed first
   std::vector<Tried> defaults;   // settings on the effect's recorded causal chain
+  std::vector<Change> pins;  // that both runs of each pair have, unless they are forks
   Luck luck;
   Probability probability;
   std::string answer;               // in one sentence; empty: no fault or setting explains it

@@ -17,6 +17,10 @@ inline constexpr const char* kReleasePointer = "/kafka";
 /// Every fault that began before the effect ended, each by itself; if there are very many, the least likely together.
 [[nodiscard]] std::vector<Tried> faults_to_try(const Document& document, const Scenario& scenario,
                                                const Explanation& explanation, const Effect& effect);
+/// If several faults have caused the effect together, fixes the random times among them to those of the run. With other
+/// times the faults would rarely coincide, and each would seem to have no part in the effect.
+[[nodiscard]] std::vector<Change> pinned_times(const Document& document, const std::vector<Settled>& faults,
+                                               const Effect& effect);
 /// The items of the workload that were requested before the effect ended.
 void add_operations(const Document& document, const measure::Measures& measures, const Effect& effect,
                     std::vector<Tried>& tried);

@@ -35,6 +35,7 @@ class Explainer {
 
   // counterfactuals.cpp
   [[nodiscard]] Series& unchanged(Time fork_at);
+  [[nodiscard]] Series& baseline(Time fork_at);
   [[nodiscard]] std::optional<Scenario> variant(const Tried& candidate) const;
   [[nodiscard]] bool is_rare();
   void test(const std::vector<Tried*>& candidates);
@@ -53,7 +54,9 @@ class Explainer {
   Explanation& result_;
   Effect& effect_;
   Reruns reruns_;
-  std::map<Time, Series> unchanged_;  // by the time of the fork; 0: other seeds
+  std::map<Time, Series> unchanged_;         // by the time of the fork; 0: other seeds
+  std::optional<Scenario> pinned_scenario_;  // if there are pins
+  Series pinned_seeds_;
   double error_per_test_ = 0;
   bool is_rare_ = false;  // too few other seeds have the effect for a comparison
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sim/explain/explain_candidates.hpp"
@@ -55,10 +56,14 @@ std::vector<Tried> faults_to_try(const Document& document, const Scenario& scena
   }
   std::vector<Tried> tried;
   for (auto& [planned, places] : occurrences) {
-    std::string text = words(faults[places.front()], explanation.run.measures.naming());
-    if (places.size() > 1) text += fmt::format(" (the first of {} occurrences)", places.size());
     const Time begins =
         fault_candidates::changes_other_times(scenario, planned) ? Time{} : faults[places.front()].fault.at;
+    // The occurrence that describes the fault comes first: its last recorded cause of the effect, or else its last.
+    std::ranges::sort(places, std::greater(),
+                      [&](std::size_t i) { return std::pair(is_recorded_cause(faults[i], effect), i); });
+    std::string text = words(faults[places.front()], explanation.run.measures.naming());
+    const auto occurred = std::ranges::count(faults, planned, &Settled::planned);
+    if (occurred > 1) text += fmt::format(" (one of {} occurrences, which the reruns remove together)", occurred);
     tried.push_back({.what = Tried::What::kFault,
                      .text = std::move(text),
                      .faults = std::move(places),
@@ -68,10 +73,7 @@ std::vector<Tried> faults_to_try(const Document& document, const Scenario& scena
   if (tried.size() <= kMostTried) return tried;
   // The recorded causes and the latest faults are tested one by one, and the others together.
   std::ranges::stable_sort(tried, std::greater(), [&](const Tried& each) {
-    const auto is_recorded = [&](std::size_t fault) {
-      return effect.entry && intersect(effect.entry->faults, faults[fault].recorded);
-    };
-    return std::pair(std::ranges::any_of(each.faults, is_recorded), each.faults.back());
+    return std::pair(is_recorded_cause(faults[each.faults.front()], effect), each.faults.front());
   });
   Tried others{.what = Tried::What::kFault,
                .text = fmt::format("the {} other faults", tried.size() - kMostTried),
@@ -88,6 +90,25 @@ std::vector<Tried> faults_to_try(const Document& document, const Scenario& scena
   std::ranges::sort(tried, {}, &Tried::faults);
   tried.push_back(std::move(others));
   return tried;
+}
+
+std::vector<Change> pinned_times(const Document& document, const std::vector<Settled>& faults, const Effect& effect) {
+  std::map<std::size_t, Time> first_times;  // by index into Scenario::faults
+  std::set<std::size_t> causes;
+  for (const Settled& fault : faults) {
+    first_times.try_emplace(fault.planned, fault.fault.at);
+    if (is_recorded_cause(fault, effect)) causes.insert(fault.planned);
+  }
+  std::vector<Change> pins;
+  const std::vector<Stated> items = fault_items(document);
+  for (const std::size_t planned : causes) {
+    const Stated& item = items.at(planned);
+    if (causes.size() == 1 || !item.value->contains("between") || item.value->contains("when")) continue;
+    pins.push_back({.pointer = item.pointer + "/between"});
+    pins.push_back(
+        {.pointer = item.pointer + "/at", .value = duration_value(first_times.at(planned).time_since_epoch())});
+  }
+  return pins;
 }
 
 void add_operations(const Document& document, const measure::Measures& measures, const Effect& effect,

@@ -14,13 +14,8 @@ using measure::Measures;
 using measure::RollResult;
 using Quantity = Effect::Quantity;
 
-bool begins_in(const Scope& scope, const Measures& measures, Time start, const std::vector<std::size_t>& faults) {
-  const auto is_later = [&](std::size_t fault) { return measures.faults[fault].at >= scope.later_faults; };
-  return start < scope.to && (start < scope.later_faults || std::ranges::none_of(faults, is_later));
-}
-
-bool is_in(const Scope& scope, const Measures& measures, const measure::Failover& failover) {
-  return failover.fault_at >= scope.from && begins_in(scope, measures, failover.fault_at, failover.faults);
+bool is_in(const Scope& scope, const Scenario& scenario, const Measures& measures, const measure::Failover& failover) {
+  return failover.fault_at >= scope.from && scope.admits(scenario, measures, failover.fault_at, failover.faults);
 }
 
 bool has_roll(const Measures& measures, RollResult::Outcome outcome) {
@@ -43,11 +38,11 @@ Measurement of_verdict(const Effect& effect, const RunResult& run) {
   return {.is_cut_short = !held && !run.only_lacks_samples};
 }
 
-Measurement of_metric(const Effect& effect, const Measures& measures) {
+Measurement of_metric(const Effect& effect, const Scenario& scenario, const Measures& measures) {
   std::vector<measure::Sample> samples;
   if (effect.metric->per == "failover") {
     for (std::size_t i = 0; i < measures.failovers.size(); ++i) {
-      if (!is_in(effect.scope, measures, measures.failovers[i])) continue;
+      if (!is_in(effect.scope, scenario, measures, measures.failovers[i])) continue;
       if (const auto sample = effect.metric->sample(measures, i)) samples.push_back(*sample);
     }
   } else {
@@ -57,14 +52,14 @@ Measurement of_metric(const Effect& effect, const Measures& measures) {
   return {.value = largest.value, .is_growing = largest.open};
 }
 
-Measurement of_events(const Effect& effect, const Entry& wanted, const Measures& measures) {
+Measurement of_events(const Effect& effect, const Entry& wanted, const Scenario& scenario, const Measures& measures) {
   Measurement result;
   std::set<cluster::NodeId> nodes;
   for (const Entry& entry : measures.events) {
     if (entry.kind != wanted.kind || entry.client != wanted.client || !entry.visibility.has_occurred()) continue;
     const Time start = start_of(entry);
     const Time end = start + entry.duration.value_or(Duration{});
-    if (end < effect.scope.from || !begins_in(effect.scope, measures, start, entry.faults)) continue;
+    if (end < effect.scope.from || !effect.scope.admits(scenario, measures, start, entry.faults)) continue;
     if (effect.quantity == Quantity::kLongest) {
       result.value = std::max<std::int64_t>(result.value, (end - std::max(start, effect.scope.from)).count());
       result.is_growing = result.is_growing || entry.open;
@@ -75,7 +70,7 @@ Measurement of_events(const Effect& effect, const Entry& wanted, const Measures&
       result.value = std::max<std::int64_t>(1, std::ssize(nodes));
     }
   }
-  if (effect.metric != nullptr && effect.scope.has_no_end()) {
+  if (effect.metric != nullptr && effect.scope.has_no_end() && effect.scope.unrelated.empty()) {
     // The metric also knows of an outage or a loss that has not become an event yet.
     result.is_growing = result.is_growing || (effect.metric->can_be_open() && effect.metric->so_far(measures, 0));
   }
@@ -89,7 +84,16 @@ Measurement of_events(const Effect& effect, const Entry& wanted, const Measures&
 }  // namespace
 }  // namespace measurement
 
-Measurement measure_effect(const Effect& effect, const RunResult& run) {
+bool Scope::admits(const Scenario& scenario, const measure::Measures& measures, Time start,
+                   const std::vector<std::size_t>& causes) const {
+  if (start >= to) return false;
+  if (causes.empty()) return true;
+  const measure::Struck& latest = measures.faults[std::ranges::max(causes)];
+  if (start >= later_faults && latest.at >= later_faults) return false;
+  return latest.at > start || !latest.planned || std::ranges::count(unrelated, scenario.faults[*latest.planned]) == 0;
+}
+
+Measurement measure_effect(const Effect& effect, const Scenario& scenario, const RunResult& run) {
   using namespace measurement;
   if (effect.is_verdict()) return of_verdict(effect, run);
   const Measures& measures = run.measures;
@@ -98,9 +102,9 @@ Measurement measure_effect(const Effect& effect, const RunResult& run) {
   if (effect.quantity == Quantity::kRollGivesUp) {
     if (gave_up) return {.value = 1};
   } else if (effect.quantity == Quantity::kMetric) {
-    result = of_metric(effect, measures);
+    result = of_metric(effect, scenario, measures);
   } else if (effect.entry) {
-    result = of_events(effect, *effect.entry, measures);
+    result = of_events(effect, *effect.entry, scenario, measures);
   }
   if (effect.scope.has_no_end()) {
     result.is_growing = result.is_growing || has_roll(measures, RollResult::Outcome::kUnfinished);
@@ -109,7 +113,7 @@ Measurement measure_effect(const Effect& effect, const RunResult& run) {
   result.is_cut_short = measures.cut_short;
   if (effect.metric != nullptr) result.model_gap = hidden_by(measures, effect.metric->subject).value_or("");
   for (const measure::Failover& failover : measures.failovers) {
-    if (is_in(effect.scope, measures, failover))
+    if (is_in(effect.scope, scenario, measures, failover))
       result.split_votes += std::max<std::int64_t>(0, failover.elections - 1);
   }
   return result;

@@ -39,8 +39,11 @@ std::optional<std::int64_t> relieving_value(const cluster::ConfigKey& key, std::
     if (reason.key != key.name || reason.client.has_value() != (key.role == keys::Role::kClient)) continue;
     if (&declared == &keys::kRequestTimeout && !reason.client) continue;  // the admin client has no settings
     if (value < 0 && reason.timeout) value = *reason.timeout / std::chrono::milliseconds(1);  // derived from other keys
+    // A registration fails while the previous session lasts.
+    if (declared.purpose == keys::Purpose::kSessionTimeout && !reason.error.empty()) return value / 2;
     if (reason.kind == cluster::Reason::Kind::kExit) return value * kChangeFactor;
     if (reason.timeout) return halved(*reason.timeout);
+    if (declared.type == keys::Type::kMilliseconds) return value / 2;
     if (&declared == &keys::kMinInsyncReplicas) return value - 1;
     if (key.is_boolean() || !key.choices.empty()) return 1 - value;                // a choice has two values
     return value < key.default_value ? key.default_value : value * kChangeFactor;  // a limit was reached
@@ -106,8 +109,9 @@ void add_min_isr(const Document& document, const cluster::ClusterSpec& spec, std
 }
 
 /// Two more voters or ZooKeeper servers tolerate one more failure.
-void add_quorum_size(const cluster::ClusterSpec& spec, const measure::Measures& measures, const Effect& effect,
-                     std::vector<Tried>& tried) {
+void add_quorum_size(const Document& document, const cluster::ClusterSpec& spec, const measure::Measures& measures,
+                     const Effect& effect, std::vector<Tried>& tried) {
+  constexpr std::int64_t kUsualQuorum = 3;
   const auto lacks_majority = [&](const measure::Missed& missed) {
     using enum measure::Missed::Why;
     return (missed.why == kNoMajority || missed.why == kAlone) && missed.from <= effect.until &&
@@ -115,9 +119,11 @@ void add_quorum_size(const cluster::ClusterSpec& spec, const measure::Measures& 
   };
   if (spec.coordination == Coordination::kMigration || std::ranges::none_of(measures.missed, lacks_majority)) return;
   const char* const role = spec.coordination == Coordination::kKraft ? "controllers" : "zookeeper";
-  const std::int64_t larger = (std::ssize(spec.coordinators) + 1) | 1;
-  add_setting(tried, fmt::format("{}.count = {}", role, spec.coordinators.size()),
-              fmt::format("{}.count = {}", role, larger), {fmt::format("/cluster/{}/count", role)}, larger);
+  const std::string pointer = fmt::format("/cluster/{}/count", role);
+  const std::int64_t count = document.value(Document::json_pointer(pointer), kUsualQuorum);
+  const std::int64_t larger = (count + 1) | 1;
+  add_setting(tried, fmt::format("{}.count = {}", role, count), fmt::format("{}.count = {}", role, larger), {pointer},
+              larger);
 }
 
 void add_supervisor(const measure::Measures& measures, const Effect& effect, std::vector<Tried>& tried) {
@@ -155,6 +161,7 @@ std::vector<Tried> chain_settings_to_try(const Document& document, const cluster
       const std::int64_t usual = key.declared->number(settings_of(spec.release, spec.coordination, key.role));
       std::vector<std::string> pointers = places_of(document, key);
       const auto is_tested = [&](const std::string& pointer) {
+        if (key.declared == &keys::kMinInsyncReplicas && *other != usual) return false;  // the smaller change
         return is_covered(explanation.tried, pointer, value, *other, usual);
       };
       if (!seen.insert(key.name).second || pointers.empty() || std::ranges::any_of(pointers, is_tested)) continue;
@@ -174,7 +181,7 @@ std::vector<Tried> chain_settings_to_try(const Document& document, const cluster
     add_replication(document, spec, entries, tried);
   }
   if (effect.entry && effect.entry->kind == measure::Kind::kRecordsLost) add_min_isr(document, spec, tried);
-  add_quorum_size(spec, measures, effect, tried);
+  add_quorum_size(document, spec, measures, effect, tried);
   add_supervisor(measures, effect, tried);
   return tried;
 }

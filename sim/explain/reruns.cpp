@@ -44,7 +44,7 @@ std::optional<Rerun> complete(Run& run, const Series& series, const Effect& effe
     // Only a run that has not reached its last instant can be extended.
     if (!run_before(run, is_extensible ? Time(duration) : kraft::kNever, keep_going)) return std::nullopt;
     const RunResult result = run.result();
-    const Measurement size = measure_effect(effect, result);
+    const Measurement size = measure_effect(effect, *series.scenario, result);
     const bool is_enough = series.enough && size.value >= *series.enough;
     if ((size.is_growing || size.may_follow) && !is_enough && !run.is_over() && duration < effect.horizon) {
       duration = std::min(2 * duration, effect.horizon);

@@ -44,6 +44,10 @@ std::vector<Settled> faults_of(const RunResult& run) {
   return faults;
 }
 
+bool is_recorded_cause(const Settled& fault, const Effect& effect) {
+  return effect.entry && intersect(effect.entry->faults, fault.recorded);
+}
+
 std::string words(const Settled& fault, cluster::Naming naming, bool brief) {
   const bool with_roles = !brief || fault.nodes.size() == 1;
   return measure::words({.text = line(fault.fault.action),

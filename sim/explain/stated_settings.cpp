@@ -40,8 +40,9 @@ void add_key(const Document& document, const cluster::ConfigKey& key, std::vecto
   // The migration procedure enables its flag wherever the scenario does not set it.
   const bool of_migration = key.declared == &keys::kMigrationEnable;
   const std::string usual = key.text(of_migration ? 1 : key.default_value);
+  const std::string shown = !key.is_boolean() ? usual : usual == "0" ? "false" : "true";
   const std::string reset =
-      fmt::format("{} = {}, {}", key.name, usual, of_migration ? "as the migration procedure sets it" : "the default");
+      fmt::format("{} = {}, {}", key.name, shown, of_migration ? "as the migration procedure sets it" : "the default");
   for (const std::string& pointer : places_of(document, key)) {
     for (const Stated& stated : find_stated(document, pointer)) {
       const Document value = stated.value->is_boolean() ? Document(stated.value->get<bool>() ? 1 : 0) : *stated.value;
@@ -114,13 +115,17 @@ std::vector<Tried> settings_to_try(const Document& document, const cluster::Clus
   for (const auto& [mode, key] : known_keys()) {
     if (mode == spec.coordination || spec.coordination == Coordination::kMigration) add_key(document, key, tried);
   }
-  const auto undo = [&](const char* pattern, const char* text, const char* changed, const Document& value = {}) {
+  const auto undo = [&](const char* pattern, const char* text, const char* changed) {
     for (const Stated& stated : find_stated(document, pattern)) {
-      if (*stated.value == Document(false) || *stated.value == value) continue;
-      add_setting(tried, fmt::format(fmt::runtime(text), stated.value->dump()), changed, {stated.pointer}, value);
+      add_setting(tried, fmt::format(fmt::runtime(text), stated.value->dump()), changed, {stated.pointer});
     }
   };
-  undo("/cluster/topics/*/min_insync_replicas", "min_insync_replicas = {}", "min_insync_replicas = 1", 1);
+  for (const Stated& stated : find_stated(document, "/cluster/topics/*/min_insync_replicas")) {
+    const auto value = stated.value->get<std::int64_t>();
+    if (value <= 1) continue;
+    add_setting(tried, fmt::format("min_insync_replicas = {}", value),
+                fmt::format("min_insync_replicas = {}", value - 1), {stated.pointer}, value - 1);
+  }
   undo("/cluster/nodes/*/voters", "some nodes override voters", "the same voters on all nodes");
   undo("/cluster/nodes/*/cluster_id", "some nodes override cluster_id", "the same cluster_id on all nodes");
   undo("/cluster/machines", "nodes on the same machine share CPU cores", "one machine per node");

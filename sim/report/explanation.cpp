@@ -283,6 +283,7 @@ std::string explanation_json(const Build& build, const scenario::Scenario& scena
       {"split_vote", luck.split_votes > 0},
       {"splits", luck.splits},
       {"cost", luck.cost}};
+  json["pinned"] = explaining::set_values(explanation.pins);
   json["probability_threshold"] = explanation.probability.threshold;
   json["probability"] = probability_json(explanation.probability.points);
   json["interrupted"] = explanation.interrupted;

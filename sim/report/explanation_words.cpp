@@ -35,7 +35,7 @@ std::string signed_amount(const Effect& effect, double size) {
 
 /// `line(verdict)` is the JSON value.
 std::string verdict_text(const Tried& tried) {
-  const std::string enough = fmt::format(": {} of {}", tried.enough_still, tried.enough_runs);
+  const std::string enough = fmt::format(" (then {} of {})", tried.enough_still, tried.enough_runs);
   switch (tried.verdict) {
     case Tried::Verdict::kNeeded: return "necessary";
     case Tried::Verdict::kEnough: return "sufficient alone" + enough;
@@ -81,7 +81,9 @@ std::string scope_text(const scenario::Scope& scope) {
   if (scope.from > kraft::Time{}) text += " from " + moment(scope.from) + (scope.to == kraft::kNever ? " on" : "");
   if (scope.to != kraft::kNever) text += " until " + moment(scope.to);
   if (scope.later_faults != kraft::kNever) {
-    text += fmt::format(", except those caused by the faults from {} on", moment(scope.later_faults));
+    text += fmt::format(", apart from what the faults from {} on cause", moment(scope.later_faults));
+  } else if (!scope.unrelated.empty()) {
+    text += ", apart from what unrelated faults cause";
   }
   return text;
 }
@@ -96,13 +98,18 @@ std::vector<const Tried*> candidates(const Explanation& explanation) {
   return all;
 }
 
-std::vector<std::string> set_values(const scenario::Scenario& scenario, const Tried& tried) {
+std::vector<std::string> set_values(const std::vector<scenario::Change>& changes) {
   std::vector<std::string> values;
-  for (const auto& [pointer, value] : tried.changes) {
+  for (const auto& [pointer, value] : changes) {
     // A string needs its quotes only if it would otherwise be read as JSON.
     const bool is_word = value.is_string() && scenario::try_parse_document(value.get<std::string>()).is_discarded();
     values.push_back(pointer + "=" + (is_word ? value.get<std::string>() : value.dump()));
   }
+  return values;
+}
+
+std::vector<std::string> set_values(const scenario::Scenario& scenario, const Tried& tried) {
+  std::vector<std::string> values = set_values(tried.changes);
   if (tried.longest_rerun > scenario.duration) {
     values.push_back("/duration=" + scenario::duration_value(tried.longest_rerun));
   }
@@ -133,13 +140,12 @@ std::string probability_text(const measure::Estimate& estimate) {
 
 std::string quantity_text(const Effect& effect) {
   const std::string events =
-      effect.entry && !effect.is_verdict() ? fmt::format("events of the type \"{}\"", title(effect.entry->kind)) : "";
+      effect.entry && !effect.is_verdict() ? fmt::format("\"{}\"", title(effect.entry->kind)) : "";
   switch (effect.quantity) {
-    case Quantity::kLongest: return "the longest of the " + events + scope_text(effect.scope);
-    case Quantity::kTotal: return "the total of the " + events + scope_text(effect.scope);
+    case Quantity::kLongest: return "the longest period of " + events + scope_text(effect.scope);
+    case Quantity::kTotal: return "the total count of " + events + scope_text(effect.scope);
     case Quantity::kNodes: return "the number of nodes with " + events + scope_text(effect.scope);
-    case Quantity::kMetric:
-      return fmt::format("the largest sample of {}{}", effect.metric->name, scope_text(effect.scope));
+    case Quantity::kMetric: return fmt::format("the maximum of {}{}", effect.metric->name, scope_text(effect.scope));
     case Quantity::kViolation: return "whether " + effect.invariant + " is violated";
     case Quantity::kExpectation: return "whether this expectation fails";
     case Quantity::kInconclusive: return "whether the run is inconclusive";
@@ -161,14 +167,17 @@ std::string rarity_text(const Explanation& explanation, const Effect& effect) {
   const scenario::ProbabilityPoint& seeds = explanation.probability.points.front();
   const auto threshold = static_cast<double>(explanation.probability.threshold);
   const bool has_size = effect.is_time || threshold > 1;
-  return fmt::format("{} with {} of {} other seeds: {}.",
-                     has_size ? "The symptom reaches " + amount(effect, threshold) : "The symptom occurs",
+  const std::string severity =
+      fmt::format("is at least {} of this run's size ({})",
+                  percent_text(threshold / static_cast<double>(effect.full_size)), amount(effect, threshold));
+  return fmt::format("The symptom {} with {} of {} other seeds: {}.", has_size ? severity : "occurs",
                      count_text(seeds.severe.hits), count_text(seeds.severe.trials), probability_text(seeds.estimate));
 }
 
 std::string method_text(const Explanation& explanation, const Effect& effect) {
   std::string text =
       fmt::format("The reruns use the seeds from {} on, and measure {}.", explanation.seed + 1, quantity_text(effect));
+  if (!explanation.pins.empty()) text += " The faults that coincide in this run keep their times in the reruns.";
   if (effect.is_permanent) {
     text += fmt::format(" The symptom does not end if the run is extended to {}, so it is measured up to that time.",
                         measure::about(effect.horizon));
@@ -180,7 +189,7 @@ std::string method_text(const Explanation& explanation, const Effect& effect) {
     text += fmt::format(" The symptom reaches {} if this run is extended.",
                         amount(effect, static_cast<double>(effect.full_size)));
   }
-  return text + fmt::format(" The intervals and findings hold together with {} confidence.",
+  return text + fmt::format(" The intervals and findings hold simultaneously with {} confidence.",
                             percent_text(1 - scenario::kReportError));
 }
 

@@ -13,6 +13,7 @@ using Rows = std::vector<std::vector<std::string>>;
 
 /// Faults, operations and stated settings, followed by the defaults.
 [[nodiscard]] std::vector<const scenario::Tried*> candidates(const scenario::Explanation& explanation);
+[[nodiscard]] std::vector<std::string> set_values(const std::vector<scenario::Change>& changes);
 /// The values of `--set` that reproduce the candidate's reruns, such as "/duration=80s".
 [[nodiscard]] std::vector<std::string> set_values(const scenario::Scenario& scenario, const scenario::Tried& tried);
 /// A setting whose change was confirmed to improve the effect with other seeds.

@@ -4,7 +4,7 @@ import json
 import re
 
 import pytest
-from scenario_cli import kraftsim, on_scenario
+from scenario_cli import kraftsim, on_scenario, run
 
 SECOND = 1_000_000_000
 ISOLATED_LEADER = {
@@ -110,6 +110,58 @@ def test_a_fault_at_a_random_time_is_found_in_every_rerun():
     faults = [{"between": ["1s", "30s"], "crash": {"node": "active_controller", "restart_after": "5s"}}]
     found = explain(DISTANT_VOTERS | {"duration": "40s", "faults": faults}, "--reruns", "20", "--forks", "0")
     assert (found["luck"]["still"], found["tried"][0]["verdict"]) == (20, "needed")
+
+
+def on_brokers(*faults, **keys):
+    topics = [{"partitions": 3, "replication": 3, "min_insync_replicas": 2}]
+    return {"duration": "40s", "cluster": {"topics": topics}, "faults": list(faults)} | keys
+
+
+def verdicts_of_faults(explanation):
+    return sorted(each["verdict"] for each in explanation["tried"] if each["what"] == "fault")
+
+
+def test_the_outage_of_a_later_conditional_fault_does_not_count():
+    scenario = on_brokers(
+        {"at": "1s", "crash": {"node": "broker:1", "restart_after": "35s"}},
+        {
+            "when": {"state": "fenced", "node": "broker:1", "delay": "3s"},
+            "stop": {"node": "broker:2", "restart_after": "15s"},
+        },
+        workload=[{"clients": {"producers": 1}}],
+    )
+    found = explain(scenario, "--event", "writing_stood", "--at", "5s", "--forks", "0")
+    assert candidate(found, "^broker.session.timeout.ms")["verdict"] == "adds to it"
+    assert candidate(found, "^min_insync_replicas")["verdict"] == "makes no difference"
+
+
+def test_faults_that_coincide_by_chance_keep_their_times():
+    scenario = on_brokers(
+        {"between": ["1s", "30s"], "pause": {"node": "controller:1", "for": "8s"}},
+        {"between": ["1s", "30s"], "pause": {"node": "controller:2", "for": "8s"}},
+    )
+    seed = next(seed for seed in range(1, 60) if run(scenario, "--seed", str(seed))["unavailable_ns"]["controller_longest"] > 6 * SECOND)
+    found = explain(scenario, "--seed", str(seed), "--event", "controller_lost", "--forks", "0")
+    assert len(found["pinned"]) == 4 and found["luck"]["still"] == found["luck"]["runs"]
+    assert set(verdicts_of_faults(found)) <= {"needed", "adds to it"}
+
+
+def test_a_fault_that_a_longer_one_hides_is_sufficient_alone():
+    pauses = [{"at": "1s", "pause": {"node": "broker:1", "for": length}} for length in ("5s", "7s")]
+    assert verdicts_of_faults(explain(on_brokers(*pauses), "--forks", "0")) == ["adds to it", "enough alone, as others were"]
+
+
+def test_a_repeated_fault_is_described_by_the_occurrence_that_matters():
+    faults = [{"at": "2s", "every": "10s", "times": 3, "pause": {"node": "active_controller", "for": "4s"}}]
+    scenario = DISTANT_VOTERS | {"duration": "35s", "faults": faults}
+    for symptom in (("--event", "controller_lost"), ("--metric", "active")):
+        found = explain(scenario, *symptom, "--at", "13s", "--reruns", "4", "--forks", "0")
+        assert (found["effect"]["at_ns"], found["tried"][0]["faults"][0]["at"]) == (12 * SECOND, "12s")
+        assert "one of 3 occurrences" in found["answer"]
+
+
+def test_a_metric_of_zero_is_no_symptom():
+    assert explain(DISTANT_VOTERS, "--metric", "metadata_lost")["effect"] is None
 
 
 def test_an_open_outage_is_the_default_symptom():
