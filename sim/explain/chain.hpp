@@ -49,7 +49,7 @@ struct Step {
 [[nodiscard]] const measure::Entry& origin_of(const measure::Measures& measures, const measure::Entry& entry);
 /// The entries that share a recorded cause with the effect and can have led to it. An effect that is not an event of
 /// the run has no recorded cause, so all earlier entries can.
-[[nodiscard]] std::vector<measure::Entry> chain_entries(const measure::Measures& measures, const Effect& effect);
+[[nodiscard]] std::vector<measure::Entry> chain_entries(const measure::Measures& measures, const Effect& subject);
 
 /// In order of time, with the effect last and without event numbers. The candidates have their verdicts.
 [[nodiscard]] std::vector<Step> chain(const Explanation& explanation, const Effect& effect);

@@ -95,7 +95,7 @@ void Explainer::answer() {
   }
   // A symptom that arises at any time, without a fault, is not due to the timing of this seed if a setting causes it.
   const bool is_spontaneous = std::ranges::count(result_.tried, Tried::What::kFault, &Tried::what) == 0;
-  if (luck.cost > 0 && !(is_spontaneous && std::ranges::count(result_.tried, kNeeded, &Tried::verdict) > 0)) {
+  if (luck.cost > 0 && (!is_spontaneous || std::ranges::count(result_.tried, kNeeded, &Tried::verdict) == 0)) {
     add(timing_text());
   }
   result_.answer = fmt::format("{}", fmt::join(result_.causes, "; "));

@@ -33,6 +33,7 @@ struct Experiment {
 std::vector<measure::Look> planned_looks(const ExplainOptions& options) {
   if (options.lucks) return {{.seeds = *options.lucks, .known = 1}};
   std::vector<measure::Look> looks;
+  looks.reserve(kAnalyses);
   for (int i = 0; i < kAnalyses; ++i) {
     // The error is spent with the third power of `known`.
     looks.push_back({.seeds = measure::kLeastPairs << i, .known = std::cbrt((i + 1.0) / kAnalyses)});
@@ -99,6 +100,7 @@ void Explainer::test(const std::vector<Tried*>& candidates) {
   const std::vector<measure::Look> looks = planned_looks(options_);
   for (std::size_t look = 0; look < looks.size() && looks[look].seeds > 0 && !reruns_.is_interrupted(); ++look) {
     std::vector<Reruns::Request> requests;
+    requests.reserve(2 * undecided.size());
     std::set<Time> fork_times;
     for (Experiment& experiment : undecided) fork_times.insert(experiment.changed.fork_at);
     for (const Time at : fork_times) requests.push_back({.series = &baseline(at), .size = looks[look].seeds});
@@ -122,6 +124,7 @@ void Explainer::test(const std::vector<Tried*>& candidates) {
 /// Says which of the tickets that the release lacks make a difference by themselves.
 void Explainer::name_tickets(Tried& release, std::vector<Tried> tickets) {
   std::vector<Tried*> candidates;
+  candidates.reserve(tickets.size());
   for (Tried& ticket : tickets) candidates.push_back(&ticket);
   test(candidates);
   std::set<std::string> names;

@@ -48,7 +48,7 @@ struct Tried {
   std::vector<std::size_t> faults{};  // places in Explanation::faults
   std::vector<Change> changes{};      // in the order in which they apply
   Time begins{};                      // the changes leave the run as it is before this time; 0 for a setting
-  bool is_remedy = true;  // false for an option of a failure, which an operator cannot choose
+  bool is_remedy = true;              // false for an option of a failure, which an operator cannot choose
   bool uses_forks = false;            // the reruns are forks of the run at `begins`: other seeds lack the effect
   std::uint64_t runs = 0;
   std::uint64_t still = 0;                        // of them, had the effect
@@ -57,12 +57,12 @@ struct Tried {
   double mean = 0;                                // of what was left of it
   double unchanged_mean = 0;                      // in the same seeds or forks
   std::optional<measure::Estimate> difference{};  // changed minus unchanged; all such intervals hold together
-  bool has_model_gaps = false;  // a real cluster may have more of the effect with this change
-  bool reaches_horizon = false;  // in a rerun with this change, the effect had not ended by the horizon
-  bool keeps_most = false;                        // significantly more than half of the effect is left
-  Duration longest_rerun{};                       // more than the scenario's duration if a rerun was extended
-  std::uint64_t enough_runs = 0;                  // of kEnough and kTogether: with no fault but these
-  std::uint64_t enough_still = 0;                 // of them, had the effect
+  bool has_model_gaps = false;                    // a real cluster may have more of the effect with this change
+  bool reaches_horizon = false;    // in a rerun with this change, the effect had not ended by the horizon
+  bool keeps_most = false;         // significantly more than half of the effect is left
+  Duration longest_rerun{};        // more than the scenario's duration if a rerun was extended
+  std::uint64_t enough_runs = 0;   // of kEnough and kTogether: with no fault but these
+  std::uint64_t enough_still = 0;  // of them, had the effect
 
   [[nodiscard]] bool is_cause() const { return verdict <= Verdict::kAdds; }
 };
@@ -90,7 +90,7 @@ struct Explanation {
   std::vector<Step> steps;       // from the root to the effect
   std::vector<Tried> tried;      // what was needed first
   std::vector<Tried> defaults;   // settings on the effect's recorded causal chain
-  std::vector<Change> pins;  // that both runs of each pair have, unless they are forks
+  std::vector<Change> pins;      // that both runs of each pair have, unless they are forks
   Luck luck;
   Probability probability;
   std::string answer;               // in one sentence; empty: no fault or setting explains it

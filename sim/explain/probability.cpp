@@ -31,6 +31,7 @@ std::vector<Time> fork_times(const std::vector<Step>& steps, std::uint64_t most)
   }
   if (times.size() <= most) return times;
   std::vector<Time> selected;
+  selected.reserve(most);
   for (std::uint64_t i = 0; i < most; ++i) selected.push_back(times[i * (times.size() - 1) / (most - 1)]);
   return selected;
 }
@@ -72,6 +73,7 @@ void add_forks_within(std::uint64_t budget, std::int64_t threshold, std::vector<
   const auto hits = [&](std::size_t i) { return at_most(point_of(threshold, all[i])).hits; };
   const std::uint64_t limit = reruns.work() + budget;
   std::vector<Reruns::Request> requests;
+  requests.reserve(all.size());
   for (Series& series : all) requests.push_back({.series = &series, .size = kFirstForks});
   while (!requests.empty() && !reruns.is_interrupted()) {
     reruns.extend(requests);
@@ -108,6 +110,7 @@ Probability probability_over_time(const Effect& effect, const std::vector<Step>&
   }
   if (forks) {
     std::vector<Reruns::Request> requests;
+    requests.reserve(all.size());
     for (Series& series : all) requests.push_back({.series = &series, .size = *forks});
     reruns.extend(requests);
   } else {

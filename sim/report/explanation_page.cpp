@@ -27,6 +27,7 @@ constexpr std::string_view kStyle = R"(<style>
 .curve circle { fill: var(--series-1); }
 .rows { overflow-x: auto; }
 .rows :is(th, td) { text-align: left; white-space: normal; }
+.rows td:first-child { white-space: nowrap; }
 </style>)";
 
 // The area of the points, in the units of the view box.
@@ -115,6 +116,7 @@ std::string body(const scenario::Scenario& scenario, const scenario::Explanation
   Rows fixes{{"change", "result"}};
   std::ranges::move(explaining::fix_rows(scenario, explanation, effect), std::back_inserter(fixes));
   std::vector<std::string> gaps;
+  gaps.reserve(explanation.run.measures.not_modelled.size());
   for (const measure::NotModelled& gap : explanation.run.measures.not_modelled) gaps.push_back(gap.text);
   const std::string causes = explanation.causes.empty() ? paragraph_html(explaining::no_cause_text(explanation))
                                                         : static_page::list_html(explanation.causes);

@@ -118,7 +118,7 @@ std::vector<std::string> set_values(const scenario::Scenario& scenario, const Tr
 
 bool is_fix(const Tried& tried, const Effect& effect) {
   return tried.what == Tried::What::kSetting && tried.is_remedy && tried.is_cause() && !tried.has_model_gaps &&
-         (effect.metric == nullptr || !effect.metric->more_is_better);
+         !tried.reaches_horizon && (effect.metric == nullptr || !effect.metric->more_is_better);
 }
 
 std::string percent_text(double fraction) {
@@ -182,8 +182,10 @@ std::string method_text(const Explanation& explanation, const Effect& effect) {
     text += fmt::format(" The symptom does not end if the run is extended to {}, so it is measured up to that time.",
                         measure::about(effect.horizon));
   } else if (std::ranges::any_of(candidates(explanation), &Tried::reaches_horizon)) {
-    text += fmt::format(" Some reruns are not decided when they are extended to {}, and are measured up to that time.",
-                        measure::about(effect.horizon));
+    text += fmt::format(
+        " Some reruns are not decided when they are extended to {}, and are measured up to that time. "
+        "Their findings confirm no change.",
+        measure::about(effect.horizon));
   }
   if (effect.open && !effect.is_permanent && effect.full_size > effect.size) {
     text += fmt::format(" The symptom reaches {} if this run is extended.",

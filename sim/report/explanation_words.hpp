@@ -16,7 +16,7 @@ using Rows = std::vector<std::vector<std::string>>;
 [[nodiscard]] std::vector<std::string> set_values(const std::vector<scenario::Change>& changes);
 /// The values of `--set` that reproduce the candidate's reruns, such as "/duration=80s".
 [[nodiscard]] std::vector<std::string> set_values(const scenario::Scenario& scenario, const scenario::Tried& tried);
-/// A setting whose change was confirmed to improve the effect with other seeds.
+/// A setting whose change was confirmed to improve the effect with other seeds, without a lower bound in its reruns.
 [[nodiscard]] bool is_fix(const scenario::Tried& tried, const scenario::Effect& effect);
 
 /// "0.02 %".

@@ -6,9 +6,8 @@ import random
 import re
 from pathlib import Path
 
-import pytest
-
 import kraftsim
+import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 MODES = ("kraft", "zookeeper", "migration")
@@ -96,7 +95,11 @@ def test_every_stream_that_a_run_keeps_is_reseeded():
         for header, text in sources.items():
             for name in re.findall(r"^ +(?:std::optional<)?kraft::Rng>? (\w+)(?:\{0\})?;", text, re.MULTILINE):
                 # A private member can be reseeded only by its own class.
-                where = text + sources.get(header.with_suffix(".cpp"), "") if name.endswith("_") else "".join(sources.values())
+                where = (
+                    text + sources.get(header.with_suffix(".cpp"), "")
+                    if name.endswith("_")
+                    else "".join(sources.values())
+                )
                 assert re.search(rf"reseed\.apply\([\w.>*-]*\b{name}\)", where), f"{header}: {name}"
                 checked += 1
     assert checked >= 15

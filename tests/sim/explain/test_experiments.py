@@ -140,7 +140,11 @@ def test_faults_that_coincide_by_chance_keep_their_times():
         {"between": ["1s", "30s"], "pause": {"node": "controller:1", "for": "8s"}},
         {"between": ["1s", "30s"], "pause": {"node": "controller:2", "for": "8s"}},
     )
-    seed = next(seed for seed in range(1, 60) if run(scenario, "--seed", str(seed))["unavailable_ns"]["controller_longest"] > 6 * SECOND)
+    seed = next(
+        seed
+        for seed in range(1, 60)
+        if run(scenario, "--seed", str(seed))["unavailable_ns"]["controller_longest"] > 6 * SECOND
+    )
     found = explain(scenario, "--seed", str(seed), "--event", "controller_lost", "--forks", "0")
     assert len(found["pinned"]) == 4 and found["luck"]["still"] == found["luck"]["runs"]
     assert set(verdicts_of_faults(found)) <= {"needed", "adds to it"}
@@ -148,7 +152,10 @@ def test_faults_that_coincide_by_chance_keep_their_times():
 
 def test_a_fault_that_a_longer_one_hides_is_sufficient_alone():
     pauses = [{"at": "1s", "pause": {"node": "broker:1", "for": length}} for length in ("5s", "7s")]
-    assert verdicts_of_faults(explain(on_brokers(*pauses), "--forks", "0")) == ["adds to it", "enough alone, as others were"]
+    assert verdicts_of_faults(explain(on_brokers(*pauses), "--forks", "0")) == [
+        "adds to it",
+        "enough alone, as others were",
+    ]
 
 
 def test_a_repeated_fault_is_described_by_the_occurrence_that_matters():
@@ -206,7 +213,9 @@ def test_a_rare_violation_is_traced_to_its_operation_and_its_fault(tmp_path):
     text = "\n".join(chain(found))
     assert re.search(r"(?s)is removed from the voter set.*(is killed|loses power).*log is behind.*this recurs", text)
     assert not re.search(r"kind=|<-|\bn\d", text)
-    fault, operation = (next(each for each in found["tried"] if each["what"] == what) for what in ("fault", "operation"))
+    fault, operation = (
+        next(each for each in found["tried"] if each["what"] == what) for what in ("fault", "operation")
+    )
     assert (fault["verdict"], fault["forked_at_ns"] > SECOND) == ("needed", True)
     # The crash is timed to a message, which forks from before the removal rarely send at that instant.
     assert (operation["verdict"], operation["doubt"]) == ("unknown", "rare")
