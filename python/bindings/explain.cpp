@@ -10,6 +10,7 @@
 #include "python/bindings/away.hpp"
 #include "python/bindings/bindings.hpp"
 #include "python/bindings/engine.hpp"
+#include "sim/external/machine/environment.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/support/shell_word.hpp"
@@ -37,6 +38,7 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
   scenario::Question question{.kind = {}, .at = {}, .metric = metric};
   if (what) question.kind = scenario::kind_named(*what);
   if (at_ns) question.at = kraft::Time(kraft::Duration(*at_ns));
+  const bool has_custom_engine = external::environment_variable(external::kCommandVariable).has_value();
   std::exception_ptr stopped;
   std::mutex mutex;
   std::optional<std::pair<std::uint64_t, std::uint64_t>> untold;  // the completed and the planned reruns
@@ -59,7 +61,8 @@ py::tuple explain(const std::string& text, const std::string& path, std::optiona
                                   .jobs = jobs,
                                   .shuffle_ties = shuffle_ties,
                                   .keep_going = [&] { return going.load(); },
-                                  .on_progress = note});
+                                  .on_progress = note,
+                                  .has_custom_engine = has_custom_engine});
       },
       tell, stopped);
   if (!stopped) tell();

@@ -16,7 +16,6 @@
 #include "sim/explain/explainer.hpp"
 #include "sim/explain/places.hpp"
 #include "sim/explain/stepping.hpp"
-#include "sim/external/machine/environment.hpp"
 #include "sim/stats/paired.hpp"
 #include "sim/support/suggest.hpp"
 
@@ -110,10 +109,8 @@ void Explainer::explain() {
   if (!result_.interrupted) unless_interrupted(options_.keep_going, [this] { number_steps(); });
 }
 
-/// An engine of the user's own need not have the operation that reseeds a node.
 bool Explainer::can_reseed() const {
-  return !uses_external_engine(scenario_.spec(result_.coordination)) ||
-         !external::environment_variable(external::kCommandVariable);
+  return !options_.has_custom_engine || !uses_external_engine(scenario_.spec(result_.coordination));
 }
 
 /// Repeats the run with a trace of the instants of the steps. Each gets the event of one of its nodes, or else any.

@@ -99,6 +99,7 @@ Probability probability_over_time(const Effect& effect, const std::vector<Step>&
                                   std::optional<std::uint64_t> forks, double error, Reruns& reruns) {
   using namespace probability;
   if (forks == 0U || seeds.reruns.empty()) return {};
+  reruns.extend({{.series = &seeds, .size = forks.value_or(kFirstForks)}});
   const bool is_rare = exact_estimate(point_of(threshold_of(effect, kEffectSize), seeds).severe).mean <= kRare;
   const std::int64_t threshold = threshold_of(effect, is_rare && !effect.is_permanent ? kToleranceIfRare : kEffectSize);
   const std::uint64_t budget = is_rare ? kBudgetIfRare : kBudget;

@@ -13,6 +13,7 @@
 #include "sim/cli/seed.hpp"
 #include "sim/experiment/missing_metrics.hpp"
 #include "sim/explain/places.hpp"
+#include "sim/external/machine/environment.hpp"
 #include "sim/report/explanation.hpp"
 #include "sim/scenario/built_in.hpp"
 #include "sim/scenario/engine_choice.hpp"
@@ -170,6 +171,7 @@ int explain_main(const Arguments& arguments) {
   options.lucks = count_of(arguments, "reruns");
   options.forks = count_of(arguments, "forks");
   options.jobs = jobs(arguments);
+  options.has_custom_engine = external::environment_variable(external::kCommandVariable).has_value();
   options.shuffle_ties = flag(arguments, "shuffle-ties") || (as_saved && scenario.replay.shuffle_ties);
   const std::string ties = options.shuffle_ties && !flag(arguments, "shuffle-ties") ? " --shuffle-ties" : "";
   const std::string run = fmt::format("{} --seed {} --coordination {}{}{}", scenario::shell_word(path), options.seed,
