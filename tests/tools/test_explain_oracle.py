@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @pytest.mark.long
 def test_no_statement_of_a_sample_is_contradicted(tmp_path):
-    options = ["--scenarios", "6", "--seeds", "40", "--key", "sample", "--out", tmp_path]
+    options = ["--scenarios", "6", "--key", "sample", "--out", tmp_path]
     command = [sys.executable, ROOT / "tools/validation/explain_oracle", *options]
     done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -171,7 +171,8 @@ TEST_CASE("every mistake says where it is and what would be right") {
         "2:1: error: /duratoin: unknown key 'duratoin'; expected one of $schema, version, name, "
         "description, duration, warm_up, timer_phase, cold_start, jmx, availability, stop_at_first_failover, "
         "coordination, migration, kafka, engine, profile, cluster, deployment, network, disk, service, pauses, "
-        "recovery, raft_paper, workload, faults, expect, liveness, sometimes, replay (did you mean 'duration'?)");
+        "recovery, raft_paper, workload, faults, expect, liveness, sometimes, reseed, replay "
+        "(did you mean 'duration'?)");
   CHECK(only_mistake(R"("cluster": {"brokers": {"rak": ["a"]}})") ==
         "2:25: error: /cluster/brokers/rak: unknown key 'rak'; expected one of count, racks, ids, log_dirs, config, "
         "disk, service, supervision (did you mean 'racks'?)");
