@@ -110,6 +110,11 @@ Scope scope_of(const Scenario& scenario, const measure::Measures& measures, cons
 /// Narrows the scope so that a separate event of the same kind, which would hide the entry, lies outside it.
 void exclude_others(const Scenario& scenario, const measure::Measures& measures, const std::vector<Entry>& events,
                     const Entry& entry, bool equal_ones_too, Scope& scope) {
+  // A change can move the steps of a rolling restart, and their events would then leave a scope of fixed times.
+  for (const std::size_t cause : entry.faults) {
+    const std::optional<std::size_t> planned = measures.faults[cause].planned;
+    if (planned && !has_fixed_times(scenario.faults[*planned])) return;
+  }
   for (const Entry& other : events) {
     if (&other == &entry || other.kind != entry.kind || other.client != entry.client) continue;
     if (other.duration <= entry.duration && !equal_ones_too) continue;

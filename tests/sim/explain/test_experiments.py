@@ -247,3 +247,18 @@ def test_the_page_keeps_user_text_as_text(tmp_path):
     found = explain(scenario, "--reruns", "4", "--forks", "10", "--html", str(page))
     assert "<script>" not in page.read_text()
     assert page.read_text().count('class="interval"') == len(found["probability"]) > 3
+
+
+def test_a_change_that_moves_the_steps_of_a_rolling_restart_does_not_remove_their_outage():
+    scenario = {
+        "duration": "45s",
+        "coordination": "kraft",
+        "cluster": {
+            "brokers": {"count": 3},
+            "topics": [{"names": ["t"], "partitions": 3, "replication": 2, "min_insync_replicas": 2}],
+        },
+        "faults": [{"at": "5887ms", "rolling_restart": {"node": "brokers", "gate": "port", "grace": "5ms"}}],
+        "kafka": "3.9",
+    }
+    found = explain(scenario, "--seed", "309", "--reruns", "8", "--forks", "0")
+    assert candidate(found, "^broker.session.timeout.ms")["verdict"] == "adds to it"
