@@ -17,20 +17,20 @@ struct Form {
   Target::Kind kind;
   std::string_view text;  // up to and including the colon, if something follows
   bool fixed;             // it means the same nodes at any time
-  enum class Rest : std::uint8_t { kNone, kNumber, kName, kPartition } rest = Rest::kNone;  // what follows
+  enum class Rest : std::uint8_t { kNone, kNumber, kName, kPartition, kLabel } rest = Rest::kNone;  // what follows
 };
 constexpr std::array<Form, 21> kForms{{
     {Target::Kind::kController, "controller:", true, Form::Rest::kNumber},
     {Target::Kind::kZookeeper, "zookeeper:", true, Form::Rest::kNumber},
     {Target::Kind::kCoordinator, "coordinator:", true, Form::Rest::kNumber},
     {Target::Kind::kBroker, "broker:", true, Form::Rest::kNumber},
-    {Target::Kind::kLeader, "coordinator:leader", false},
+    {Target::Kind::kLeader, "coordinator:leader", false, Form::Rest::kLabel},
     {Target::Kind::kEnsembleLeader, "zookeeper:leader", false},
-    {Target::Kind::kActiveController, "active_controller", false},
+    {Target::Kind::kActiveController, "active_controller", false, Form::Rest::kLabel},
     {Target::Kind::kPartitionLeader, "partition_leader:", false, Form::Rest::kPartition},
     {Target::Kind::kGroupCoordinator, "group_coordinator:", false, Form::Rest::kName},
-    {Target::Kind::kAnyFollower, "follower:any", false},
-    {Target::Kind::kAnyBroker, "broker:any", false},
+    {Target::Kind::kAnyFollower, "follower:any", false, Form::Rest::kLabel},
+    {Target::Kind::kAnyBroker, "broker:any", false, Form::Rest::kLabel},
     {Target::Kind::kAnyController, "controller:any", false},
     {Target::Kind::kAnyCoordinator, "coordinator:any", false},
     {Target::Kind::kMajority, "majority", false},
@@ -44,6 +44,7 @@ constexpr std::array<Form, 21> kForms{{
 }};
 
 constexpr std::string_view kIdPrefix = "id=";
+constexpr std::string_view kLabelPrefix = " as ";
 
 /// Null if nodes of this kind cannot be named by id.
 const std::vector<std::int32_t>* ids_of_kind(Target::Kind kind, const NodeIds& ids) {
@@ -68,6 +69,8 @@ std::string line(const Target& target) {
     if (form.kind != target.kind) continue;
     switch (form.rest) {
       case Form::Rest::kNone: return std::string(form.text);
+      case Form::Rest::kLabel:
+        return std::string(form.text).append(target.label.empty() ? "" : kLabelPrefix) + target.label;
       case Form::Rest::kNumber:
         return std::string(form.text).append(target.is_id ? kIdPrefix : "") + std::to_string(target.number);
       case Form::Rest::kPartition:
@@ -82,6 +85,10 @@ std::optional<Target> parse_target(std::string_view text) {
     if (!text.starts_with(form.text)) continue;
     const std::string_view rest = text.substr(form.text.size());
     switch (form.rest) {
+      case Form::Rest::kLabel:
+        if (rest.starts_with(kLabelPrefix) && rest != kLabelPrefix)
+          return Target{.kind = form.kind, .label = std::string(rest.substr(kLabelPrefix.size()))};
+        [[fallthrough]];
       case Form::Rest::kNone:
         if (rest.empty()) return Target{.kind = form.kind};
         break;
@@ -205,7 +212,7 @@ std::vector<NodeId> draw(std::vector<NodeId> nodes, std::size_t count, kraft::Rn
 std::vector<std::string> target_names() {
   std::vector<std::string> names;
   for (const Form& form : kForms) {
-    constexpr std::array kPlaceholders{"", "<n>", "<name>", "<name>-<index>"};  // by Form::Rest
+    constexpr std::array kPlaceholders{"", "<n>", "<name>", "<name>-<index>", ""};  // by Form::Rest
     names.push_back(std::string(form.text) + kPlaceholders.at(static_cast<std::size_t>(form.rest)));
   }
   return names;

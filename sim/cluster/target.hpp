@@ -11,6 +11,7 @@
 //   "group_coordinator:1"                                     the broker that coordinates that clients entry's group
 //   "brokers" "coordinators" "rack:a" "*"
 //   "clients" "clients:1" "clients:checkout"                  only as an end of a link
+//   "follower:any as a"                                       the same process in every fault with that label
 //
 // `coordinator` is a controller under KRaft and a ZooKeeper server under ZooKeeper, so that one file runs on both. A
 // role that nobody holds resolves to nothing, and the fault does nothing (and says so in the trace).
@@ -63,6 +64,7 @@ struct Target {
   std::int32_t number = 0;
   std::string name{};  // of a rack or a clients entry, or of a partition as "TOPIC-INDEX"
   bool is_id = false;  // `number` is the node's id in NodeIds, not its position
+  std::string label{};  // see target_labels.hpp
   friend bool operator==(const Target&, const Target&) = default;
 };
 [[nodiscard]] std::string line(const Target& target);

@@ -80,7 +80,7 @@ const cluster::Injected* Strokes::strike(std::size_t index, cluster::ControlPlan
   }
   if (const auto wait = std::exchange(planned.released_by, std::nullopt)) watchers_.injected(*wait);
   const Duration most = fault.until != kraft::kNever ? until(fault) - world.now() : Duration::max();
-  strokes_.push_back({0, cluster::inject(plane, fault.action, rng_, most, *ids_)});
+  strokes_.push_back({0, cluster::inject(plane, fault.action, rng_, labels_, most, *ids_)});
   Stroke& stroke = strokes_.back();
   const cluster::Injected& injected = stroke.injected;
   if (cluster::sets_machine(injected.action)) setting_.push_back(strokes_.size() - 1);

@@ -84,6 +84,7 @@ class Strokes {
   engine::EventId planned_after_ = 0;  // the last event that was scheduled before the faults
   const cluster::NodeIds* ids_;
   kraft::Rng rng_;
+  cluster::TargetLabels labels_;
   Time start_{};
   std::vector<Stroke> strokes_;
   std::vector<std::size_t> setting_;  // those among them that set a machine to something and are not over

@@ -197,6 +197,10 @@ cluster::Condition build_condition(const ObjectView& when, std::vector<cluster::
                                .timeout = when.duration("timeout"),
                                .inject_on_timeout = when.text("on_timeout") == "inject"};
   for (const cluster::Target& target : condition.nodes) {
+    if (!target.label.empty()) {
+      when.wrong(problems, "node", fmt::format("expected a target without a label, got '{}'", line(target)));
+      continue;
+    }
     if (is_fixed(target) || condition_rules::is_role(target)) continue;
     when.wrong(problems, "node",
                fmt::format("expected a node, a group or a role, got '{}', which is chosen at random", line(target)));

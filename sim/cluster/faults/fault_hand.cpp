@@ -11,6 +11,7 @@ namespace kraftsim::cluster {
 std::vector<NodeId> Hand::nodes(const std::vector<Target>& targets) {
   std::vector<NodeId> all;
   for (const Target& target : targets) {
+    if (!target.label.empty()) continue;  // no process remained for the label
     for (const NodeId node : plane_.resolve(target, rng_)) {
       if (std::ranges::find(all, node) == all.end()) all.push_back(node);
     }

@@ -35,7 +35,7 @@ bool holds_everything(const std::vector<Target>& targets) {
 
 /// The nodes and the hosts of clients that a target means.
 Nodes hosts(Hand& hand, const Target& target) {
-  return join(hand.plane().resolve(target, hand.rng()), client_hosts(target, hand.plane().data_clients()));
+  return join(hand.nodes({target}), client_hosts(target, hand.plane().data_clients()));
 }
 
 Nodes everything(Hand& hand) { return hosts(hand, {Target::Kind::kEverything, 0}); }

@@ -16,7 +16,7 @@ namespace {
 /// A role becomes the nodes that hold it. Fixed sets keep their name, and so does a role that nobody holds.
 class SettlesTargets final : public Keys {
  public:
-  explicit SettlesTargets(Hand& hand) : hand_(hand) {}
+  SettlesTargets(Hand& hand, TargetLabels& labels) : hand_(hand), labels_(labels) {}
 
   void targets(const Key&, std::vector<Target>& targets) override {
     const auto keeps_name = [](const Target& target) {
@@ -25,7 +25,8 @@ class SettlesTargets final : public Keys {
     std::vector<Target> settled;
     for (const Target& target : targets) {
       const std::vector<Target> holders =
-          keeps_name(target) ? std::vector<Target>{} : hand_.by_number(hand_.plane().resolve(target, hand_.rng()));
+          keeps_name(target) ? std::vector<Target>{}
+                             : hand_.by_number(labels_.resolve(target, hand_.plane(), hand_.rng()));
       if (holders.empty()) settled.push_back(target);
       for (const Target& holder : holders) {
         if (std::ranges::find(settled, holder) == settled.end()) settled.push_back(holder);
@@ -49,6 +50,7 @@ class SettlesTargets final : public Keys {
 
  private:
   Hand& hand_;
+  TargetLabels& labels_;
 };
 
 class SettlesLength final : public Keys {
@@ -67,8 +69,8 @@ class SettlesLength final : public Keys {
   kraft::Rng& rng_;
 };
 
-void settle(Hand& hand, FaultAction& action, Duration most) {
-  SettlesTargets targets(hand);
+void settle(Hand& hand, TargetLabels& labels, FaultAction& action, Duration most) {
+  SettlesTargets targets(hand, labels);
   if (auto* partition = get_if<PartitionFault>(&action); partition != nullptr && !partition->links.empty()) {
     targets.links(partition->links);
   } else {
@@ -112,12 +114,13 @@ std::string_view why_nobody(const ControlPlane& plane, const FaultAction& action
 
 }  // namespace
 
-Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng, Duration most, const NodeIds& ids) {
+Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng, TargetLabels& labels, Duration most,
+                const NodeIds& ids) {
   Injected injected;
   injected.action = action;
   map_targets(injected.action, [&](const Target& target) { return by_position(target, ids); });
   Hand hand(plane, rng, injected);
-  settle(hand, injected.action, most);
+  settle(hand, labels, injected.action, most);
   const bool possible = !needs_disk_contents(injected.action) || plane.keeps_disk_contents();
   if (possible) {
     visit(

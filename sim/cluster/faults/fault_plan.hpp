@@ -8,6 +8,7 @@
 #include "core/base/rng.hpp"
 #include "sim/cluster/control_plane.hpp"
 #include "sim/cluster/faults/fault.hpp"
+#include "sim/cluster/faults/target_labels.hpp"
 
 namespace kraftsim::cluster {
 
@@ -19,7 +20,7 @@ struct Injected : Stroke {
 
 /// Acts on the plane's world at its present time. `most`: no length is longer, and one that had no end has this
 /// (Duration::max(): none has).
-[[nodiscard]] Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng,
+[[nodiscard]] Injected inject(ControlPlane& plane, const FaultAction& action, kraft::Rng& rng, TargetLabels& labels,
                               Duration most = Duration::max(), const NodeIds& ids = {});
 /// It sets a machine to something for as long as it stands: of several such on one machine, the latest counts.
 [[nodiscard]] bool sets_machine(const FaultAction& action);

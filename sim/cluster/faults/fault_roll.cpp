@@ -28,7 +28,7 @@ void RollingRestartFault::keys(Keys& keys) {
       {.name = "gate",
        .what = "The check before and after each restart. `in_sync`: no partition is under-replicated, or all voters "
                "have caught up. `min_isr`: the restart leaves min.insync.replicas, or a majority of voters, as "
-               "Strimzi checks. `port`: the nodes accept connections, as a StatefulSet checks. "
+               "Strimzi checks. `port`: the nodes accept connections, as a readiness probe checks. "
                "`controller_port`: the same, but a combined node is checked only at its controller listener."},
       {{"in_sync", RollGate::kInSync},
        {"min_isr", RollGate::kMinIsr},
@@ -54,10 +54,18 @@ void RollingRestartFault::keys(Keys& keys) {
                          "up. By default it waits until the end of the run.",
                  .min = 1},
                 timeout);
-  keys.word<DownNodes>({.name = "down_nodes",
-                        .what = "The treatment of target nodes that are down or cannot finish starting: wait for "
-                                "them, or restart them first, without the gate."},
-                       {{"wait", DownNodes::kWait}, {"restart", DownNodes::kRestart}}, down_nodes);
+  keys.word<DownNodes>(
+      {.name = "down_nodes",
+       .what = "The treatment of target nodes that are down or cannot finish starting. `wait` for them, or `restart` "
+               "them first, without the gate. `ignore`: restart them in their turn, and let a port gate check only "
+               "the nodes that have been restarted, as a StatefulSet with `podManagementPolicy: Parallel` does."},
+      {{"wait", DownNodes::kWait}, {"restart", DownNodes::kRestart}, {"ignore", DownNodes::kIgnore}}, down_nodes);
+  keys.word<BlockedNodes>(
+      {.name = "blocked_nodes",
+       .what = "The treatment of a node that the gate does not allow to stop. `wait` for it. `retry`: go on to other "
+               "nodes of the same rank in the order, and check it again after 250 ms, doubling up to 64 s, as Strimzi "
+               "does."},
+      {{"wait", BlockedNodes::kWait}, {"retry", BlockedNodes::kRetry}}, blocked_nodes);
   keys.targets({.name = "wipe",
                 .what = "The nodes that return with an empty disk, as pods with ephemeral storage do "
                         "(kraft only)."},

@@ -17,7 +17,9 @@ enum class RollOrder : std::uint8_t { kActiveControllerLast, kId, kReverse, kRac
 /// What must hold before a node is stopped, and after it has been started.
 enum class RollGate : std::uint8_t { kInSync, kMinIsr, kPort, kNone, kControllerPort };
 /// The treatment of a node that is not running although the roll has not stopped it.
-enum class DownNodes : std::uint8_t { kWait, kRestart };
+enum class DownNodes : std::uint8_t { kWait, kRestart, kIgnore };
+/// The treatment of a node whose gate is closed before its restart.
+enum class BlockedNodes : std::uint8_t { kWait, kRetry };
 
 struct RollingRestartFault {
   Whom node{};
@@ -32,6 +34,7 @@ struct RollingRestartFault {
   std::string metadata_version{};
   Duration initial_delay{};
   std::vector<Target> wipe{};
+  BlockedNodes blocked_nodes = BlockedNodes::kWait;
   /// Not a key. The restart of each process is recorded as a fault of its own, which is number `step` of `steps`.
   std::int32_t step = 0;
   std::int32_t steps = 0;

@@ -14,6 +14,8 @@ namespace kraftsim::cluster {
 namespace {
 
 constexpr Duration kGateCheckEvery = std::chrono::milliseconds(100);
+constexpr Duration kFirstRetry = std::chrono::milliseconds(250);
+constexpr Duration kLastRetry = std::chrono::seconds(64);
 
 /// 2 for the process of the active controller, 1 for that of another quorum leader, else 0.
 int leadership_rank(const std::vector<NodeId>& process, const NodeHealth& nodes) {
@@ -29,7 +31,9 @@ int leadership_rank(const std::vector<NodeId>& process, const NodeHealth& nodes)
 
 Roll::Roll(RollingRestartFault plan, const std::vector<NodeId>& nodes, const ClusterSpec& spec,
            const world::World& world)
-    : plan_(std::move(plan)), spec_(&spec), gate_(plan_.gate, nodes, spec) {
+    : plan_(std::move(plan)),
+      spec_(&spec),
+      gate_(plan_.gate, plan_.down_nodes == DownNodes::kIgnore ? std::vector<NodeId>() : nodes, spec) {
   for (const NodeId node : nodes) {
     if (world.sharing(node).front() == node) remaining_.push_back(node);
   }
@@ -79,27 +83,50 @@ bool Roll::needs_revival(const world::World& world, const NodeHealth& nodes, Nod
          });
 }
 
-void Roll::choose_next(const world::World& world, const NodeHealth& nodes) {
+std::vector<NodeId> Roll::next_processes(const world::World& world, const NodeHealth& nodes) const {
   const bool by_role = plan_.order != RollOrder::kId && plan_.order != RollOrder::kReverse;
-  const auto position = [&](NodeId process) {
+  const auto group = [&](NodeId process) {
     const std::vector<NodeId>& members = world.sharing(process);
     const int rank = by_role ? leadership_rank(members, nodes) : 0;
     return std::tuple(!needs_revival(world, nodes, process),
                       plan_.order == RollOrder::kRack ? spec_of(members.back()).rack : std::nullopt,
-                      rank == 2 && plan_.order != RollOrder::kControllersFirst, by_role && is_broker(process), rank,
-                      plan_.order == RollOrder::kReverse ? -process.value() : process.value());
+                      rank == 2 && plan_.order != RollOrder::kControllersFirst, by_role && is_broker(process), rank);
   };
-  current_ = world.sharing(std::ranges::min(remaining_, {}, position));
+  const auto first = group(std::ranges::min(remaining_, {}, group));
+  std::vector<NodeId> next;
+  std::ranges::copy_if(remaining_, std::back_inserter(next), [&](NodeId process) { return group(process) == first; });
+  std::ranges::sort(next);
+  if (plan_.order == RollOrder::kReverse) std::ranges::reverse(next);
+  if (plan_.blocked_nodes == BlockedNodes::kWait) next.erase(next.begin() + 1, next.end());
+  return next;
+}
+
+Obstacle Roll::check_current(const ControlPlane& plane, const NodeHealth& nodes) {
+  const world::World& world = plane.world();
+  const NodeId process = current_.front();
+  if (needs_revival(world, nodes, process)) return {};
+  if (plan_.down_nodes != DownNodes::kIgnore && !process_exists(world, process) && !world.awaits_restart(process))
+    return nodes.listening(current_.back());
+  return gate_.before(plane, nodes, current_);
 }
 
 Obstacle Roll::check_before(const ControlPlane& plane) {
   const world::World& world = plane.world();
   const NodeHealth nodes(plane);
-  choose_next(world, nodes);
-  const NodeId process = current_.front();
-  if (needs_revival(world, nodes, process)) return {};
-  if (!process_exists(world, process) && !world.awaits_restart(process)) return nodes.listening(current_.back());
-  return gate_.before(plane, nodes, current_);
+  const std::vector<NodeId> next = next_processes(world, nodes);
+  Obstacle obstacle = obstacle_ ? obstacle_ : Obstacle{.kind = Obstacle::Kind::kWait};
+  for (const NodeId process : next) {
+    Retry& retry = retries_[process];
+    if (world.now() < retry.due) continue;
+    current_ = world.sharing(process);
+    obstacle = check_current(plane, nodes);
+    if (!obstacle || plan_.blocked_nodes == BlockedNodes::kWait) break;
+    // After its last attempt, the operator starts over in another reconciliation.
+    retry.delay = retry.delay == kLastRetry ? kFirstRetry : std::max(kFirstRetry, 2 * retry.delay);
+    retry.due = world.now() + retry.delay;
+  }
+  if (std::ranges::count(next, current_.front()) == 0) current_ = world.sharing(next.front());
+  return obstacle;
 }
 
 Obstacle Roll::check_after(const ControlPlane& plane) {
@@ -165,6 +192,9 @@ Roll::Action Roll::advance(ControlPlane& plane) {
     if (is_held_up(check_after(plane), now)) return Action::kNone;
     if (plan_.gate != RollGate::kNone) record_wait(/*before_restart=*/false, now);
     passed_.push_back(current_.back());
+    if (plan_.down_nodes == DownNodes::kIgnore) {
+      for (const NodeId node : current_) gate_.add_target(node);
+    }
     if (remaining_.empty()) {
       current_.clear();
       enter(plan_.metadata_version.empty() ? Phase::kCompleted : Phase::kMetadataVersion, now);
@@ -204,7 +234,11 @@ void Roll::version_changed(const std::string& error) {
 
 void Roll::refresh(const ControlPlane& plane) {
   gate_.invalidate();
-  if (phase_ == Phase::kBefore) obstacle_ = check_before(plane);
+  if (phase_ == Phase::kBefore) {
+    const std::map<NodeId, Retry> retries = std::exchange(retries_, {});
+    obstacle_ = check_before(plane);
+    retries_ = retries;
+  }
   if (phase_ == Phase::kAfter) obstacle_ = check_after(plane);
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -55,11 +56,19 @@ class Roll {
   [[nodiscard]] const std::vector<GateWait>& waits() const { return waits_; }
 
  private:
+  /// The exponential back-off of a process that the gate has not allowed to stop.
+  struct Retry {
+    Time due{};
+    Duration delay{};
+  };
+
   void enter(Phase phase, Time now);
   /// Records the obstacle, and gives up if the timeout has passed. False if there is no obstacle.
   bool is_held_up(Obstacle obstacle, Time now);
-  void choose_next(const world::World& world, const NodeHealth& nodes);
+  /// The remaining processes that may be next, in order. There is one unless blocked nodes are retried.
+  [[nodiscard]] std::vector<NodeId> next_processes(const world::World& world, const NodeHealth& nodes) const;
   [[nodiscard]] bool needs_revival(const world::World& world, const NodeHealth& nodes, NodeId process) const;
+  [[nodiscard]] Obstacle check_current(const ControlPlane& plane, const NodeHealth& nodes);
   [[nodiscard]] Obstacle check_before(const ControlPlane& plane);
   [[nodiscard]] Obstacle check_after(const ControlPlane& plane);
   void begin_restart(ControlPlane& plane);
@@ -72,6 +81,7 @@ class Roll {
   GateCheck gate_;
   std::vector<NodeId> remaining_;  // the first node of each process that has not been stopped yet
   std::set<NodeId> wiped_;
+  std::map<NodeId, Retry> retries_;
   std::size_t processes_ = 0;
   std::vector<NodeId> current_;
   std::optional<NodeRestart> restart_;

@@ -15,8 +15,9 @@ namespace kraftsim::cluster {
 
 class GateCheck {
  public:
-  /// `targets`: all nodes of the roll.
+  /// `targets`: the nodes whose ports are checked before another is restarted.
   GateCheck(RollGate gate, std::vector<NodeId> targets, const ClusterSpec& spec);
+  void add_target(NodeId node) { targets_.push_back(node); }
 
   /// Must be given every observation.
   void observe(const Fact& fact);
