@@ -8,6 +8,7 @@ dependencies:
   - cmake>=3.25
   - cxx-compiler
   - fmt>=9
+  - libarchive
   - libboost-devel
   - mbedtls
   - mimalloc

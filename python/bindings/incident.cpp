@@ -23,7 +23,7 @@ std::vector<std::string> read_incident(const std::vector<std::string>& paths, co
     std::optional<incident::Logs> logs = incident::read_logs(paths, options);
     if (!logs) return {};
     const incident::Incident found(std::move(*logs));
-    incident::IncidentReport report{found, options.zone, paths, incident::command_of(request, seeds.has_value())};
+    incident::IncidentReport report{found, options.zone, request};
     if (seeds) {
       report.replay =
           incident::replay(found, incident::scenario_of(found),

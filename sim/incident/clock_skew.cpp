@@ -7,36 +7,13 @@
 #include <set>
 
 #include "sim/incident/log_query.hpp"
+#include "sim/incident/reactions.hpp"
 #include "sim/support/layout.hpp"
 
 namespace kraftsim::incident {
 namespace {
 
 using enum EventType;
-
-/// Identifies something that one node does and others react to.
-struct Act {
-  EventType type;
-  std::int32_t id;
-  std::int64_t number;
-  friend auto operator<=>(const Act&, const Act&) = default;
-};
-
-std::optional<Act> act_of(const Event& event) {
-  if (is(event, kLeader, kCandidate, kControllerElected)) return Act{event.type, event.node.id, event.epoch};
-  if (is(event, kRegistrationAccepted)) return Act{event.type, event.peer_id, event.value};
-  if (is(event, kSessionCreated)) return Act{event.type, kUnknownId, event.value};
-  return std::nullopt;
-}
-
-std::optional<Act> cause_of(const Event& event) {
-  if (is(event, kFollower, kLeaderKnown)) return Act{kLeader, event.peer_id, event.epoch};
-  if (is(event, kVoteGranted, kVoteRefused) && event.detail == 0) return Act{kCandidate, event.peer_id, event.epoch};
-  if (is(event, kControllerKnown)) return Act{kControllerElected, event.peer_id, event.epoch};
-  if (is(event, kRegistered)) return Act{kRegistrationAccepted, event.node.id, event.value};
-  if (is(event, kSessionEstablished)) return Act{kSessionCreated, kUnknownId, event.value};
-  return std::nullopt;
-}
 
 struct Constraint {
   const Event* cause;
@@ -55,26 +32,22 @@ std::map<std::pair<Node, Node>, Constraint> find_constraints(const Logs& logs) {
     if (next.inversion() > kept.inversion()) kept = next;
   };
   constexpr Millis kLongestResponse = 10 * kSecond;
-  std::set<Act> answered;
+  std::set<const Event*> answered;
   std::set<std::pair<Node, Node>> delayed;
-  std::map<Act, const Event*> acts;
-  std::map<Act, std::map<Node, const Event*>> grants;  // by the leadership that they led to
+  using Leadership = std::pair<std::int32_t, std::int32_t>;  // the node and the epoch
+  std::map<Leadership, const Event*> leaders;
+  std::map<Leadership, std::map<Node, const Event*>> grants;
   for (const Event& event : logs.events) {
-    if (const std::optional<Act> act = act_of(event)) acts.emplace(*act, &event);
-    if (is(event, kVoteGranted) && event.detail == 0)
-      grants[{kLeader, event.peer_id, event.epoch}].emplace(event.node, &event);
+    if (is(event, kLeader)) leaders.emplace(Leadership{event.node.id, event.epoch}, &event);
+    if (is(event, kVoteGranted) && event.detail == 0) grants[{event.peer_id, event.epoch}].emplace(event.node, &event);
   }
-  for (const Event& event : logs.events) {
-    const std::optional<Act> cause = cause_of(event);
-    const auto found = cause ? acts.find(*cause) : acts.end();
-    if (found == acts.end()) continue;
+  for_each_reaction(logs, [&](const Event& cause, const Event& effect) {
     // Any server logs the creation of a session, and one that lags may be the only one whose log there is.
-    add(*found->second, event, is(event, kSessionEstablished) && found->second->at - event.at < kSecond ? kSecond : 0);
+    add(cause, effect, is(effect, kSessionEstablished) && cause.at - effect.at < kSecond ? kSecond : 0);
     // A response follows its request at once, so a much later one shows a clock that is ahead.
-    const bool is_response = is(event, kRegistered, kSessionEstablished) && answered.insert(*cause).second;
-    if (is_response && event.at - found->second->at > kLongestResponse)
-      delayed.emplace(found->second->node, event.node);
-  }
+    const bool is_response = is(effect, kRegistered, kSessionEstablished) && answered.insert(&cause).second;
+    if (is_response && effect.at - cause.at > kLongestResponse) delayed.emplace(cause.node, effect.node);
+  });
   for (const std::pair<Node, Node>& nodes : delayed) {
     const auto tightest = constraints.find(nodes);
     if (tightest != constraints.end() && -tightest->second.inversion() > kLongestResponse)
@@ -86,10 +59,10 @@ std::map<std::pair<Node, Node>, Constraint> find_constraints(const Logs& logs) {
     voters += log.is_voter ? 1 : 0;
     without_log += log.is_voter && !log.server_log_from ? 1 : 0;
   }
-  for (const auto& [act, votes] : grants) {
+  for (const auto& [leadership, votes] : grants) {
     // If these votes are no more than the leader needed, it waited for each of them.
-    const auto leader = acts.find(act);
-    if (leader == acts.end() || std::ssize(votes) + without_log > voters / 2) continue;
+    const auto leader = leaders.find(leadership);
+    if (leader == leaders.end() || std::ssize(votes) + without_log > voters / 2) continue;
     for (const auto& [voter, vote] : votes) add(*vote, *leader->second);
   }
   return constraints;
@@ -135,21 +108,27 @@ std::vector<ClockOffset> correct_clock_skew(Logs& logs) {
     if (std::abs(shift) < kNegligible) shift = 0;
     if (shift == 0) continue;
     offsets.push_back({node, shift});
-    logs.notes.push_back(
-        fmt::format("Clock skew: the clock of {} is at least {} {} the others, and its times are corrected "
-                    "by that much ({}).",
-                    node_name(logs, node), report::duration_text(std::abs(shift) * 1'000'000),
-                    shift > 0 ? "behind" : "ahead of", evidence));
-    NodeLog& log = logs.nodes.at(node);
-    if (log.server_log_from) *log.server_log_from += shift;
-    for (Activity& activity : log.activity) {
-      activity.from += shift;
-      activity.to += shift;
-    }
+    // Without a majority, the logs do not show which clock is right.
+    const bool is_outvoted =
+        2 * std::ranges::count_if(sorted, [&](Millis each) { return std::abs(each - median) < kNegligible; }) >
+        std::ssize(sorted);
+    const Node other = worst->cause->node == node ? worst->effect->node : worst->cause->node;
+    logs.notes.push_back(fmt::format(
+        "Clock skew: the clock of {} is at least {} {} {}, and its times are shifted by that much ({}).",
+        node_name(logs, node), report::duration_text(std::abs(shift) * 1'000'000), shift > 0 ? "behind" : "ahead of",
+        is_outvoted ? "the others" : fmt::format("that of {}, either of which may be wrong", node_name(logs, other)),
+        evidence));
   }
-  for (Event& event : logs.events) event.at += shifts[event.node];
-  put_in_order(logs);
+  shift_times(logs, shifts);
   return offsets;
+}
+
+std::set<Node> nodes_with_checked_clocks(const Logs& logs) {
+  std::set<Node> checked;
+  for_each_reaction(logs, [&](const Event& cause, const Event& effect) {
+    if (std::abs(effect.at - cause.at) <= kSecond) checked.insert({cause.node, effect.node});
+  });
+  return checked;
 }
 
 }  // namespace kraftsim::incident

@@ -15,5 +15,7 @@ struct ClockOffset {
 
 /// Shifts the events and the activity of the nodes that it returns, and adds a note for each.
 std::vector<ClockOffset> correct_clock_skew(Logs& logs);
+/// The nodes that reacted to another node, or another to them, within a second by their clocks.
+[[nodiscard]] std::set<Node> nodes_with_checked_clocks(const Logs& logs);
 
 }  // namespace kraftsim::incident

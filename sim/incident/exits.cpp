@@ -15,11 +15,6 @@ constexpr Millis kReconnect = 5 * kSecond;
 
 Evidence cited(const Event& event, std::string text) { return {{event.at, event.source}, std::move(text)}; }
 
-const char* last_line_text(Node node) {
-  return node.is_zookeeper ? "its log ends; ZooKeeper exits on SIGTERM without a line too"
-                           : "its log ends without a shutdown";
-}
-
 class ExitFinder {
  public:
   explicit ExitFinder(Inference& inference) : inference_(inference), logs_(inference.logs) {}
@@ -30,7 +25,7 @@ class ExitFinder {
       const Incarnation* const next = i + 1 < incarnations.size() ? &incarnations[i + 1] : nullptr;
       if (i == 0 && current.start != nullptr) add_first_start(current);
       const bool follows_fault = !inference_.faults.empty() && inference_.faults.back().node == current.node;
-      if (follows_fault && current.ready == nullptr && current.exit != nullptr && is(*current.exit, kFatalError)) {
+      if (follows_fault && current.fails_to_start()) {
         prolong(inference_.faults.back(), current, next);
       } else if (current.exit != nullptr || next != nullptr) {
         add_exit(&current, next);
@@ -106,7 +101,9 @@ class ExitFinder {
     if (exit != nullptr) {
       fault.earliest = fault.at = fault.latest = exit->at;
       if (!is(*exit, kFatalError)) fault.types = {kStop};
-      fault.evidence.push_back(cited(*exit, is(*exit, kFatalError)  ? "it exits after a fatal error"
+      if (is(*exit, kFatalError)) fault.cause = cause_of_exit(logs_, node, exit->at, exit->source);
+      fault.is_failed_start = ended->fails_to_start();
+      fault.evidence.push_back(cited(*exit, is(*exit, kFatalError)  ? "it " + fatal_exit_text(logs_, *ended)
                                             : is(*exit, kSignalled) ? "it receives a signal to terminate"
                                                                     : "it shuts down"));
     } else {
@@ -115,12 +112,16 @@ class ExitFinder {
           outside_view(node, last ? last->at - kSecond : next->start->at - 10 * kMinute, next->start->at);
       fault.latest = next->start->at;
       inference_.set_start(fault, found, last);
-      if (last) fault.evidence.push_back({*last, last_line_text(node)});
+      if (last) add_last_line(*last, fault);
       if (loading != nullptr && is(*loading, kCleanStart)) {
         fault.types = {kStop};
       } else if (loading == nullptr && !would_show_shutdown(*next, fault)) {
         fault.types = types_from_outside(fault, found);
       }
+      const bool may_lack_a_file =
+          last && last->source.file != next->start->source.file && next->start->at > last->at + kHour;
+      if (loading == nullptr && found.empty() && fault.cause == nullptr && (node.is_zookeeper || may_lack_a_file))
+        fault.types = {kCrash, kStop};
       fault.is_machine = fault.types == std::vector{kCrash} && is_machine_failure(found);
     }
     if (next != nullptr) add_restart(*next, fault);
@@ -128,11 +129,22 @@ class ExitFinder {
     inference_.faults.push_back(std::move(fault));
   }
 
+  void add_last_line(const Line& last, InferredFault& fault) const {
+    fault.evidence.push_back({last, fault.node.is_zookeeper
+                                        ? "its log ends; ZooKeeper exits on SIGTERM without a line too"
+                                        : "its log ends without a shutdown"});
+    const ErrorRun* const error = cause_of_exit(logs_, fault.node, last.at, last.source);
+    if (error == nullptr || logs_.error_templates[error->template_index].kind != ErrorKind::kSerious) return;
+    fault.cause = error;
+    fault.evidence.push_back({{error->from, error->source}, "it logs " + error_text(logs_, *error)});
+  }
+
   /// A start that fails is a consequence of the earlier fault, and not another one.
   void prolong(InferredFault& fault, const Incarnation& failed, const Incarnation* next) {
     constexpr std::size_t kMostEvidence = 8;  // of a crash loop, whose last start is kept
     fault.evidence.resize(std::min(fault.evidence.size(), kMostEvidence));
-    fault.evidence.push_back(cited(*failed.exit, "it fails to start"));
+    fault.evidence.push_back(cited(*failed.exit, "it " + fatal_exit_text(logs_, failed)));
+    fault.start_failure = cause_of_exit(logs_, fault.node, failed.exit->at, failed.exit->source);
     ++fault.failed_starts;
     fault.until = fault.listening = std::nullopt;
     if (next != nullptr) add_restart(*next, fault);
@@ -192,9 +204,11 @@ class ExitFinder {
 
   void add_refusal(const Symptom& first) {
     const Node node = first.subject;
+    const Silence silence = silence_around(logs_, node, first.seen());
     Millis last = first.seen();
     for (const Symptom& symptom : inference_.symptoms_between(first.seen(), kNever)) {
-      if (symptom.seen() > last + kMinute) break;
+      // Peers can wait a minute between attempts, and need not try at all, so only a sign of life ends the fault.
+      if (symptom.seen() > last + kMinute && silence.after && silence.after->at <= symptom.seen()) break;
       if (symptom.subject != node || symptom.is_explained || symptom.is_silence()) continue;
       if (symptom.kind == SymptomKind::kClosed) {
         if (symptom.seen() > first.seen() + kReconnect) break;  // it has accepted a connection since
@@ -203,8 +217,7 @@ class ExitFinder {
       if (inference_.recovery_of(node, last + 1, symptom.seen()) != nullptr) break;
       last = symptom.seen();
     }
-    const Event* const back = inference_.recovery_of(node, last, last + kLongestStart);
-    const Silence silence = silence_around(logs_, node, first.seen());
+    const Event* const back = inference_.recovery_of(node, last, silence.after ? last + kLongestStart : kNever);
     Millis from = first.seen() - inference_.longest_timeout();
     for (const Symptom& earlier : inference_.symptoms_between(from, first.seen() - 1)) {
       if (earlier.subject == node && earlier.kind == SymptomKind::kRefused) from = earlier.seen() + 1;
@@ -234,7 +247,7 @@ class ExitFinder {
     InferredFault fault{.node = node, .types = {kCrash}, .latest = first.seen()};
     inference_.set_start(fault, found, silence.before);
     if (silence.before && !silence.after && is_covered(logs_, node, first.seen())) {
-      fault.evidence.push_back({*silence.before, last_line_text(node)});
+      add_last_line(*silence.before, fault);
     } else {
       fault.types = types_from_outside(fault, found);
     }

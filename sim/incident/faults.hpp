@@ -31,8 +31,14 @@ struct InferredFault {
   std::optional<Millis> listening{};  // after a restart, when it could serve its peers again
   bool is_machine = false;            // its peers timed out, and saw no closed connection
   bool is_wiped = false;
+  bool is_failed_start = false;  // the node had not been running
   std::uint64_t failed_starts = 0;
-  std::vector<Evidence> evidence{};  // in order of time
+  const ErrorRun* cause = nullptr;          // that the node logged before its exit
+  const ErrorRun* start_failure = nullptr;  // the cause of the last of `failed_starts`
+  std::vector<Evidence> evidence{};         // in order of time
+
+  /// The range of its start is too wide for `at` to give a duration.
+  [[nodiscard]] bool is_vague() const { return !earliest || latest - *earliest > 20 * kSecond; }
 };
 
 /// In order of `at`.

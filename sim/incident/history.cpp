@@ -241,6 +241,13 @@ bool History::was_replaced(Node node, Millis from, Millis to) const {
   return terms.at_time(from) != nullptr && !terms.is_other(node, from) && terms.is_other(node, to);
 }
 
+bool is_unclean_election(const Logs& logs, const History& history, const Event& event) {
+  if (!is(event, kUncleanElection)) return false;
+  if (event.detail == 0) return !history.quorum.is_other(event.node, event.at);
+  const auto is_decision = [](const Event& other) { return is(other, kUncleanElection) && other.detail == 0; };
+  return first_event(logs, event.at - kMinute, event.at + kMinute, is_decision) == nullptr;
+}
+
 Node History::controller_at(Millis time) const {
   const Term* const kraft = quorum.at_time(time);
   const Term* const term = kraft != nullptr ? kraft : zookeeper_controllers.at_time(time);

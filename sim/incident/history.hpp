@@ -55,4 +55,7 @@ struct History {
   [[nodiscard]] Node controller_at(Millis time) const;
 };
 
+/// The new leader's line counts only if the active controller's log cannot report the election.
+[[nodiscard]] bool is_unclean_election(const Logs& logs, const History& history, const Event& event);
+
 }  // namespace kraftsim::incident

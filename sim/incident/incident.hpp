@@ -7,9 +7,23 @@
 #include <vector>
 
 #include "sim/incident/clock_skew.hpp"
-#include "sim/incident/observed.hpp"
+#include "sim/incident/error_groups.hpp"
 
 namespace kraftsim::incident {
+
+enum class Verdict : std::uint8_t {
+  kAllClear,      // the logs are complete, and have no fault, no disruption and no unexplained error
+  kIncident,      // they show a fault or a disruption
+  kInconclusive,  // they show neither, but have a gap or an unexplained error
+  kInconsistent,  // they contradict each other
+};
+/// The JSON name.
+[[nodiscard]] std::string line(Verdict verdict);
+
+/// Of the cluster, where the logs end.
+enum class FinalState : std::uint8_t { kWorking, kUnknown, kStopped, kDegraded, kBroken };
+/// The JSON name.
+[[nodiscard]] std::string line(FinalState state);
 
 /// Its parts refer to the events of `logs`, so it is neither copied nor moved.
 struct Incident {
@@ -25,6 +39,11 @@ struct Incident {
   NodeMap nodes;
   std::vector<InferredFault> faults;  // none if the history has a conflict
   Observed observed;
+  std::vector<Disruption> disruptions;
+  std::vector<ErrorGroup> errors;
+  const ErrorGroup* open_error = nullptr;  // the most important unexplained one that may still matter at the end
+  Verdict verdict{};
+  FinalState final_state{};
 };
 
 }  // namespace kraftsim::incident

@@ -45,6 +45,7 @@ bool is_coordinator(const Logs& logs, Node node) { return node.is_zookeeper || l
 
 std::string node_name(const Logs& logs, Node node) {
   if (!node.is_known()) return node.is_zookeeper ? "a ZooKeeper server" : "another node";
+  if (node == Node{true, 0} && logs.nodes.rbegin()->first == node) return "the ZooKeeper server";  // it has no id
   if (node.is_zookeeper) return fmt::format("ZooKeeper server {}", node.id);
   const NodeLog& log = logs.nodes.at(node);
   return fmt::format("{} {}",
@@ -52,6 +53,23 @@ std::string node_name(const Logs& logs, Node node) {
                      : log.is_broker               ? "broker"
                                                    : "controller",
                      node.id);
+}
+
+std::string error_text(const Logs& logs, const ErrorRun& error) {
+  const ErrorTemplate& text = logs.error_templates[error.template_index];
+  return text.root_cause.empty() ? text.message : text.root_cause;
+}
+
+std::string node_names(const Logs& logs, const std::set<Node>& nodes) {
+  constexpr std::size_t kMostNamed = 12;
+  std::string text;
+  std::size_t named = 0;
+  for (const Node node : nodes) {
+    if (++named == kMostNamed && nodes.size() > kMostNamed)
+      return fmt::format("{}, {} more", text, nodes.size() - named + 1);
+    text += (text.empty() ? "" : ", ") + node_name(logs, node);
+  }
+  return text;
 }
 
 Timeouts::Timeouts(const Logs& logs)

@@ -47,6 +47,11 @@ struct Silence {
 /// "controller 2", "broker 101", "ZooKeeper server 3", or "node 1" for a combined node or an unknown role.
 [[nodiscard]] std::string node_name(const Logs& logs, Node node);
 
+/// The root cause of an error, or its message if it has no exception.
+[[nodiscard]] std::string error_text(const Logs& logs, const ErrorRun& error);
+/// "broker 1, broker 2, 7 more".
+[[nodiscard]] std::string node_names(const Logs& logs, const std::set<Node>& nodes);
+
 /// As configured, or else the defaults.
 struct Timeouts {
   explicit Timeouts(const Logs& logs);

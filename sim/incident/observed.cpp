@@ -44,6 +44,7 @@ std::optional<cluster::NodeId> NodeMap::broker(Node node) const {
 }
 
 std::string fault_title(const Logs& logs, const InferredFault& fault) {
+  if (fault.is_failed_start) return "failed start of " + node_name(logs, fault.node);
   std::vector<std::string> types;
   types.reserve(fault.types.size());
   for (const FaultType type : fault.types) types.push_back(type == FaultType::kStop ? "clean stop" : line(type));

@@ -64,6 +64,13 @@ class StallFinder {
     const auto fetch = std::ranges::find_if(found, [](const Symptom* each) { return is(*each->event, kFetchTimeout); });
     if (fetch != found.end())
       std::erase_if(found, [began = (*fetch)->latest](const Symptom* each) { return each->latest < began; });
+    // Peers have other clocks, so the node's own timers decide if the two contradict each other.
+    Millis stalled = resumed.at;
+    for (const Symptom* const each : found) {
+      if (each->observer() == node) stalled = std::min(stalled, each->seen() - each->overdue);
+    }
+    std::erase_if(found, [&](const Symptom* each) { return each->earliest > stalled + kSecond; });
+    fault.latest = std::max(stalled, silence.before.value_or(Line{}).at);
     inference_.set_start(fault, found, silence.before);
     std::erase_if(fault.evidence, [&](const Evidence& each) { return each.line.source == proof.line.source; });
     fault.evidence.push_back(std::move(proof));
@@ -192,7 +199,8 @@ class StallFinder {
       // This line does not say how long ago the request was sent.
       if (!is(*symptom->event, kRequestTimeout)) still_out = std::max(still_out, symptom->latest);
     }
-    const Event* const back = inference_.recovery_of(node, still_out, last.seen() + kMinute);
+    const Event* const back =
+        inference_.recovery_of(node, still_out, is_covered(logs_, node, still_out) ? last.seen() + kMinute : kNever);
     // A running broker can take longer than a session to find a new controller.
     if (back != nullptr && found.size() == 1 && is(*last.event, kFencing) &&
         inference_.history.quorum.is_other(last.observer(), last.earliest))

@@ -113,6 +113,7 @@ std::deque<Symptom> find_symptoms(const Logs& logs, const History& history, cons
 }
 
 std::string length_text(Millis length) {
+  if (length >= 2 * kHour) return fmt::format("{} h {} min", length / kHour, length / kMinute % 60);
   return length == 0 ? "0 ms" : cluster::about(std::chrono::milliseconds(length));
 }
 

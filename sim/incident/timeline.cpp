@@ -48,12 +48,13 @@ class TimelineBuilder {
     for (const auto& [node, incarnations] : findings_.incarnations) {
       for (const Incarnation& each : incarnations) {
         if (each.exit != nullptr && is(*each.exit, kFatalError))
-          add(*each.exit, Kind::kProcessEnded, node, name(node) + " exits after a fatal error");
+          add(*each.exit, Kind::kProcessEnded, node, name(node) + " " + fatal_exit_text(logs_, each));
         if (each.start == nullptr) continue;
         std::string text = name(node) + (is(*each.start, kStarting) ? " starts" : " is starting");
         if (each.empty_disk != nullptr) text += " with an empty disk";
         if (each.log_loading != nullptr && is(*each.log_loading, kUncleanStart)) text += " and recovers its logs";
-        if (each.ready != nullptr)
+        if (each.ready == each.start) text = name(node) + " has started";
+        if (each.ready != nullptr && each.ready != each.start)
           text += fmt::format("; ready after {}", length_text(each.ready->at - each.start->at));
         add(*each.start, Kind::kProcessStarted, node, text);
       }
@@ -126,6 +127,11 @@ class TimelineBuilder {
         add(event, Kind::kGaveUp, node,
             fmt::format("{} resigns the leadership of epoch {}{}", name(node), event.epoch,
                         history_.quorum.is_other(node, event.at) ? ", which has already ended" : ""));
+      } else if (is(event, kSecondProcess)) {
+        const ErrorRun* const cause = cause_of_exit(logs_, node, event.at, event.source);
+        add(event, Kind::kProcessEnded, node,
+            fmt::format("a second process fails to start as {}, which is still running{}", name(node),
+                        cause != nullptr ? ": " + error_text(logs_, *cause) : ""));
       } else if (is(event, kLeaderLost)) {
         add(event, Kind::kGaveUp, node,
             name(node) + (event.failure == Failure::kTimeout ? " times out waiting for its leader"
@@ -150,8 +156,9 @@ class TimelineBuilder {
       } else if (is(event, kConnectFailed) && !has_log(logs_, event.peer()) && faults_of_[event.peer()].empty()) {
         add_counted(event, Kind::kRegistrationFailed, fmt::format("cannot connect to {} in", name(event.peer())),
                     "attempt", "attempts");
-      } else if (is(event, kUncleanElection) && !history_.quorum.is_other(node, event.at)) {
-        add_counted(event, Kind::kUncleanElection, "makes", "unclean leader election", "unclean leader elections");
+      } else if (is_unclean_election(logs_, history_, event)) {
+        add_counted(event, Kind::kUncleanElection, event.detail == 0 ? "makes" : "wins", "unclean leader election",
+                    "unclean leader elections");
       } else if (is(event, kBelowMinIsr)) {
         add_counted(event, Kind::kWritingStood, "has too few in-sync replicas, and rejects", "acks=all write",
                     "acks=all writes");

@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::ofstream(path, std::ios::binary) << std::string(data, data + size);
   try {
     const incident::Incident found(incident::read_logs({path.string()}, {}).value());
-    const incident::IncidentReport report{found, {}, {path.string()}, {}};
+    const incident::IncidentReport report{found, {}, {{path.string()}}};
     static_cast<void>(incident::incident_text(report, /*complete=*/true, /*colour=*/false));
     static_cast<void>(incident::incident_json(report));
     static_cast<void>(incident::incident_page(report));

@@ -33,8 +33,10 @@ def command(*arguments, **options):
 
 def read(*arguments):
     done = command(*arguments, "--format", "json")
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
+    assert done.returncode in (0, 4), done.stderr
+    result = json.loads(done.stdout)
+    assert (done.returncode == 4) == (result["verdict"] in ("inconclusive", "inconsistent"))
+    return result
 
 
 def moment(text):

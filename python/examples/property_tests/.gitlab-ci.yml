@@ -12,7 +12,7 @@ simulate:
     - >-
       apt-get update && apt-get install -y
       g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
-      libyaml-cpp-dev zlib1g-dev libmbedtls-dev libmimalloc-dev
+      libyaml-cpp-dev zlib1g-dev libarchive-dev libmbedtls-dev libmimalloc-dev
     - pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
     # Hypothesis's CI profile would generate the same examples in every run.
     - >-

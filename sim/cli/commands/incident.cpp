@@ -29,7 +29,7 @@ void add_options(Options& options) {
       "seed range or list of the replay");
   add("jobs,j", po::value<int>()->default_value(0, "all cores")->value_name("N"),
       "number of parallel runs; does not affect the result");
-  add("verbose,v", po::bool_switch(), "list every fault, election round and timeline entry");
+  add("verbose,v", po::bool_switch(), "list every fault, error, election round and timeline entry");
   add_html_option(options);
   add_result_options(options);
 }
@@ -59,8 +59,7 @@ int read_and_report(const Arguments& arguments) {
   std::optional<incident::Logs> logs = read(request, quiet);
   if (!logs) return kInterrupted;
   const incident::Incident found(std::move(*logs));
-  incident::IncidentReport report{found, incident::read_options(request).zone, request.paths,
-                                  incident::command_of(request, replays)};
+  incident::IncidentReport report{found, incident::read_options(request).zone, request};
   if (replays) {
     incident::IncidentScenario scenario = incident::scenario_of(found);
     if (out) out->write(scenario.text);
@@ -77,7 +76,7 @@ int read_and_report(const Arguments& arguments) {
   if (page) page->write(incident::incident_page(report));
   print(format(arguments) == Format::kJson ? incident::incident_json(report)
                                            : incident::incident_text(report, style.verbose, style.colour));
-  if (!interrupted()) return found.history.conflict ? kInconclusive : kHeld;
+  if (!interrupted()) return found.verdict >= incident::Verdict::kInconclusive ? kInconclusive : kHeld;
   std::fputs("kraftsim: interrupted; the report has no replay\n", stderr);
   return kInterrupted;
 }
@@ -104,13 +103,14 @@ Command incident_command() {
       .least = 1,
       .most = kManyFiles,
       .help =
-          "PATH is a log file, a directory of them, or - for standard input. The logs are those of Kafka 3.3 to\n"
-          "4.4 and of ZooKeeper servers, at level INFO, plain or compressed with gzip. Properties files next to\n"
-          "them supply node ids and settings.\n\n"
-          "Prints the inferred faults with their evidence, the elections, and the merged timeline. Each entry\n"
-          "cites a file and a line. A fault is \"unknown\" if the logs cannot decide its type.\n\n"
-          "The exit code is 0 whether or not there are faults, and whether or not the replay reproduces them.\n"
-          "It is 3 if no line is recognised, and 4 if the logs contradict each other.\n\n"
+          "PATH is a log file, a directory, a zip or tar archive, a collector's CSV or JSON export, or - for standard\n"
+          "input. The logs are those of Kafka 3.3 to 4.4 and of ZooKeeper servers, at level INFO, plain or compressed\n"
+          "with gzip. Properties files next to them supply node ids and settings.\n\n"
+          "Prints the state of the cluster at the end of the logs, the impact and the likely cause. The inferred\n"
+          "faults, all errors, the elections and the merged timeline follow. Each entry cites a file and a line.\n\n"
+          "The exit code is 0 if the logs show an incident or rule one out, whether or not the replay reproduces it.\n"
+          "It is 3 if no line is recognised. It is 4 if the logs contradict each other, or if they show no incident\n"
+          "but are incomplete or have an unexplained error.\n\n"
           "  kraftsim incident logs/\n"
           "  kraftsim incident logs/ --since '2026-12-27 09:00' --time-zone Europe/Berlin --html incident.html\n"
           "  kraftsim incident logs/ --out incident.json",

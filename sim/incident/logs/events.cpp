@@ -22,6 +22,22 @@ void merge_activity(std::deque<Activity>& activity) {
   activity.resize(kept);
 }
 
+/// A run that lies within one from another file repeats it.
+void merge_errors(std::deque<ErrorRun>& errors) {
+  std::ranges::sort(errors, {}, [](const ErrorRun& run) {
+    return std::tuple(run.template_index, run.node, run.from, -run.to, -run.count, run.source);
+  });
+  std::size_t kept = 0;
+  for (const ErrorRun& next : errors) {
+    const ErrorRun& last = errors[kept == 0 ? 0 : kept - 1];
+    const bool repeats = kept > 0 && next.template_index == last.template_index && next.node == last.node &&
+                         next.source.file != last.source.file && next.to <= last.to && next.from > 0;
+    if (!repeats) errors[kept++] = next;
+  }
+  errors.resize(kept);
+  std::ranges::sort(errors, {}, [](const ErrorRun& run) { return std::tie(run.from, run.source); });
+}
+
 }  // namespace
 
 void put_in_order(Logs& logs) {
@@ -35,10 +51,14 @@ void put_in_order(Logs& logs) {
   logs.events.erase(repeated.begin(), repeated.end());
   for (auto from = logs.events.begin(); from != logs.events.end();) {
     const auto to = std::find_if(from, logs.events.end(), [&](const Event& event) { return event.at != from->at; });
-    std::ranges::sort(from, to, {},
-                      [](const Event& event) { return std::tie(event.source, event.type, event.peer_id); });
+    std::ranges::sort(from, to, {}, [&](const Event& event) {
+      const std::int64_t line = event.source.line;
+      const bool is_reversed = logs.reversed_files.contains(event.source.file);
+      return std::tuple(event.source.file, is_reversed ? -line : line, event.type, event.peer_id);
+    });
     from = to;
   }
+  merge_errors(logs.errors);
   logs.from = std::numeric_limits<Millis>::max();
   logs.to = 0;
   for (auto& [node, log] : logs.nodes) {
@@ -47,6 +67,49 @@ void put_in_order(Logs& logs) {
     logs.from = std::min(logs.from, log.activity.front().from);
     logs.to = std::max(logs.to, log.activity.back().to);
   }
+  if (logs.to > 0) return;
+  for (const ErrorRun& run : logs.errors) logs.to = std::max(logs.to, run.to);
+  const auto first = std::ranges::upper_bound(logs.errors, 0, {}, &ErrorRun::from);
+  logs.from = first != logs.errors.end() ? first->from : 0;
+}
+
+void shift_times(Logs& logs, const std::map<Node, Millis>& shifts) {
+  const auto shift_of = [&](Node node) { return shifts.contains(node) ? shifts.at(node) : 0; };
+  for (const auto& [node, shift] : shifts) {
+    NodeLog& log = logs.nodes.at(node);
+    if (log.server_log_from) *log.server_log_from += shift;
+    for (Activity& activity : log.activity) {
+      activity.from += shift;
+      activity.to += shift;
+    }
+  }
+  for (Event& event : logs.events) event.at += shift_of(event.node);
+  for (ErrorRun& run : logs.errors) {
+    const Millis shift = run.from > 0 ? shift_of(run.node) : 0;
+    run.from += shift;
+    run.to += shift;
+  }
+  put_in_order(logs);
+}
+
+const ErrorRun* cause_of_exit(const Logs& logs, Node node, Millis at, Citation source) {
+  constexpr Millis kLongestExit = 30 * kSecond;
+  const auto rank = [&](const ErrorRun& run) {
+    const ErrorTemplate& error = logs.error_templates[run.template_index];
+    const bool is_own = run.from <= at && at <= run.to && error.level >= Level::kError;
+    const bool has_cause = !error.root_cause.empty() && (is_own || error.kind != ErrorKind::kSymptom);
+    return std::tuple(has_cause && is_own, error.kind >= ErrorKind::kSerious && has_cause, has_cause, is_own, run.to);
+  };
+  const ErrorRun* best = nullptr;
+  for (auto run = std::ranges::lower_bound(logs.errors, at - kLongestExit - kLongestErrorRun, {}, &ErrorRun::from);
+       run != logs.errors.end() && run->from <= at; ++run) {
+    const ErrorTemplate& error = logs.error_templates[run->template_index];
+    const bool is_its = run->node == node || (!run->node.is_known() && run->source.file == source.file);
+    if (!is_its || run->is_of_other_process || run->to < at - kLongestExit || error.kind == ErrorKind::kHarmless)
+      continue;
+    if (best == nullptr || rank(*run) > rank(*best)) best = &*run;
+  }
+  return best;
 }
 
 }  // namespace kraftsim::incident

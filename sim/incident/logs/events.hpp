@@ -1,5 +1,5 @@
 // What the logs of a cluster state, line by line, before any interpretation.
-// Nothing here holds text from a log except topic names, so a report cannot disclose a secret.
+// The only texts from a log are topic names and errors, from which secrets have been removed.
 #pragma once
 
 #include <compare>
@@ -7,10 +7,12 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/cluster/keys/keys.hpp"
+#include "sim/incident/logs/layout.hpp"
 #include "sim/incident/logs/time_zone.hpp"
 
 namespace kraftsim::incident {
@@ -34,16 +36,19 @@ struct Citation {
 /// The comments name the fields of an Event that the type uses.
 enum class EventType : std::uint8_t {
   // The process.
-  kStarting,   // detail: the position of this line in a start-up; tools log the first one too
+  kStarting,   // detail: the position of this line in a start-up
   kListening,  // it can serve its peers
   kReady,
   kSignalled,
   kShuttingDown,
+  kShutDown,  // in ZooKeeper mode
   kFatalError,
+  kSecondProcess,  // fails to start beside the node; detail: 1 if no earlier line shows the node running
   kCleanStart,
   kUncleanStart,
   kEmptyStart,
   kHostsPartition,
+  kLogDirectoryFailed,
   kMeasuredPause,  // value: its length
   // Connections to `peer`.
   kDisconnected,
@@ -59,7 +64,7 @@ enum class EventType : std::uint8_t {
   kCandidate,    // epoch
   kResigned,     // epoch; detail: 1 during start-up
   kEmptyQuorumState,
-  kNoLeader,  // epoch
+  kNoLeader,  // epoch; detail: 1 if the line is also logged during a start-up
   kFetchTimeout,
   kMajorityLost,          // value: the timeout
   kVoteGranted,           // epoch, peer; detail: 1 for a pre-vote
@@ -84,11 +89,14 @@ enum class EventType : std::uint8_t {
   kSessionEstablished,  // value: the session
   kSessionTimeout,      // value: the session; epoch: the time without a response
   kSessionLost,         // value: the session, if the line has it
+  kSessionInterrupted,  // the connection to ZooKeeper failed or was closed
   // Partitions.
   kIsrShrinkProposed,  // peer
   kIsrShrunk,
   kIsrExpanded,
-  kUncleanElection,
+  kUncleanElection,  // detail: 1 according to the new leader
+  kTruncatedCommitted,
+  kPartitionOffline,
   kBelowMinIsr,
   // ZooKeeper servers.
   kLooking,
@@ -111,6 +119,10 @@ enum class EventType : std::uint8_t {
   kRelease,
   kSettings,
   kSetting,
+  // These tell a broker's ZooKeeper sessions from those of other clients, and are not stored either.
+  kSessionRequested,  // by a broker
+  kSessionOpening,    // by any client
+  kSessionClosed,     // value: the session
 };
 
 /// The exception that a record reports.
@@ -143,11 +155,43 @@ struct Activity {
   Citation last{};
 };
 
+/// What is known about an error from its text.
+enum class ErrorKind : std::uint8_t {
+  kHarmless,
+  kSymptom,  // of a peer that is down or starting, or of a change of leader
+  kUnknown,
+  kSerious,  // it impairs the process, or keeps it from starting
+  kPortInUse,
+  kDirectoryInUse,
+};
+
+/// The first of the ERROR and FATAL records or exceptions that differ only in numbers and identifiers.
+struct ErrorTemplate {
+  Level level{};
+  ErrorKind kind = ErrorKind::kUnknown;
+  std::string message{};
+  std::string root_cause{};    // "IOException: No space left on device"; empty without an exception
+  std::string_view meaning{};  // of a known error
+};
+
+/// Errors of one template that one process logged within a minute, at most a few seconds apart.
+struct ErrorRun {
+  Millis from = 0;  // 0: the file has no times
+  Millis to = 0;
+  Node node{};  // unknown if the lines do not show it
+  Citation source{};
+  std::uint32_t template_index = 0;
+  std::int32_t count = 1;
+  bool is_of_other_process = false;  // a tool or a client
+};
+inline constexpr Millis kLongestErrorRun = kMinute;
+
 struct NodeLog {
   bool is_broker = false;
   bool is_voter = false;                    // of the KRaft quorum
   std::optional<Millis> server_log_from{};  // the first line of the log that reports timeouts and shutdowns
   bool has_controller_log = false;
+  bool has_server_info = false;     // lines below WARN, other than those of the controller and the log cleaner
   std::deque<Activity> activity{};  // in order; empty if the node's log is missing
   keys::Values settings{};          // only keys that the simulator has
 };
@@ -159,7 +203,10 @@ struct TopicShape {
 
 struct Logs {
   std::vector<std::string> files;
-  std::deque<Event> events;  // in order of time
+  std::set<std::uint32_t> reversed_files;  // whose newest line comes first
+  std::deque<Event> events;                // in order of time
+  std::vector<ErrorTemplate> error_templates;
+  std::deque<ErrorRun> errors;  // in order of their start
   std::map<Node, NodeLog> nodes;
   keys::Values ensemble_settings;
   std::map<std::string, TopicShape, std::less<>> topics;
@@ -173,9 +220,13 @@ struct Logs {
   Millis resolution = 1;            // of the least precise timestamps
   std::int32_t earlier_epoch = -1;  // of the last KRaft leader that was elected before the selected period
   std::uint64_t lines = 0;
+  std::uint64_t lines_of_other_processes = 0;
   std::vector<std::string> notes;
+  std::vector<std::string> gaps;  // what is missing or was not read; any of them rules out an all-clear
   std::optional<std::pair<std::string, Citation>> cluster_id;  // the first one
   std::optional<Citation> other_cluster_id;
+  std::map<std::string, std::pair<Millis, Millis>>
+      cluster_periods;  // by id: the first and the last line that states it
 
   /// "FILE:LINE".
   [[nodiscard]] std::string cite(Citation source) const {
@@ -183,7 +234,11 @@ struct Logs {
   }
 };
 
-/// Orders the events and the activity, and sets the period of the logs.
+/// Orders the events, the errors and the activity, and sets the period of the logs.
 void put_in_order(Logs& logs);
+/// Adds to all times of these nodes, and restores the order.
+void shift_times(Logs& logs, const std::map<Node, Millis>& shifts);
+/// The error that best explains why a node exited at that line; null if it logged none shortly before.
+[[nodiscard]] const ErrorRun* cause_of_exit(const Logs& logs, Node node, Millis at, Citation source);
 
 }  // namespace kraftsim::incident

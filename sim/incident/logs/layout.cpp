@@ -1,11 +1,11 @@
 // Collectors wrap the application's line, so their prefixes are removed first. The application's time is preferred,
-// and the collector's supplies its zone. JSON is scanned, not parsed: only a few top-level fields matter, and a line
-// may have been cut.
+// and the collector's supplies its zone.
 #include "sim/incident/logs/layout.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "sim/ops/text_lines.hpp"
 
@@ -16,13 +16,77 @@ using namespace tools::lines;
 
 constexpr std::size_t kLongestPrefix = 160;
 
-template <std::size_t N> bool is_one_of(std::string_view word, const std::array<std::string_view, N>& words) {
-  return std::ranges::find(words, word) != words.end();
+constexpr std::size_t kLongestHeader = 96;  // from the time to the level
+
+constexpr std::array<std::string_view, 6> kLevelNames{"", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"};
+
+bool has_level(std::string_view text) { return find_level(text).first != Level::kUnknown; }
+
+Level level_named(std::string_view name) {
+  std::string capitals(name.substr(0, kLongestHeader));
+  for (char& c : capitals) c = static_cast<char>(c & ~('a' ^ 'A'));
+  return find_level(capitals).first;
 }
 
-bool has_level(std::string_view text) {
-  constexpr std::array<std::string_view, 6> kLevels{"INFO", "WARN", "ERROR", "DEBUG", "TRACE", "FATAL"};
-  return std::ranges::any_of(kLevels, [&](std::string_view level) { return contains(text, level); });
+bool is_class_name(std::string_view word) {
+  return !word.empty() && is_letter(word.front()) && std::ranges::all_of(word, [](char c) {
+    return is_letter(c) || is_digit(c) || c == '.' || c == '$' || c == '_';
+  });
+}
+
+struct Parts {
+  std::string_view logger;
+  std::string_view message;
+};
+
+/// Kafka's "INFO message (logger)", which Strimzi follows with " [thread]".
+std::optional<Parts> with_logger_last(std::string_view text) {
+  if (text.ends_with(']')) text = text.substr(0, text.rfind(") [") + 1);
+  const std::size_t open = text.ends_with(')') ? text.rfind('(') : kNowhere;
+  if (open == kNowhere || (open > 0 && text[open - 1] != ' ')) return std::nullopt;
+  const std::string_view logger = text.substr(open + 1, text.size() - open - 2);
+  if (!contains(logger, ".") || !is_class_name(logger)) return std::nullopt;
+  return Parts{logger, text.substr(0, open)};
+}
+
+/// "[thread] Logger:12 - message", "[thread:Logger@12] - message" or "a.b.Logger: message".
+std::optional<Parts> with_logger_first(std::string_view text) {
+  const std::string_view start = text.substr(0, 2 * kLongestPrefix);
+  for (const std::string_view separator : {" - ", ": "}) {
+    const std::size_t end = start.find(separator);
+    if (end == kNowhere) continue;
+    const std::string_view head = trim(start.substr(0, end));
+    std::string_view logger = head.substr(head.rfind(' ') + 1);
+    const std::string_view before = trim(head.substr(0, head.size() - logger.size()));
+    const std::size_t at_sign = logger.ends_with(']') ? logger.rfind('@') : kNowhere;
+    if (at_sign != kNowhere) {
+      logger = logger.substr(0, at_sign);
+      logger.remove_prefix(logger.rfind(':') + 1);
+    } else if (before.empty() || before.ends_with(']')) {
+      logger = logger.substr(0, logger.find(':'));
+      if (!contains(logger, ".") && (before.empty() || separator != " - ")) continue;
+    } else {
+      continue;
+    }
+    if (is_class_name(logger) && !logger.ends_with("Exception") && !logger.ends_with("Error"))
+      return Parts{logger, text.substr(end + separator.size())};
+  }
+  return std::nullopt;
+}
+
+/// `text` follows the level.
+Parts parts_of(std::string_view text) {
+  text = trim(text.substr(text.starts_with(']') ? 1 : 0));
+  if (const std::optional<Parts> parts = with_logger_last(text)) return *parts;
+  return with_logger_first(text).value_or(Parts{{}, text});
+}
+
+/// A collector that ships each line of a stack trace as an entry gives it a time too.
+bool continues_record(std::string_view message) {
+  const std::string_view word = message.substr(0, message.find_first_of(": "));
+  return word.empty() || message.starts_with('\t') || message.starts_with("Caused by: ") ||
+         message.starts_with("at ") ||
+         (contains(word, ".") && is_class_name(word) && (word.ends_with("Exception") || word.ends_with("Error")));
 }
 
 std::string_view without_escapes(std::string_view line, std::string& buffer) {
@@ -80,108 +144,8 @@ void take_envelope(std::string_view& line, LogLine& parsed) {
   if (const std::string_view unit = take_journal_source(line); !unit.empty()) parsed.source = unit;
 }
 
-/// The length of the JSON value at the start of `text`.
-std::size_t value_length(std::string_view text) {
-  int depth = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (c == '"') {
-      for (++i; i < text.size() && text[i] != '"'; ++i) i += text[i] == '\\' ? 1U : 0U;
-      if (depth == 0) return std::min(text.size(), i + 1);
-    } else if (c == '{' || c == '[') {
-      ++depth;
-    } else if ((c == '}' || c == ']' || c == ',') && depth == 0) {
-      return i;
-    } else if (c == '}' || c == ']') {
-      --depth;
-    }
-  }
-  return text.size();
-}
-
-std::string_view unquoted(std::string_view value) {
-  if (consume(value, "\"") && value.ends_with('"')) value.remove_suffix(1);
-  return value;
-}
-
-std::string_view unescaped(std::string_view text, std::string& buffer) {
-  if (text.find('\\') == kNowhere) return text;
-  buffer.clear();
-  while (!text.empty()) {
-    buffer += take_until(text, '\\');
-    if (text.empty()) break;
-    const char kind = text.front();
-    text.remove_prefix(1);
-    unsigned code = static_cast<unsigned char>(kind == 'n' || kind == 'r' ? '\n' : kind == 't' ? '\t' : kind);
-    if (kind == 'u' && text.size() >= 4) {
-      const std::string_view digits = text.substr(0, 4);
-      std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
-      text.remove_prefix(4);
-    }
-    buffer += code < 0x80 ? static_cast<char>(code) : '?';
-  }
-  return buffer;
-}
-
-std::int64_t leading_integer(std::string_view text) {
-  text = trim(text);
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-/// An ISO 8601 text, Log4j's "instant", or a number of seconds or their fractions since the epoch.
-std::optional<Timestamp> json_time(std::string_view value) {
-  constexpr Millis kYear2000 = 946'684'800'000;
-  constexpr Millis kYear2100 = 4'102'444'800'000;
-  if (const std::optional<Timestamp> stamp = parse_timestamp(value)) return stamp;
-  const auto field = [&](std::string_view name) { return leading_integer(after(after(value, name), ":")); };
-  Millis time = value.starts_with('{') ? field("epochSecond") : leading_integer(value);
-  if (time > 0 && time < kYear2100 / kSecond) {
-    const std::string fraction = std::string(after(value, ".").substr(0, 3)) + "000";
-    time = time * kSecond + field("nanoOfSecond") / 1'000'000 + leading_integer(fraction.substr(0, 3));
-  }
-  while (time >= kYear2100) time /= 1000;
-  if (time < kYear2000) return std::nullopt;
-  return Timestamp{.local = time, .offset = 0, .has_fraction = true};
-}
-
-/// Returns whether the message is a line of the application that a collector has wrapped.
-bool read_json(std::string_view line, LogLine& parsed, std::string& buffer) {
-  constexpr std::array<std::string_view, 7> kTimes{"@timestamp", "timestamp",           "time", "ts", "instant",
-                                                   "timeMillis", "__REALTIME_TIMESTAMP"};
-  constexpr std::array<std::string_view, 6> kExceptions{"exception",         "thrown",    "stack_trace", "throwable",
-                                                        "error.stack_trace", "stacktrace"};
-  constexpr std::array<std::string_view, 4> kSources{"_HOSTNAME", "source_host", "hostname", "pod"};
-  bool is_wrapped = false;
-  parsed.text = {};
-  for (line = trim(line.substr(1)); line.starts_with('"'); line = trim(line)) {
-    const std::size_t key_length = value_length(line);
-    const std::string_view key = unquoted(line.substr(0, key_length));
-    line = trim(after(line.substr(key_length), ":"));
-    const std::size_t length = value_length(line);
-    const std::string_view value = unquoted(line.substr(0, length));
-    line = after(line.substr(length), ",");
-    if (key == "message" || key == "msg" || key == "log" || key == "MESSAGE") {
-      if (value.starts_with("{\"")) continue;  // an object, as in the Elastic Common Schema
-      parsed.text = unescaped(value, buffer);
-      is_wrapped = key == "log" || key == "MESSAGE";
-    } else if (is_one_of(key, kTimes)) {
-      if (const std::optional<Timestamp> stamp = json_time(value)) parsed.stamp = stamp;
-    } else if (key == "logger_name" || key == "loggerName" || key == "logger") {
-      parsed.logger = value;
-    } else if (is_one_of(key, kExceptions)) {
-      parsed.exception = value;
-    } else if (is_one_of(key, kSources) && parsed.source.empty()) {
-      parsed.source = value.substr(0, kLongestPrefix);
-    }
-  }
-  return is_wrapped;
-}
-
 /// Returns the text before the application's time, which `parsed` then has. None if there is no such time.
 std::optional<std::string_view> take_own_time(LogLine& parsed) {
-  constexpr Millis kZoneStep = 15 * kMinute;
   const std::string_view start = parsed.text.substr(0, kLongestPrefix);
   if (start.starts_with('\t')) return std::nullopt;
   for (std::size_t at = start.find("20"); at != kNowhere; at = start.find("20", at + 1)) {
@@ -189,11 +153,12 @@ std::optional<std::string_view> take_own_time(LogLine& parsed) {
     if (!stamp) continue;
     const std::string_view before = start.substr(0, at);
     const std::string_view rest = parsed.text.substr(at + stamp->length);
-    const bool level_is_first = has_level(before);
-    if (level_is_first ? parsed.stamp.has_value() : !has_level(rest.substr(0, 96))) return std::nullopt;
+    const Level first_level = find_level(before).first;
+    const bool level_is_first = first_level != Level::kUnknown;
+    if (level_is_first ? parsed.stamp.has_value() : !has_level(rest.substr(0, kLongestHeader))) return std::nullopt;
+    parsed.level = first_level;
     if (!stamp->offset && parsed.stamp && parsed.stamp->offset) {
-      const Millis difference = stamp->local - (parsed.stamp->local - *parsed.stamp->offset);
-      stamp->offset = (difference + (difference < 0 ? -kZoneStep : kZoneStep) / 2) / kZoneStep * kZoneStep;
+      stamp->offset = nearest_zone_offset(stamp->local - (parsed.stamp->local - *parsed.stamp->offset));
     }
     if (stamp->has_fraction || !parsed.stamp) parsed.stamp = stamp;
     parsed.text = rest;
@@ -211,20 +176,88 @@ std::string_view source_in(std::string_view prefix) {
 
 }  // namespace
 
-LogLine LayoutParser::parse(std::string_view line) {
-  LogLine parsed;
-  line = without_escapes(line, plain_);
-  take_envelope(line, parsed);
-  parsed.text = line;
-  for (std::string* buffer : {&message_, &inner_message_}) {
-    if (parsed.text.starts_with('{') && !read_json(parsed.text, parsed, *buffer)) return parsed;
+std::string_view level_name(Level level) { return kLevelNames.at(static_cast<std::size_t>(level)); }
+
+std::pair<Level, std::size_t> find_level(std::string_view text) {
+  const auto is_in_word = [](char c) { return is_letter(c) || c == '_'; };
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (!is_in_word(text[at])) continue;
+    const std::size_t start = at;
+    while (at < text.size() && is_in_word(text[at])) ++at;
+    std::string_view word = text.substr(start, at - start);
+    word = word == "TRACE" ? "DEBUG" : word == "WARNING" ? "WARN" : word == "SEVERE" ? "ERROR" : word;
+    const auto* const known = std::ranges::find(kLevelNames, word);
+    if (known != kLevelNames.end()) return {static_cast<Level>(known - kLevelNames.begin()), at};
   }
-  if (const std::optional<std::string_view> prefix = take_own_time(parsed)) {
-    if (parsed.source.empty()) parsed.source = source_in(*prefix);
-  } else if (!has_level(parsed.text.substr(0, 32))) {
-    parsed.stamp.reset();
+  return {Level::kUnknown, 0};
+}
+
+std::string_view message_of(const LogLine& line) {
+  const auto [level, end] = find_level(line.text.substr(0, kLongestHeader));
+  const std::string_view before = line.text.substr(0, end);
+  const bool is_header = level == line.level && std::ranges::count(before, ' ') <= 4;
+  return trim(parts_of(line.text.substr(is_header ? end : 0)).message);
+}
+
+void LayoutParser::add_line(std::string_view text, std::uint32_t number) { add_text(text, {.number = number}, 0); }
+
+void LayoutParser::add_text(std::string_view text, LogLine line, std::size_t depth) {
+  std::string nested_plain;
+  text = without_escapes(text, depth == 0 ? plain_ : nested_plain);
+  const std::string_view outer_source = line.source;
+  take_envelope(text, line);
+  if (!outer_source.empty()) line.source = outer_source;
+  if (text.starts_with('{') && depth < rows_.size()) {
+    Row& row = rows_.at(depth);
+    row.clear();
+    scan_json(text, row);
+    if (row.has(Field::kMessage)) return add_row(row, line, depth + 1);
   }
-  return parsed;
+  const Level stated = std::exchange(line.level, Level::kUnknown);
+  line.text = text;
+  if (const std::optional<std::string_view> prefix = take_own_time(line)) {
+    if (line.source.empty()) line.source = source_in(*prefix);
+  } else if (stated != Level::kUnknown) {
+    line.level = stated;
+  } else if (!has_level(text.substr(0, 32)) || text.starts_with('\t')) {
+    line.stamp.reset();
+  }
+  if (line.stamp) {
+    std::size_t header = 0;
+    if (line.level == Level::kUnknown) std::tie(line.level, header) = find_level(line.text.substr(0, kLongestHeader));
+    if (line.logger.empty()) line.logger = parts_of(line.text.substr(header)).logger;
+  }
+  handler_(line);
+}
+
+void LayoutParser::add_continuations(std::string_view text, LogLine line) {
+  line.stamp.reset();
+  while (!text.empty()) {
+    line.text = take_until(text, '\n');
+    if (!line.text.empty()) handler_(line);
+  }
+}
+
+void LayoutParser::add_row(const Row& row, LogLine line, std::size_t depth) {
+  const std::string source = line.source.empty() ? row.source() : std::string(line.source);
+  line.source = source;
+  if (row.stamp()) line.stamp = row.stamp();
+  std::string_view rest = row.get(Field::kMessage);
+  const std::string_view first = take_until(rest, '\n');
+  LogLine record = line;
+  record.logger = row.get(Field::kLogger);
+  if (!row.is_raw() && !continues_record(first) && !first.starts_with('{')) {
+    record.level = level_named(row.get(Field::kLevel));
+    // Without a level, it is a record of a structured log unless other entries are whole lines.
+    if (record.level == Level::kUnknown && !has_whole_lines_ && !has_level(first.substr(0, kLongestPrefix)))
+      record.level = Level::kInfo;
+  }
+  has_whole_lines_ |= first.starts_with("[20") || first.starts_with("20");
+  add_text(first, record, depth);
+  add_continuations(rest, line);
+  if (row.has(Field::kExceptionClass) && !row.has(Field::kTrace))
+    add_continuations(fmt::format("{}: {}", row.get(Field::kExceptionClass), row.get(Field::kExceptionMessage)), line);
+  add_continuations(row.get(Field::kTrace), line);
 }
 
 }  // namespace kraftsim::incident

@@ -1,16 +1,19 @@
-// zlib reads plain and compressed files alike. UTF-16 is reduced to ASCII, which is all that the patterns need.
+// Each layer of compression or archive pulls chunks from the one around it, so nothing is written to disk. No exception
+// may pass through libarchive: a layer that fails ends its data, and the failure is reported afterwards.
 #include "sim/incident/logs/log_files.hpp"
 
+#include <archive.h>
+#include <archive_entry.h>
 #include <fmt/format.h>
-#include <unistd.h>
 #include <zlib.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <memory>
-#include <optional>
 #include <set>
+#include <utility>
 
 #include "sim/ops/log_file.hpp"
 #include "sim/support/machine/input_registry.hpp"
@@ -22,34 +25,185 @@ namespace fs = std::filesystem;
 using namespace std::string_view_literals;
 
 constexpr std::size_t kMostFiles = 100'000;
-constexpr std::size_t kLongestLine = 64 << 10;
-constexpr unsigned kChunk = 256 << 10;
+constexpr int kMostLayers = 6;  // three nested .tar.gz files
+constexpr int kGibibyteShift = 30;
+constexpr std::uint64_t kMostUnpacked = std::uint64_t{64} << kGibibyteShift;  // of one file, over all its layers
 
-bool is_other_archive(std::string_view start) {
-  constexpr std::array kSignatures{"PK\x03\x04"sv, "\x28\xB5\x2F\xFD"sv, "\xFD\x37zXZ"sv, "BZh9"sv,
-                                   "\x04\x22\x4D\x18"sv};
+constexpr std::string_view kGzipSignature = "\x1F\x8B";
+
+bool is_archive(std::string_view start) {
   constexpr std::size_t kTarSignatureAt = 257;
-  return std::ranges::any_of(kSignatures, [&](std::string_view signature) { return start.starts_with(signature); }) ||
-         start.substr(std::min(start.size(), kTarSignatureAt)).starts_with("ustar");
+  const std::string_view signature = start.substr(std::min(start.size(), kTarSignatureAt), 6);
+  return start.starts_with("PK\x03\x04") || signature == "ustar\0"sv || signature == "ustar ";
 }
 
-/// A log that was rotated by copying and truncating begins with a run of zero bytes.
-bool is_binary(std::string_view start) {
-  start.remove_prefix(std::min(start.size(), start.find_first_not_of('\0')));
-  return std::ranges::count_if(start.substr(0, 256), [](char c) { return static_cast<unsigned char>(c) < '\t'; }) > 2;
-}
-
-/// Passes on the complete lines of `text`, and leaves the start of the last one in it.
-void take_lines(std::string& text, char separator, const std::function<void(std::string_view)>& each) {
-  std::string_view rest = text;
-  for (std::size_t end = rest.find(separator); end != std::string_view::npos; end = rest.find(separator)) {
-    std::string_view line = rest.substr(0, std::min(end, kLongestLine));
-    while (line.ends_with('\r')) line.remove_suffix(1);
-    each(line);
-    rest.remove_prefix(end + 1);
+/// Empty if it is none that is known.
+std::string_view unsupported_format(std::string_view start) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kSignatures{{{"\x28\xB5\x2F\xFD", "zstd"},
+                                                                                      {"\xFD\x37zXZ", "xz"},
+                                                                                      {"BZh9", "bzip2"},
+                                                                                      {"\x04\x22\x4D\x18", "LZ4"},
+                                                                                      {"7z\xBC\xAF", "7-Zip"},
+                                                                                      {"Rar!\x1A", "RAR"}}};
+  for (const auto& [signature, name] : kSignatures) {
+    if (start.starts_with(signature)) return name;
   }
-  text = std::string(rest.substr(0, kLongestLine));
+  return {};
 }
+
+/// Decompresses one or more concatenated gzip streams.
+class Inflater {
+ public:
+  explicit Inflater(Chunks input) : input_(std::move(input)) {
+    constexpr int kGzipWindow = MAX_WBITS + 16;
+    is_corrupt_ = inflateInit2(&stream_, kGzipWindow) != Z_OK;
+  }
+  Inflater(const Inflater&) = delete;
+  Inflater& operator=(const Inflater&) = delete;
+  ~Inflater() { inflateEnd(&stream_); }
+
+  [[nodiscard]] bool is_corrupt() const { return is_corrupt_; }
+
+  std::string_view next() {
+    stream_.next_out = reinterpret_cast<Bytef*>(output_.data());
+    stream_.avail_out = static_cast<uInt>(output_.size());
+    while (!is_corrupt_ && stream_.avail_out > 0) {
+      if (stream_.avail_in == 0) {
+        const std::string_view chunk = input_();
+        stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(chunk.data()));  // zlib does not write to it
+        stream_.avail_in = static_cast<uInt>(chunk.size());
+      }
+      if (is_between_streams_ && (stream_.avail_in == 0 || *stream_.next_in == 0)) break;  // zeros are padding
+      const int status = inflate(&stream_, Z_NO_FLUSH);
+      is_between_streams_ = status == Z_STREAM_END;
+      is_corrupt_ = (is_between_streams_ ? inflateReset(&stream_) : status) != Z_OK;
+    }
+    return {output_.data(), output_.size() - stream_.avail_out};
+  }
+
+ private:
+  Chunks input_;
+  z_stream stream_{};
+  std::string output_ = std::string(kFirstChunk, '\0');
+  bool is_between_streams_ = false;
+  bool is_corrupt_ = false;
+};
+
+/// Unpacks one file that is on disk.
+class Unpacker {
+ public:
+  explicit Unpacker(const Unpacking& unpacking) : unpacking_(unpacking) {}
+
+  bool read_file(const InputFile& file) {
+    const auto unreadable = [&](int code) {
+      return tools::FileError(
+          fmt::format("{}: cannot be read: {}", file.path.string(), std::generic_category().message(code)));
+    };
+    const std::unique_ptr<std::FILE, int (*)(std::FILE*)> opened(
+        file.path == "-" ? nullptr : std::fopen(file.path.c_str(), "rb"), std::fclose);
+    std::FILE* const input = file.path == "-" ? stdin : opened.get();
+    if (input == nullptr) throw unreadable(errno);
+    scenario::register_input_file(file.path);
+    std::string buffer(kFirstChunk, '\0');
+    int error = 0;
+    const Chunks chunks = [&] {
+      if (error != 0 || std::feof(input) != 0) return std::string_view();
+      const std::size_t size = std::fread(buffer.data(), 1, buffer.size(), input);
+      if (std::ferror(input) != 0) error = errno;
+      consumed_ += size;
+      return std::string_view(buffer).substr(0, size);
+    };
+    read_layer(file, chunks, 0);
+    if (error != 0) throw unreadable(error);
+    if (unpacked_ > kMostUnpacked) {
+      throw tools::FileError(fmt::format("{}: expected at most {} GiB after unpacking; extract the relevant files",
+                                         file.path.string(), kMostUnpacked >> kGibibyteShift));
+    }
+    return !is_stopped_;
+  }
+
+ private:
+  [[nodiscard]] bool has_ended() const { return is_stopped_ || unpacked_ > kMostUnpacked; }
+
+  void refuse(const InputFile& file, const std::string& problem) const {
+    if (has_ended()) return;
+    if (file.is_named) throw tools::FileError(fmt::format("{}: {}", file.path.string(), problem));
+    unpacking_.on_problem(file.path, problem);
+  }
+
+  void read_layer(const InputFile& file, const Chunks& input, int depth) {
+    const auto pull = [&] {
+      is_stopped_ = is_stopped_ || !unpacking_.on_progress(consumed_);
+      const std::string_view chunk = has_ended() ? std::string_view() : input();
+      if (depth > 0) unpacked_ += chunk.size();
+      return chunk;
+    };
+    std::string start;
+    for (std::string_view chunk; start.size() < kFirstChunk && !(chunk = pull()).empty();) start += chunk;
+    bool is_first = true;
+    const Chunks chunks = [&] {
+      if (std::exchange(is_first, false)) return std::string_view(start);
+      return start.size() < kFirstChunk ? std::string_view() : pull();
+    };
+    const bool is_gzip = start.starts_with(kGzipSignature);
+    if (const std::string_view format = unsupported_format(start); !format.empty()) {
+      refuse(file, fmt::format("expected text, gzip, zip or tar, got {}; extract it first", format));
+    } else if (!is_gzip && !is_archive(start)) {
+      unpacking_.read(file, chunks);
+    } else if (depth == kMostLayers) {
+      refuse(file, fmt::format("expected at most {} layers of archives and compression", kMostLayers));
+    } else if (is_gzip) {
+      Inflater inflater(chunks);
+      read_layer(file, [&] { return inflater.next(); }, depth + 1);
+      if (inflater.is_corrupt())
+        unpacking_.on_problem(file.path, "the gzip data is incomplete or corrupt; only its start was read");
+    } else {
+      read_archive(file, chunks, depth);
+    }
+  }
+
+  void read_archive(const InputFile& file, Chunks input, int depth) {
+    const std::unique_ptr<archive, int (*)(archive*)> reader(archive_read_new(), archive_read_free);
+    archive_read_support_format_tar(reader.get());
+    archive_read_support_format_zip_streamable(reader.get());
+    const auto supply = [](archive*, void* chunks, const void** data) {
+      const std::string_view chunk = (*static_cast<Chunks*>(chunks))();
+      *data = chunk.data();
+      return static_cast<la_ssize_t>(chunk.size());
+    };
+    const auto failure = [&](std::string_view consequence) {
+      const char* const reason = archive_error_string(reader.get());
+      return fmt::format("the archive is incomplete, corrupt or encrypted ({}); {}",
+                         reason != nullptr ? reason : "no detail", consequence);
+    };
+    std::string buffer(kFirstChunk, '\0');
+    int status = archive_read_open(reader.get(), &input, nullptr, supply, nullptr);
+    for (archive_entry* entry = nullptr; status >= ARCHIVE_WARN && !has_ended();) {
+      status = archive_read_next_header(reader.get(), &entry);
+      if (status == ARCHIVE_EOF) return;
+      if (status < ARCHIVE_WARN || archive_entry_filetype(entry) != AE_IFREG) continue;
+      if (++members_ > kMostFiles)
+        throw tools::FileError(fmt::format("{}: expected at most {} files in it", file.path.string(), kMostFiles));
+      const char* const name = archive_entry_pathname(entry);
+      const fs::path member = name != nullptr ? name : fmt::format("(member {})", members_);
+      const fs::path path = file.path / member.lexically_normal().relative_path();
+      la_ssize_t size = 1;
+      const Chunks chunks = [&] {
+        if (size > 0) size = archive_read_data(reader.get(), buffer.data(), buffer.size());
+        return std::string_view(buffer).substr(0, static_cast<std::size_t>(std::max<la_ssize_t>(size, 0)));
+      };
+      read_layer({path}, chunks, depth + 1);
+      if (size < 0) unpacking_.on_problem(path, failure("the rest of this file was not read"));
+    }
+    unpacking_.on_problem(file.path, failure("its remaining files were not read"));
+  }
+
+  const Unpacking& unpacking_;
+  std::uint64_t consumed_ = 0;
+  std::uint64_t unpacked_ = 0;
+  std::size_t members_ = 0;
+  bool is_stopped_ = false;
+};
 
 }  // namespace
 
@@ -87,41 +241,6 @@ std::vector<InputFile> find_files(const std::vector<std::string>& paths) {
   return files;
 }
 
-ReadResult stream_lines(const InputFile& file, const std::function<void(std::string_view)>& each,
-                        const ReadProgress& progress) {
-  const auto unreadable = [&] {
-    return tools::FileError(
-        fmt::format("{}: cannot be read: {}", file.path.string(), std::generic_category().message(errno)));
-  };
-  const std::unique_ptr<gzFile_s, int (*)(gzFile)> input(
-      file.path == "-" ? gzdopen(dup(STDIN_FILENO), "rb") : gzopen(file.path.c_str(), "rb"), gzclose);
-  if (!input) throw unreadable();
-  scenario::register_input_file(file.path);
-  gzbuffer(input.get(), kChunk);
-  std::string chunk;
-  std::string text;
-  std::optional<char> separator;
-  int status = Z_OK;
-  for (bool is_first = true;; is_first = false) {
-    chunk.resize(kChunk);
-    chunk.resize(static_cast<std::size_t>(std::max(0, gzread(input.get(), chunk.data(), kChunk))));
-    if (status == Z_OK) gzerror(input.get(), &status);  // since zlib 1.3.2, the next read clears a truncation error
-    if (chunk.empty()) break;
-    if (is_first) {
-      const bool is_wide = chunk.starts_with("\xFF\xFE") || chunk.starts_with("\xFE\xFF");
-      if (is_other_archive(chunk)) return ReadResult::kOtherArchive;
-      if (!is_wide && is_binary(chunk)) return ReadResult::kBinary;
-      chunk.erase(0, is_wide ? 2 : chunk.starts_with("\xEF\xBB\xBF") ? 3 : 0);
-    }
-    if (chunk.find('\0') != std::string::npos) std::erase(chunk, '\0');
-    if (!separator && chunk.find_first_of("\r\n") != std::string::npos)
-      separator = chunk.find('\n') == std::string::npos ? '\r' : '\n';
-    take_lines(text += chunk, separator.value_or('\n'), each);
-    if (!progress(static_cast<std::uint64_t>(std::max<z_off_t>(0, gzoffset(input.get()))))) return ReadResult::kStopped;
-  }
-  if (status == Z_ERRNO) throw unreadable();
-  if (!text.empty()) take_lines(text += '\n', '\n', each);
-  return status == Z_OK ? ReadResult::kComplete : ReadResult::kTruncated;
-}
+bool unpack(const InputFile& file, const Unpacking& unpacking) { return Unpacker(unpacking).read_file(file); }
 
 }  // namespace kraftsim::incident

@@ -1,5 +1,5 @@
-// Finds the files of an incident and streams their lines, whether or not they are compressed with gzip.
-// It must not know what a line means.
+// Finds the files of an incident, and unpacks those that are compressed or are archives.
+// It must not know what a file contains.
 #pragma once
 
 #include <cstdint>
@@ -13,17 +13,26 @@ namespace kraftsim::incident {
 
 struct InputFile {
   std::filesystem::path path;  // "-" is standard input
-  bool is_named = false;       // by the user, and not found in a directory
+  bool is_named = false;       // by the user, and not found in a directory or an archive
   std::uint64_t bytes = 0;
 };
 /// The files in order of name, each once. Throws tools::FileError.
 [[nodiscard]] std::vector<InputFile> find_files(const std::vector<std::string>& paths);
 
-/// Receives the number of bytes of the file that have been consumed, and returns whether to continue.
-using ReadProgress = std::function<bool(std::uint64_t bytes)>;
-enum class ReadResult : std::uint8_t { kComplete, kTruncated, kBinary, kOtherArchive, kStopped };
-/// Lines have no line ending, and are cut after 64 KiB. Throws tools::FileError.
-[[nodiscard]] ReadResult stream_lines(const InputFile& file, const std::function<void(std::string_view)>& each,
-                                      const ReadProgress& progress);
+/// Returns the next part of a file, which is valid until the next call. It is empty only at the end.
+using Chunks = std::function<std::string_view()>;
+/// The first part has at least this size, unless it is the whole file.
+inline constexpr std::size_t kFirstChunk = 256 << 10;
+
+struct Unpacking {
+  /// Receives each plain file. The path of a member continues that of its archive: "logs.zip/node-1/server.log".
+  std::function<void(const InputFile&, const Chunks&)> read;
+  /// Receives the reason why all or the rest of a file was not read.
+  std::function<void(const std::filesystem::path&, const std::string&)> on_problem;
+  /// Receives the number of bytes of the outermost file that have been consumed, and returns whether to continue.
+  std::function<bool(std::uint64_t)> on_progress;
+};
+/// Returns false if it was stopped. Throws tools::FileError, also if a limit is exceeded or a named file is unusable.
+[[nodiscard]] bool unpack(const InputFile& file, const Unpacking& unpacking);
 
 }  // namespace kraftsim::incident

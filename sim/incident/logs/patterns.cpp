@@ -113,6 +113,9 @@ constexpr ContextForm kContexts[] = {
     {"BrokerServer id=", "", true},
     {"BrokerLifecycleManager id=", "", true},
     {"KafkaServer id=", "", true},
+    {"Kafka Server ", "", true},
+    {"GroupMetadataManager brokerId=", "", true},
+    {"GroupCoordinator ", "", true},
     {"ReplicaFetcher replicaId=", "", true},
     {"ReplicaManager broker=", "", true},
     {"Partition ", " broker=", true},
@@ -149,7 +152,10 @@ Context context_of(std::string_view text) {
     for (const ContextForm& form : kContexts) {
       if (!inside.starts_with(form.start)) continue;
       std::string_view id = after(inside.substr(form.start.size()), form.before_id);
-      if (take_number(id, context.node.id)) return {context.node, form.is_broker, form.is_controller, form.is_raft};
+      if (!take_number(id, context.node.id)) continue;
+      // Before Kafka 1.0, the controller of ZooKeeper mode wrote "[Controller 1]:".
+      const bool is_old = form.is_controller && text.substr(inside.size()).starts_with("]:");
+      return {context.node, form.is_broker || is_old, form.is_controller && !is_old, form.is_raft};
     }
   }
   return {};

@@ -21,6 +21,7 @@ enum class Speaker : std::uint8_t {
   kZookeeperClient,
   kZookeeperServer,
   kAnyServer,
+  kAnyProcess,  // Kafka's tools log it too
 };
 
 /// In `text`, '*' skips to the next literal text. {peer}, {self}, {epoch}, {value} and {hex} are numbers, {name} is a

@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <ranges>
 
-#include "sim/incident/logs/log_files.hpp"
+#include "sim/incident/logs/file_lines.hpp"
+#include "sim/incident/logs/second_processes.hpp"
+#include "sim/incident/logs/source.hpp"
 #include "sim/ops/config/properties.hpp"
 #include "sim/ops/config/release.hpp"
 #include "sim/ops/limits.hpp"
@@ -21,7 +23,7 @@ namespace fs = std::filesystem;
 using namespace tools::lines;
 using enum EventType;
 
-constexpr std::size_t kMostRecords = 2'000'000;  // events and periods of activity, at most 48 bytes each
+constexpr std::size_t kMostRecords = 2'000'000;  // events, errors and periods of activity, at most 48 bytes each
 constexpr std::size_t kMostStreams = 100'000;
 
 /// The streams of one directory that have the same prefix belong to one node, unless their lines say otherwise.
@@ -45,6 +47,12 @@ std::optional<std::int32_t> number_in(std::string_view name) {
   if (last == kNowhere) return std::nullopt;
   const std::size_t first = name.find_last_not_of("0123456789", last) + 1;
   return tools::to_number<std::int32_t>(name.substr(first, last + 1 - first));
+}
+
+/// Other files without dates, such as notes and scripts, are not searched for errors.
+bool has_name_of_log(const InputFile& file) {
+  const std::string name = file.path.filename().string();
+  return file.is_named || contains(name, ".log") || contains(name, ".out") || contains(name, ".err");
 }
 
 /// Brokers and voters that only appear in the lines of other nodes.
@@ -73,38 +81,40 @@ class LogReader {
     logs_.newest_release = kNewestRelease;
   }
 
-  /// Returns false if it was stopped.
-  bool read(const InputFile& file, const ReadProgress& progress) {
-    if (file.path.extension() == ".properties" || file.path.extension() == ".cfg") {
-      read_settings(file.path);
-      return true;
-    }
-    Citation source{.file = static_cast<std::uint32_t>(logs_.files.size())};
-    logs_.files.push_back(file.path == "-" ? "(standard input)" : file.path.string());
-    std::map<std::string, Stream, std::less<>> streams;
-    auto current = streams.end();
-    const ReadResult result = stream_lines(
-        file,
-        [&](std::string_view text) {
-          ++source.line;
-          const LogLine line = layout_.parse(text);
-          if (current == streams.end() || (current->first != line.source && (line.stamp || !line.source.empty()))) {
-            current = streams.find(line.source);
-            if (current == streams.end() && !line.stamp) return;
-            if (current == streams.end())
-              current = streams.try_emplace(std::string(line.source), logs_, options_.zone, options_.period).first;
-          }
-          if (current->second.precedes_last(line) && streams_.size() < kMostStreams / 2) {
-            close(file, current->first, std::exchange(current->second, Stream(logs_, options_.zone, options_.period)));
-          }
-          records_ += current->second.add(line, source);
-          expect_within_limits(source, streams.size());
-        },
-        progress);
-    logs_.lines += source.line;
-    for (auto& [prefix, stream] : streams) close(file, prefix, std::move(stream));
-    report(file, result);
-    return result != ReadResult::kStopped;
+  void read(const InputFile& file, const Chunks& bytes) {
+    if (file.path.extension() == ".properties" || file.path.extension() == ".cfg")
+      return read_settings(file.path, bytes);
+    Citation place{.file = static_cast<std::uint32_t>(logs_.files.size())};
+    const std::string name = logs_.files.emplace_back(file.path == "-" ? "(standard input)" : file.path.string());
+    const auto new_source = [&] { return Source(logs_, catalog_, options_.zone, options_.period); };
+    std::map<std::string, Source, std::less<>> sources;
+    auto current = sources.end();
+    const FileSummary summary = read_lines(bytes, [&](const LogLine& line) {
+      place.line = line.number;
+      if (current == sources.end() || (current->first != line.source && (line.stamp || !line.source.empty()))) {
+        current = sources.find(line.source);
+        if (current == sources.end()) current = sources.emplace(line.source, new_source()).first;
+      }
+      if (current->second.precedes_last(line) && streams_.size() < kMostStreams / 2)
+        close(file, current->first, std::exchange(current->second, new_source()));
+      records_ += current->second.add(line, place);
+      expect_within_limits(place, sources.size());
+    });
+    logs_.lines += summary.lines;
+    if (summary.is_reversed) logs_.reversed_files.insert(place.file);
+    if (summary.is_binary && file.is_named) throw tools::FileError(name + ": expected a text log, got binary data");
+    const auto has_records = [](const auto& each) { return each.second.records > 0; };
+    const auto has_levels = [](const auto& each) { return each.second.undated_records > 0; };
+    const bool is_log = std::ranges::any_of(sources, has_records) || has_name_of_log(file);
+    if (!is_log) return;
+    if (!summary.problem.empty()) add_gap(name, summary.problem);
+    if (std::ranges::none_of(sources, has_records) && std::ranges::any_of(sources, has_levels))
+      add_gap(name, "its lines have levels, but no dates such as 2026-12-27 00:09:01; only its errors were read");
+    for (auto& [prefix, source] : sources) close(file, prefix, std::move(source));
+  }
+
+  void add_gap(const std::string& file, const std::string& problem) {
+    logs_.gaps.push_back(fmt::format("{}: {}.", file, problem));
   }
 
   Logs finish(const std::vector<std::string>& paths) && {
@@ -115,12 +125,15 @@ class LogReader {
       const auto& own = each.stream.span;
       if (own && (each.stream.is_kafka || each.stream.is_zookeeper))
         span = span ? std::pair(std::min(span->first, own->first), std::max(span->second, own->second)) : own;
+      has_server_lines_ |= each.stream.is_kafka || each.stream.is_zookeeper;
       adopt(each);
     }
     for (const auto& [node, settings] : configured_)
       logs_.nodes[node].settings.insert(settings.begin(), settings.end());
     put_in_order(logs_);
-    if (logs_.to == 0) refuse(paths, span);
+    const auto has_log = [](const auto& each) { return !each.second.activity.empty(); };
+    if (std::ranges::none_of(logs_.nodes, has_log) && (logs_.errors.empty() || !has_server_lines_)) refuse(paths, span);
+    separate_second_processes(logs_);
     add_named_nodes(logs_);
     if (!named_by_path_.empty())
       logs_.notes.push_back(fmt::format("These ids are taken from the names of directories, files or pods: {}.",
@@ -129,15 +142,19 @@ class LogReader {
   }
 
  private:
-  void close(const InputFile& file, const std::string& prefix, Stream stream) {
-    stream.finish();
-    streams_.push_back({{file.path.parent_path(), prefix}, file.path, std::move(stream)});
+  void close(const InputFile& file, const std::string& prefix, Source source) {
+    source.finish();
+    std::ranges::copy(source.other_errors.runs, std::back_inserter(logs_.errors));
+    for (Stream* const stream : {&source.kafka, &source.zookeeper}) {
+      if (stream->size() > 0 || stream->span || !stream->writers.empty())
+        streams_.push_back({{file.path.parent_path(), prefix}, file.path, std::move(*stream)});
+    }
   }
 
   void expect_within_limits(Citation source, std::size_t open_streams) const {
     if (records_ > kMostRecords) {
       throw tools::FileError(
-          fmt::format("{}: expected at most {} events and periods of activity in all logs; select a "
+          fmt::format("{}: expected at most {} events, errors and periods of activity in all logs; select a "
                       "shorter period with --since and --until",
                       logs_.cite(source), kMostRecords));
     }
@@ -147,20 +164,15 @@ class LogReader {
     }
   }
 
-  void report(const InputFile& file, ReadResult result) {
-    const std::string& name = logs_.files.back();
-    std::string problem;
-    if (result == ReadResult::kOtherArchive)
-      problem = "expected text or gzip, got another archive format; extract it first";
-    if (result == ReadResult::kBinary && file.is_named) problem = "expected a text log, got binary data";
-    if (file.is_named && !problem.empty()) throw tools::FileError(fmt::format("{}: {}", name, problem));
-    if (result == ReadResult::kTruncated) problem = "the gzip data is incomplete or corrupt; only its start was read";
-    if (!problem.empty()) logs_.notes.push_back(fmt::format("{}: {}.", name, problem));
-  }
-
-  void read_settings(const fs::path& path) {
-    const tools::Properties file =
-        tools::parse_properties(tools::read_input(path, tools::kMaxSettingsBytes, "properties file"));
+  void read_settings(const fs::path& path, const Chunks& bytes) {
+    std::string text;
+    for (std::string_view chunk = bytes(); !chunk.empty(); chunk = bytes()) {
+      if (std::ssize(text += chunk) <= tools::kMaxSettingsBytes) continue;
+      throw tools::FileError(
+          fmt::format("{}: expected a properties file of at most {} bytes", path.string(), tools::kMaxSettingsBytes));
+    }
+    if (!tools::is_input_text(text)) return;  // macOS adds "._NAME" to archives
+    const tools::Properties file = tools::parse_properties(tools::decode_input(path.string(), std::move(text)));
     const auto id = tools::to_number<std::int32_t>(file.value(file.contains("node.id") ? "node.id" : "broker.id"));
     const Node node{false, std::max(kUnknownId, id.value_or(kUnknownId))};
     for (const auto& [key, value] : file) {
@@ -180,18 +192,38 @@ class LogReader {
     logs_.has_zookeeper |= !file.contains("process.roles") && file.contains("zookeeper.connect");
   }
 
+  /// A single ZooKeeper server has no id, and neither has a broker that fails before it has read its configuration.
+  /// None if other nodes of the kind are named, or if several places have such logs.
+  std::optional<Node> only_node(bool is_zookeeper) {
+    if (!only_places_.contains(is_zookeeper)) {
+      std::set<Place> places;
+      for (const PlacedStream& each : streams_) {
+        if (is_zookeeper ? each.stream.is_zookeeper : each.stream.is_kafka) places.insert(each.place);
+      }
+      only_places_[is_zookeeper] = places.size() == 1 && std::ranges::none_of(logs_.nodes, [&](const auto& each) {
+                                     return each.first.is_zookeeper == is_zookeeper;
+                                   });
+      if (only_places_[is_zookeeper] && !is_zookeeper)
+        logs_.notes.emplace_back("No line states the id of the Kafka node, which is shown as 0.");
+    }
+    return only_places_[is_zookeeper] ? std::optional(Node{is_zookeeper, 0}) : std::nullopt;
+  }
+
   /// An unknown node if several wrote the stream, or if nothing identifies it.
   Node writer_of(const PlacedStream& each) {
     const Stream& stream = each.stream;
     if (!stream.writers.empty()) return stream.writers.size() == 1 ? *stream.writers.begin() : Node{};
     std::set<Node> neighbours = writers_[each.place];
     const bool is_recognised = stream.is_kafka || stream.is_zookeeper;
-    std::erase_if(neighbours, [&](Node node) { return is_recognised && node.is_zookeeper != stream.is_zookeeper; });
+    std::erase_if(neighbours, [&](Node node) {
+      return (is_recognised || !stream.events.empty()) && node.is_zookeeper != stream.is_zookeeper;
+    });
     const std::optional<std::int32_t> in_file_name =
         number_in(each.file.filename().string().substr(0, each.file.filename().string().find('.')));
     if (neighbours.size() == 1 && !(is_recognised && in_file_name && in_file_name != neighbours.begin()->id))
       return *neighbours.begin();
-    if (!is_recognised || (!in_file_name && writers_[each.place].size() > 1)) return {};
+    if (!is_recognised || (!in_file_name && neighbours.size() > 1)) return {};
+    if (const std::optional<Node> only = only_node(stream.is_zookeeper); only && !in_file_name) return *only;
     std::error_code ignored;
     const std::string folder = fs::weakly_canonical(each.file, ignored).parent_path().filename().string();
     const std::optional<std::int32_t> number = !each.place.prefix.empty() ? number_in(each.place.prefix)
@@ -225,12 +257,20 @@ class LogReader {
       if (!writer.is_known())
         logs_.nodes[event.node].activity.push_back({event.at, event.at, event.source, event.source});
     }
-    if (skipped > 0 && (stream.is_kafka || stream.is_zookeeper)) {
-      logs_.notes.push_back(
-          fmt::format("{}: {} of the recognised lines name no node and were skipped. Put each node's "
-                      "log in a directory that ends in its id.",
-                      label(each), skipped));
+    for (ErrorRun run : std::exchange(stream.errors.runs, {})) {
+      if (!run.node.is_known()) run.node = writer;
+      if (run.node.is_known()) logs_.nodes.try_emplace(run.node);
+      run.is_of_other_process =
+          !run.node.is_known() && !each.place.prefix.empty() && !stream.is_kafka && !stream.is_zookeeper;
+      logs_.errors.push_back(run);
     }
+    if (skipped > 0 && (stream.is_kafka || stream.is_zookeeper)) {
+      add_gap(label(each), fmt::format("{} of the recognised lines name no node and were skipped. Put each node's log "
+                                       "in a directory that ends in its id, or export it with a host or pod column",
+                                       skipped));
+    }
+    for (const Node node : writer.is_known() ? std::set{writer} : stream.writers)
+      logs_.nodes[node].has_server_info |= stream.log.has_server_info;
     if (!writer.is_known()) return;
     NodeLog& log = logs_.nodes[writer];
     log.is_broker |= stream.log.is_broker;
@@ -259,17 +299,19 @@ class LogReader {
     if (span) found = "no line of an identifiable node";
     throw tools::FileError(fmt::format(
         "{}{}: expected logs of Kafka or ZooKeeper servers with dates and levels, found {}{}{}", paths.front(),
-        paths.size() > 1 ? ", ..." : "", found, logs_.notes.empty() ? "" : "\n", fmt::join(logs_.notes, "\n")));
+        paths.size() > 1 ? ", ..." : "", found, logs_.gaps.empty() ? "" : "\n", fmt::join(logs_.gaps, "\n")));
   }
 
   const ReadOptions& options_;
   Logs logs_;
-  LayoutParser layout_;
+  ErrorCatalog catalog_{logs_.error_templates};
   std::deque<PlacedStream> streams_;
   std::map<Place, std::set<Node>> writers_;
   std::map<Node, keys::Values> configured_;  // by files, which may be newer than the logs
   std::map<Node, std::string> named_by_path_;
+  std::map<bool, bool> only_places_;  // by is_zookeeper
   std::size_t records_ = 0;
+  bool has_server_lines_ = false;
 };
 
 }  // namespace
@@ -282,10 +324,12 @@ std::optional<Logs> read_logs(const std::vector<std::string>& paths, const ReadO
   std::uint64_t done = 0;
   LogReader reader(options);
   for (const InputFile& file : files) {
-    const auto progress = [&](std::uint64_t bytes) {
-      return !options.on_progress || options.on_progress(done + bytes, total);
-    };
-    if (!reader.read(file, progress)) return std::nullopt;
+    const Unpacking unpacking{
+        .read = [&](const InputFile& plain, const Chunks& bytes) { reader.read(plain, bytes); },
+        .on_problem = [&](const fs::path& path, const std::string& problem) { reader.add_gap(path.string(), problem); },
+        .on_progress =
+            [&](std::uint64_t bytes) { return !options.on_progress || options.on_progress(done + bytes, total); }};
+    if (!unpack(file, unpacking)) return std::nullopt;
     done += file.bytes;
   }
   return std::move(reader).finish(paths);

@@ -17,11 +17,12 @@ using enum EventType;
 constexpr std::size_t kMostTopics = 100'000;
 constexpr std::size_t kMostPendingShrinks = 100'000;
 constexpr std::size_t kLongestTopicName = 249;
+constexpr Millis kLongestStartUp = 10 * kMinute;
 
 /// A log with only these lines may have been filtered by level.
 bool may_be_warning(EventType type) {
   return type == kConnectFailed || type == kDisconnected || type == kLeaderLost || type == kSessionTimeout ||
-         type == kSessionLost;
+         type == kSessionLost || type == kSessionInterrupted || type == kFatalError;
 }
 
 }  // namespace
@@ -34,104 +35,156 @@ void keep_setting(std::string_view key, std::string_view value, keys::Values& se
   if (number && *number >= declared->min && *number <= declared->max) settings.emplace(key, *number);
 }
 
-std::size_t Stream::add(const LogLine& line, Citation source) {
-  const std::size_t before = events.size() + log.activity.size();
-  source_ = source;
-  if (awaits_exception_) {
-    if (!line.stamp) awaits_exception_->failure = failure_in(line.text);
-    store(*std::exchange(awaits_exception_, std::nullopt));
-  }
-  if (line.stamp) {
-    now_ = zone_->to_utc(*line.stamp, now_);
-    if (!line.stamp->has_fraction) logs_->resolution = kSecond;
-    add_record(line);
-  } else if (span) {
-    add_continuation(line.text);
-  }
-  return events.size() + log.activity.size() - before;
-}
-
-bool Stream::precedes_last(const LogLine& line) const {
-  return line.stamp && zone_->to_utc(*line.stamp, now_) < now_ - 3 * kSecond;
-}
-
 void Stream::finish() {
   if (awaits_exception_) store(*std::exchange(awaits_exception_, std::nullopt));
   release_disconnects(std::numeric_limits<Millis>::max());
   latest_.clear();
   shrinking_.clear();
+  errors.latest.clear();
 }
 
-void Stream::add_record(const LogLine& line) {
+Node Stream::node_of(std::string_view text) const {
+  const Node named = context_of(text).node;
+  return named.is_known() ? named : starter_;
+}
+
+void Stream::add_activity(Millis at, Citation source) {
+  span = span ? std::pair(std::min(span->first, at), std::max(span->second, at)) : std::pair(at, at);
+  if (at < period_.since || at > period_.until) return;
+  if (log.activity.empty() || at > log.activity.back().to + kSecond / 2 || at < log.activity.back().from - kSecond) {
+    log.activity.push_back({at, at, source, source});
+  } else if (at >= log.activity.back().to) {
+    log.activity.back().to = at;
+    log.activity.back().last = source;
+  }
+}
+
+/// The first line of a start counts once a line that only a server logs has followed it.
+void Stream::track_start(const Record& record) {
+  if (starting_since_ && now_ > *starting_since_ + kLongestStartUp) {
+    starting_since_.reset();
+    starter_ = {};
+  }
+  const Pattern* const pattern = record.matches.empty() ? nullptr : record.matches.front().pattern;
+  if (pattern == nullptr || (pattern->type != kStarting && pattern->type != kFatalError &&
+                             pattern->type != kListening && pattern->type != kReady))
+    return;
+  if (pattern->speaker == Speaker::kAnyProcess) {
+    possible_start_ = Event{.at = now_, .source = source_, .type = kStarting, .detail = pattern->detail};
+    return;
+  }
+  if (pattern->type == kStarting && (pattern->detail <= 2 || possible_start_)) starter_ = {};
+  if (pattern->type == kStarting) starting_since_ = now_;
+  const std::optional<Event> start = std::exchange(possible_start_, std::nullopt);
+  // A running server can fail just after a tool has started.
+  const Millis longest_wait = pattern->type == kFatalError && !log.activity.empty() ? 2 * kSecond : kMinute;
+  if (!start || now_ > start->at + longest_wait) return;
+  starting_since_ = now_;
+  if (start->at >= period_.since && start->at <= period_.until) {
+    log.activity.insert(std::ranges::upper_bound(log.activity, start->at, {}, &Activity::from),
+                        {start->at, start->at, start->source, start->source});
+  }
+  store(*start);
+}
+
+/// A session that ends, or is followed by a start, before any line of the broker was a tool's.
+void Stream::track_session(const Record& record) {
+  const EventType type = record.matches.empty() ? kSetting : record.matches.front().pattern->type;
+  const std::string_view timeout_key = keys::kZookeeperSessionTimeout.name;
+  if (record.writer == Writer::kZookeeperClient && type == kSessionEstablished && !doubt_ && !starting_since_) {
+    doubt_ = Doubt{events.size(), log.activity.size(),
+                   log.activity.empty() ? std::nullopt : std::optional(log.activity.back()),
+                   log.settings.contains(timeout_key)};
+  } else if (doubt_ && (type == kStarting || type == kSessionClosed)) {
+    events.resize(doubt_->events);
+    latest_.clear();
+    log.activity.resize(doubt_->activities);
+    if (doubt_->last_activity) log.activity.back() = *doubt_->last_activity;
+    if (!doubt_->had_session_timeout) log.settings.erase(std::string(timeout_key));
+    doubt_.reset();
+  } else if (record.writer != Writer::kLibrary && (record.writer != Writer::kZookeeperClient || type < kVoters)) {
+    doubt_.reset();
+  }
+}
+
+void Stream::add_record(const Record& record) {
+  if (awaits_exception_) store(*std::exchange(awaits_exception_, std::nullopt));
+  now_ = record.at;
+  source_ = record.source;
   is_in_settings_ = false;
-  span = span ? std::pair(std::min(span->first, now_), std::max(span->second, now_)) : std::pair(now_, now_);
-  if (now_ >= period_.since && now_ <= period_.until) {
-    if (log.activity.empty() || now_ > log.activity.back().to + kSecond / 2 ||
-        now_ < log.activity.back().from - kSecond) {
-      log.activity.push_back({now_, now_, source_, source_});
-    } else if (now_ >= log.activity.back().to) {
-      log.activity.back().to = now_;
-      log.activity.back().last = source_;
-    }
-  }
   release_disconnects(now_ - kSecond / 5);
-  if (!is_kafka && !is_zookeeper) {
-    const std::string_view logger = line.logger.empty() ? line.text.substr(line.text.rfind('(') + 1) : line.logger;
-    is_zookeeper = logger.starts_with("org.apache.zookeeper.server.");
-    is_kafka = logger.starts_with("kafka.") && !logger.starts_with("kafka.tools");
-    logs_->has_zookeeper |= is_zookeeper;
-  }
-  match_patterns(line.text, matches_);
-  if (matches_.empty() && !writers.empty()) return;
-  const Context context = context_of(line.text);
+  track_session(record);
+  track_start(record);
+  const Writer writer = record.writer;
+  const bool ends_session = !record.matches.empty() && record.matches.front().pattern->type == kSessionClosed;
+  if (writer != Writer::kLibrary && !ends_session) add_activity(now_, source_);
+  is_kafka |= writer == Writer::kKafka || writer == Writer::kKafkaAuxiliary;
+  is_zookeeper |= writer == Writer::kZookeeper;
+  logs_->has_zookeeper |= is_zookeeper;
+  log.has_server_info |= record.line.level <= Level::kInfo &&
+                         (writer == Writer::kKafka || writer == Writer::kZookeeper || writer == Writer::kUnstated);
+  if (record.matches.empty() && (!writers.empty() || writer == Writer::kZookeeperClient)) return;
+  const Context context = writer == Writer::kZookeeperClient ? Context{} : context_of(record.line.text);
   if (context.node.is_known()) {
     writers.insert(context.node);
-    (context.node.is_zookeeper ? is_zookeeper : is_kafka) = true;
     logs_->nodes[context.node].is_broker |= context.is_broker;
     logs_->nodes[context.node].is_voter |= context.is_controller;
     log.has_controller_log |= context.is_controller;
   }
-  for (const Match& match : matches_) add_match(match, context, failure_in(line.exception));
-  if (is_in_settings_) add_settings(line.text);
-  if (matches_.empty() && contains(line.exception, "NotEnoughReplicasException"))
-    store({.at = now_, .source = source_, .type = kBelowMinIsr});
+  for (const Match& match : record.matches) add_match(match, context);
 }
 
-void Stream::add_continuation(std::string_view text) {
+void Stream::add_continuation(std::string_view text, Citation source) {
+  source_ = source;
+  if (awaits_exception_) {
+    awaits_exception_->failure = failure_in(text);
+    store(*std::exchange(awaits_exception_, std::nullopt));
+  }
   if (is_in_settings_) return add_settings(text);
-  text = trim(text);
-  if (!text.starts_with("org.")) return;
-  match_patterns(text.substr(0, text.find(' ')), matches_);
-  for (const Match& match : matches_) add_match(match, {}, {});
+  if (ErrorReader::exception_in(text).empty()) return;
+  match_patterns(text, matches_);
+  for (const Match& match : matches_) {
+    if (match.pattern->type == kBelowMinIsr || match.pattern->type == kQuorumLost) add_match(match, {});
+  }
+}
+
+/// Kafka states its id only after the first lines of its start.
+void Stream::name_starter(Node node) {
+  starter_ = node;
+  writers.insert(node);
+  std::set<std::uint8_t> steps;
+  for (auto event = events.rbegin(); event != events.rend() && event->at > now_ - kMinute; ++event) {
+    if (!is(*event, kStarting, kSessionEstablished) || (event->node.is_known() && event->node != node)) continue;
+    if (steps.insert(event->detail).second) event->node = node;
+  }
 }
 
 void Stream::add_settings(std::string_view text) {
-  while (!text.empty()) {
-    std::string_view line = take_until(text, '\n');
-    const std::string_view key = trim(take_until(line, '='));
-    keep_setting(key, trim(line), log.settings);
-  }
+  const std::string_view key = trim(take_until(text, '='));
+  keep_setting(key, trim(text), log.settings);
+  if (key != "node.id" && key != "broker.id") return;
+  const std::int32_t id = tools::to_number<std::int32_t>(trim(text)).value_or(kUnknownId);
+  if (id >= 0 && starting_since_) name_starter({false, id});
 }
 
 void Stream::note_speaker(const Pattern& pattern) {
   using enum Speaker;
   const Speaker speaker = pattern.speaker;
-  is_zookeeper |= speaker == kZookeeperServer;
-  is_kafka |=
-      speaker != kZookeeperServer && speaker != kZookeeperClient && speaker != kAnyServer && pattern.type != kRelease;
   logs_->has_kraft |= speaker == kKraft || speaker == kKraftController;
   logs_->has_zookeeper |= speaker == kZookeeperBroker || speaker == kZookeeperServer;
   log.is_broker |= speaker == kZookeeperBroker;
   log.has_controller_log |= speaker == kKraftController || pattern.type == kControllerElected;
   is_server_log |= !may_be_warning(pattern.type) && (speaker == kKafkaClient || speaker == kKraft ||
                                                      speaker == kZookeeperClient || speaker == kZookeeperServer);
+  is_server_log |= pattern.type == kStarting || pattern.type == kReady;
   logs_->oldest_release = std::max(logs_->oldest_release, pattern.first_release);
   logs_->newest_release = std::min(logs_->newest_release, pattern.last_release);
 }
 
-void Stream::add_match(const Match& match, const Context& context, Failure failure) {
+void Stream::add_match(const Match& match, const Context& context) {
   const Pattern& pattern = *match.pattern;
   if (pattern.speaker == Speaker::kKafkaClient && !context.node.is_known()) return;
+  if (pattern.speaker == Speaker::kAnyProcess && pattern.type == kStarting) return;
   note_speaker(pattern);
   const bool of_zookeeper = pattern.speaker == Speaker::kZookeeperServer;
   Event event{.at = now_,
@@ -141,10 +194,15 @@ void Stream::add_match(const Match& match, const Context& context, Failure failu
               .peer_id = match.peer,
               .epoch = match.epoch,
               .type = pattern.type,
-              .failure = failure,
               .detail = pattern.detail};
   if (match.self != kUnknownId) event.node = {of_zookeeper, match.self};
   if (event.node.is_known()) writers.insert(event.node);
+  if (event.node.is_known() && is(event, kStarting) && !of_zookeeper) name_starter(event.node);
+  if (!event.node.is_known()) event.node = starter_;
+  if (is(event, kReady) && !of_zookeeper) {
+    starting_since_.reset();
+    starter_ = {};
+  }
   if (context.is_raft && pattern.speaker == Speaker::kKafkaClient)
     logs_->nodes[event.peer()].is_voter = logs_->has_kraft = true;
   if (!note_facts(match)) return;
@@ -163,8 +221,7 @@ void Stream::add_match(const Match& match, const Context& context, Failure failu
       event.peer_id = id;
       if (std::ranges::count(kept, id) == 0) store(event);
     }
-  } else if (of_zookeeper && failure == Failure::kUnstated &&
-             (event.type == kConnectFailed || event.type == kLeaderLost)) {
+  } else if (of_zookeeper && (event.type == kConnectFailed || event.type == kLeaderLost)) {
     awaits_exception_ = event;
   } else if (!of_zookeeper && event.type == kDisconnected) {
     disconnects_.push_back(event);
@@ -187,8 +244,11 @@ bool Stream::note_facts(const Match& match) {
     const std::string_view id = match.name.substr(0, match.name.find_first_of(".,"));
     if (!logs_->cluster_id) logs_->cluster_id.emplace(id, source_);
     if (logs_->cluster_id->first != id) logs_->other_cluster_id = source_;
+    auto& [first, last] = logs_->cluster_periods.try_emplace(std::string(id.substr(0, 64)), now_, now_).first->second;
+    first = std::min(first, now_);
+    last = std::max(last, now_);
   } else if (type == kRelease) {
-    if (!release) release = match.name.substr(0, 32);
+    if (!release && starting_since_) release = match.name.substr(0, 32);
   } else if (type == kSettings) {
     is_in_settings_ = true;
   } else if (type == kSetting) {
@@ -218,11 +278,13 @@ void Stream::store(const Event& event) {
     logs_->earlier_epoch = std::max(logs_->earlier_epoch, event.epoch);
   if (event.at < period_.since || event.at > period_.until) return;
   if (is(event, kConnectFailed, kDisconnected, kIsrShrinkProposed, kIsrShrunk, kIsrExpanded, kUncleanElection,
-         kBelowMinIsr, kHostsPartition, kControllerKnown, kHeardFrom)) {
+         kBelowMinIsr, kTruncatedCommitted, kPartitionOffline, kSessionInterrupted, kHostsPartition, kControllerKnown,
+         kHeardFrom)) {
     const auto [latest, is_new] = latest_.try_emplace({event.type, event.peer_id}, events.size());
     if (!is_new) {
       Event& earlier = events[latest->second];
-      if (std::abs(event.at - earlier.at) < kSecond && earlier.node == event.node && earlier.epoch == event.epoch) {
+      if (std::abs(event.at - earlier.at) < kSecond && earlier.node == event.node && earlier.epoch == event.epoch &&
+          earlier.detail == event.detail) {
         ++earlier.count;
         return;
       }

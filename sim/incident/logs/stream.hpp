@@ -1,4 +1,4 @@
-// The lines of one source in one file, reduced to events and facts about the cluster.
+// The lines of one kind of server from one source, reduced to events and facts about the cluster.
 // The node that wrote them may be known only after all files have been read, so events do not yet name it.
 #pragma once
 
@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/incident/logs/errors.hpp"
 #include "sim/incident/logs/events.hpp"
-#include "sim/incident/logs/layout.hpp"
-#include "sim/incident/logs/patterns.hpp"
+#include "sim/incident/logs/writers.hpp"
 
 namespace kraftsim::incident {
 
@@ -25,30 +25,52 @@ struct Period {
 /// Stores a setting if the simulator has the key, and the value is a number or a boolean.
 void keep_setting(std::string_view key, std::string_view value, keys::Values& settings);
 
+/// The first line of a record, and what is known about it.
+struct Record {
+  const LogLine& line;
+  Millis at;
+  Citation source;
+  Writer writer;
+  const std::vector<Match>& matches;
+};
+
 class Stream {
  public:
-  Stream(Logs& logs, const TimeZone& zone, Period period) : logs_(&logs), zone_(&zone), period_(period) {}
+  Stream(Logs& logs, Period period) : logs_(&logs), period_(period) {}
 
-  /// Returns the number of events and periods of activity that it added.
-  std::size_t add(const LogLine& line, Citation source);
-  /// Whether the line is earlier than threads can explain, as where another file was appended.
-  [[nodiscard]] bool precedes_last(const LogLine& line) const;
+  void add_record(const Record& record);
+  void add_continuation(std::string_view text, Citation source);
   void finish();
+  /// The node that a line names, or else the one that is starting; unknown if there is neither.
+  [[nodiscard]] Node node_of(std::string_view text) const;
+  /// The number of events, errors and periods of activity.
+  [[nodiscard]] std::size_t size() const { return events.size() + errors.runs.size() + log.activity.size(); }
 
-  std::set<Node> writers;  // that the lines name; several in an excerpt that merges logs
+  std::set<Node> writers;  // that the lines name; several if brokers share a file, or in an excerpt that merges logs
   bool is_kafka = false;
   bool is_zookeeper = false;
   bool is_server_log = false;
   NodeLog log;
   std::deque<Event> events;
+  ErrorRuns errors;
   std::optional<std::string> release;
   std::optional<std::pair<Millis, Millis>> span;  // of all records, also outside the period
 
  private:
-  void add_record(const LogLine& line);
-  void add_continuation(std::string_view text);
+  /// What the stream had before a ZooKeeper session that no line of the broker has accounted for yet.
+  struct Doubt {
+    std::size_t events = 0;
+    std::size_t activities = 0;
+    std::optional<Activity> last_activity{};
+    bool had_session_timeout = false;
+  };
+
+  void add_activity(Millis at, Citation source);
+  void track_start(const Record& record);
+  void track_session(const Record& record);
+  void name_starter(Node node);
   void add_settings(std::string_view text);
-  void add_match(const Match& match, const Context& context, Failure failure);
+  void add_match(const Match& match, const Context& context);
   void note_speaker(const Pattern& pattern);
   /// Returns whether the match is also an event.
   bool note_facts(const Match& match);
@@ -57,12 +79,15 @@ class Stream {
   void release_disconnects(Millis before);
 
   Logs* logs_;
-  const TimeZone* zone_;
   Period period_;
   Millis now_ = 0;
   Citation source_;
   std::vector<Match> matches_;
   bool is_in_settings_ = false;
+  std::optional<Event> possible_start_;  // tools log its line too
+  std::optional<Millis> starting_since_;
+  Node starter_;  // whose lines without a context these are, if several brokers share the file
+  std::optional<Doubt> doubt_;
   std::optional<Event> awaits_exception_;
   std::vector<Event> disconnects_;  // that a failed attempt to connect may yet explain
   std::map<std::pair<EventType, std::int32_t>, std::size_t> latest_;  // of events that are counted, by type and peer

@@ -18,6 +18,11 @@ inline constexpr Millis kSecond = 1000;
 inline constexpr Millis kMinute = 60 * kSecond;
 inline constexpr Millis kHour = 60 * kMinute;
 inline constexpr Millis kDay = 24 * kHour;
+inline constexpr Millis kZoneStep = 15 * kMinute;  // every zone's offset is a multiple of it
+
+[[nodiscard]] constexpr Millis nearest_zone_offset(Millis difference) {
+  return (difference + (difference < 0 ? -kZoneStep : kZoneStep) / 2) / kZoneStep * kZoneStep;
+}
 
 struct Timestamp {
   Millis local = 0;                // the clock reading, as if it were UTC

@@ -26,6 +26,9 @@ Document node_json(const Logs& logs, Node node) {
 
 Document fault_json(const IncidentReport& report, const InferredFault& fault) {
   const Logs& logs = report.incident.logs;
+  const auto cause_json = [&](const ErrorRun* run) {
+    return run != nullptr ? Document(error_text(logs, *run)) : Document();
+  };
   Document json{{"type", fault.types.size() == 1 ? line(fault.types.front()) : "unknown"}};
   json.update(node_json(logs, fault.node));
   json.update({{"at", iso_text(fault.at)},
@@ -35,6 +38,10 @@ Document fault_json(const IncidentReport& report, const InferredFault& fault) {
                {"possible_types", Document::array()},
                {"machine", fault.is_machine},
                {"wipe", fault.is_wiped},
+               {"failed_start", fault.is_failed_start},
+               {"failed_starts", fault.failed_starts},
+               {"cause", cause_json(fault.cause)},
+               {"start_failure", cause_json(fault.start_failure)},
                {"text", wording::fault_text(report, fault)},
                {"evidence", Document::array()}});
   for (const FaultType type : fault.types) json["possible_types"].push_back(line(type));
@@ -42,6 +49,25 @@ Document fault_json(const IncidentReport& report, const InferredFault& fault) {
     json["evidence"].push_back({{"at", iso_text(evidence.line.at)},
                                 {"text", evidence.text},
                                 {"source", source_json(logs, evidence.line.source)}});
+  return json;
+}
+
+Document error_json(const Logs& logs, const ErrorGroup& group) {
+  const ErrorTemplate& error = logs.error_templates[group.first->template_index];
+  const auto or_null = [](std::string_view text) { return text.empty() ? Document() : Document(text); };
+  const bool has_time = group.first->from > 0;
+  Document json{{"status", line(group.status)},
+                {"level", or_null(level_name(error.level))},
+                {"message", error.message},
+                {"root_cause", or_null(error.root_cause)},
+                {"meaning", or_null(error.meaning)},
+                {"count", group.count},
+                {"first", has_time ? time_json(group.first->from) : Document()},
+                {"last", has_time ? time_json(group.last) : Document()},
+                {"nodes", Document::array()},
+                {"other_process", group.is_of_other_process},
+                {"source", source_json(logs, group.first->source)}};
+  for (const Node node : group.nodes) json["nodes"].push_back(node_json(logs, node));
   return json;
 }
 
@@ -108,6 +134,8 @@ std::string incident_json(const IncidentReport& report) {
   const report::Build build = report::this_build();
   Document json{{"kraftsim", {{"version", build.version}, {"commit", build.commit}, {"compiler", build.compiler}}},
                 {"summary", wording::headline(report)},
+                {"verdict", line(incident.verdict)},
+                {"final_state", line(incident.final_state)},
                 {"consistent", !incident.history.conflict},
                 {"coordination", line(incident.nodes.mode())},
                 {"kafka", logs.release ? Document(*logs.release) : Document()},
@@ -115,12 +143,21 @@ std::string incident_json(const IncidentReport& report) {
                 {"to", iso_text(logs.to)},
                 {"lines", logs.lines},
                 {"files", logs.files}};
-  for (const char* list : {"nodes", "faults", "leaders", "ensemble_leaders", "clock_skew"})
+  for (const char* list : {"nodes", "faults", "disruptions", "errors", "leaders", "ensemble_leaders", "clock_skew"})
     json[list] = Document::array();
   for (const char* key : {"initial_leader", "initial_ensemble_leader"}) json[key] = nullptr;
   for (const auto& [node, log] : logs.nodes)
     json["nodes"].emplace_back(node_json(logs, node))["has_log"] = !log.activity.empty();
   for (const InferredFault& fault : incident.faults) json["faults"].push_back(fault_json(report, fault));
+  for (const Disruption& each : incident.disruptions) {
+    json["disruptions"].push_back({{"kind", line(each.kind)},
+                                   {"text", each.text},
+                                   {"at", iso_text(each.from.at)},
+                                   {"may_begin_earlier", each.may_begin_earlier},
+                                   {"until", each.is_lasting ? Document() : time_json(each.to)},
+                                   {"source", source_json(logs, each.from.source)}});
+  }
+  for (const ErrorGroup& group : incident.errors) json["errors"].push_back(error_json(logs, group));
   add_terms(logs, incident.history.zookeeper_controllers, json["leaders"], json["initial_leader"]);
   add_terms(logs, incident.history.quorum, json["leaders"], json["initial_leader"]);
   add_terms(logs, incident.history.ensemble, json["ensemble_leaders"], json["initial_ensemble_leader"]);
@@ -135,7 +172,10 @@ std::string incident_json(const IncidentReport& report) {
   json["failovers"] = failovers_json(incident, observed.measures.failovers, report::phases_of(incident.nodes.mode()));
   json["ensemble_failovers"] = failovers_json(incident, observed.measures.ensemble, report::ensemble_phases());
   json["replay"] = report.replay ? replay_json(*report.replay) : Document();
-  json["notes"] = logs.notes;
+  json["gaps"] = logs.gaps;
+  json["notes"] = wording::notes(report);
+  const std::optional<wording::NextStep> next = wording::next_step(report);
+  json["next_command"] = next ? Document(next->command) : Document();
   return json.dump(2, ' ', false, Document::error_handler_t::replace) + '\n';
 }
 

@@ -105,6 +105,16 @@ std::string incident_page(const IncidentReport& report) {
     faults += fmt::format("<h3>{} {}</h3>\n{}", wording::time_text(report, fault.at),
                           markup_text(wording::fault_text(report, fault)), entries_html(evidence));
   }
+  std::string disruptions;
+  for (const Disruption& each : incident.disruptions)
+    disruptions += entry_html(report, each.from, wording::disruption_text(report, each));
+  std::string errors;
+  for (const ErrorGroup& group : incident.errors) {
+    errors += entry_html(report, {group.first->from, group.first->source}, wording::error_heading(report, group));
+    for (const std::string& line : wording::error_lines(report, group))
+      errors += fmt::format("<dt></dt><dd><code>{}</code></dd>\n", markup_text(line));
+  }
+  const std::optional<wording::NextStep> next = wording::next_step(report);
   std::string timeline;
   for (std::size_t i = 0; i < observed.sources.size(); ++i)
     timeline += entry_html(report, {observed.wall(observed.measures.story[i].at), observed.sources[i]},
@@ -113,22 +123,28 @@ std::string incident_page(const IncidentReport& report) {
   const std::string body =
       fmt::format("<p class=\"faint\">{}</p>\n", markup_text(wording::scope(report))) +
       card("Nodes", lanes_html(report)) + card("Inferred faults", faults) +
+      card("Disruptions", entries_html(disruptions)) + card("Errors", entries_html(errors)) +
       card("Replay", report.replay ? replay_html(report, *report.replay) : "") +
       card("Elections",
            elections.empty() ? "" : "<div class=\"wide\"><pre>" + markup_text(elections) + "</pre></div>\n") +
-      card("Timeline", entries_html(timeline)) + card("Notes", list_html(incident.logs.notes));
-  const bool is_quiet = incident.faults.empty() && !incident.history.conflict;
-  return report::static_page::page({.verb = "incident",
-                                    .kind = "Incident",
-                                    .subject = report.paths.front() + (report.paths.size() > 1 ? ", ..." : ""),
-                                    .command = report.command,
-                                    .tone = is_quiet ? "ok" : "warn",
-                                    .badge = incident.history.conflict ? "INCONSISTENT"
-                                             : is_quiet                ? "NO FAULT"
-                                                                       : "FAULTS",
-                                    .headline = wording::headline(report),
-                                    .style = kIncidentStyle},
-                                   body, report::this_build());
+      card("Timeline", entries_html(timeline)) + card("Notes", list_html(wording::notes(report))) +
+      card("Next step",
+           next ? fmt::format("<p>{}: <code>{}</code></p>\n", next->purpose, markup_text(next->command)) : "");
+  constexpr std::array kBadges{"NO FAULT", "FAULTS", "INCONCLUSIVE", "INCONSISTENT"};
+  const std::vector<std::string>& paths = report.request.paths;
+  const bool is_broken = incident.final_state == FinalState::kBroken;
+  return report::static_page::page(
+      {.verb = "incident",
+       .kind = "Incident",
+       .subject = paths.front() + (paths.size() > 1 ? ", ..." : ""),
+       .command = command_of(report.request, report.replay.has_value()),
+       .tone = is_broken                                ? "bad"
+               : incident.verdict == Verdict::kAllClear ? "ok"
+                                                        : "warn",
+       .badge = is_broken ? "STILL BROKEN" : kBadges.at(static_cast<std::size_t>(incident.verdict)),
+       .headline = wording::headline(report),
+       .style = kIncidentStyle},
+      body, report::this_build());
 }
 
 }  // namespace kraftsim::incident

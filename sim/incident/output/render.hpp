@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "sim/incident/replay/replay.hpp"
+#include "sim/incident/request.hpp"
 
 namespace kraftsim::incident {
 
 struct IncidentReport {
   const Incident& incident;
   TimeZone zone;  // of the times in text and HTML
-  std::vector<std::string> paths;
-  std::string command;  // that makes it again
+  Request request;
   std::optional<Replay> replay{};
   std::string scenario_path{};  // empty: the scenario was not saved
 };
@@ -27,7 +27,29 @@ struct IncidentReport {
 
 namespace wording {
 
+/// What the person on call needs first. Each is one or more sentences, and only `state` is never empty.
+struct Lead {
+  std::string state;
+  std::string impact{};
+  std::string cause{};
+};
+[[nodiscard]] Lead lead(const IncidentReport& report);
+/// All of the lead.
 [[nodiscard]] std::string headline(const IncidentReport& report);
+struct NextStep {
+  std::string purpose;
+  std::string command;
+};
+/// None if nothing is left to investigate.
+[[nodiscard]] std::optional<NextStep> next_step(const IncidentReport& report);
+/// "no active controller, from ... for 2.1 s".
+[[nodiscard]] std::string disruption_text(const IncidentReport& report, const Disruption& disruption);
+/// "unexplained ERROR, 2 times on broker 7 until ...".
+[[nodiscard]] std::string error_heading(const IncidentReport& report, const ErrorGroup& group);
+/// The message, then the root cause and its meaning if there are any.
+[[nodiscard]] std::vector<std::string> error_lines(const IncidentReport& report, const ErrorGroup& group);
+/// The gaps, then the other notes.
+[[nodiscard]] std::vector<std::string> notes(const IncidentReport& report);
 /// The cluster, the period and the input.
 [[nodiscard]] std::string scope(const IncidentReport& report);
 /// The time of day, with the date if the logs span half a day or more.

@@ -15,39 +15,47 @@ using report::count_text;
 
 /// With its final slash; empty if the input is not one directory.
 std::string shared_directory(const IncidentReport& report) {
-  const std::string& path = report.paths.front();
+  const std::string& path = report.request.paths.front();
   const std::string directory = path.ends_with('/') ? path : path + '/';
-  return report.paths.size() == 1 && report.incident.logs.files.front().starts_with(directory) ? directory : "";
+  return report.request.paths.size() == 1 && report.incident.logs.files.front().starts_with(directory) ? directory : "";
 }
 
 }  // namespace
 
-std::string headline(const IncidentReport& report) {
-  constexpr std::size_t kMostNamed = 3;
-  const Incident& incident = report.incident;
-  if (incident.history.conflict) {
-    return fmt::format(
-        "No faults are inferred, because these are not the logs of one cluster: {}. Select one cluster's files, or "
-        "one period with --since and --until.",
-        report::printable_text(*incident.history.conflict));
-  }
-  std::vector<std::string> titles;
-  for (const InferredFault& fault : incident.faults) {
-    if (titles.size() < kMostNamed) titles.push_back(fault_title(incident.logs, fault));
-  }
-  if (incident.faults.size() > kMostNamed)
-    titles.push_back(fmt::format("{} more", incident.faults.size() - kMostNamed));
-  const measure::Measures& measures = incident.observed.measures;
-  const auto fenced = std::ranges::count(measures.fencings, false, &measure::Fenced::asked);
-  const auto elected =
-      std::ranges::count_if(measures.failovers, [](const measure::Failover& each) { return each.leader.has_value(); });
-  return fmt::format("{}. {}, {}.",
-                     titles.empty() ? (incident.logs.notes.empty() ? "No fault is evident in these logs"
-                                                                   : "No fault can be inferred; see the notes")
-                                    : fmt::format("{}: {}", count_text(incident.faults.size(), "fault", "faults"),
-                                                  fmt::join(titles, "; ")),
-                     count_text(static_cast<std::uint64_t>(elected), "controller election", "controller elections"),
-                     count_text(static_cast<std::uint64_t>(fenced), "loss of a broker", "losses of a broker"));
+std::string disruption_text(const IncidentReport& report, const Disruption& disruption) {
+  const std::string from = time_text(report, disruption.from.at) + (disruption.may_begin_earlier ? " or earlier" : "");
+  const Millis length = disruption.to - disruption.from.at;
+  if (disruption.is_lasting) return fmt::format("{} from {} to the end", disruption.text, from);
+  if (disruption.kind == Disruption::Kind::kDataLoss || length == 0)
+    return fmt::format("{} at {}", disruption.text, from);
+  return fmt::format("{} for {}{} from {}", disruption.text, disruption.may_begin_earlier ? "at least " : "",
+                     length_text(length), from);
+}
+
+std::string error_heading(const IncidentReport& report, const ErrorGroup& group) {
+  constexpr std::array kStatuses{"unexplained", "logged at an exit", "a consequence", "harmless"};
+  const Logs& logs = report.incident.logs;
+  const Level level = logs.error_templates[group.first->template_index].level;
+  std::string text =
+      fmt::format("{}, {}: {}", level >= Level::kError ? level_name(level) : "exception",
+                  kStatuses.at(static_cast<std::size_t>(group.status)), count_text(group.count, "time", "times"));
+  if (group.is_of_other_process) text += " in a tool or client";
+  if (!group.nodes.empty()) text += " on " + node_names(logs, group.nodes);
+  return group.last > group.first->from ? text + ", last at " + time_text(report, group.last) : text;
+}
+
+std::vector<std::string> error_lines(const IncidentReport& report, const ErrorGroup& group) {
+  const ErrorTemplate& error = report.incident.logs.error_templates[group.first->template_index];
+  std::vector<std::string> lines{error.message};
+  if (!error.root_cause.empty()) lines.push_back("root cause: " + error.root_cause);
+  if (!error.meaning.empty()) lines.push_back(fmt::format("meaning: {}", error.meaning));
+  return lines;
+}
+
+std::vector<std::string> notes(const IncidentReport& report) {
+  std::vector<std::string> all = report.incident.logs.gaps;
+  std::ranges::copy(report.incident.logs.notes, std::back_inserter(all));
+  return all;
 }
 
 std::string scope(const IncidentReport& report) {
@@ -79,6 +87,7 @@ std::string scope(const IncidentReport& report) {
 
 std::string time_text(const IncidentReport& report, Millis at) {
   constexpr std::size_t kDateLength = 11;
+  if (at == 0) return "(no time)";
   return report.zone.text(at).substr(report.incident.logs.to - report.incident.observed.origin < kDay / 2 ? kDateLength
                                                                                                           : 0);
 }
@@ -95,13 +104,15 @@ std::string fault_text(const IncidentReport& report, const InferredFault& fault)
     text += " (the leader)";
   if (fault.is_machine) text += ", unresponsive before its exit or with its machine";
   if (fault.is_wiped) text += ", with the loss of its disk";
-  if (fault.failed_starts > 0) text += ", with " + count_text(fault.failed_starts, "failed start", "failed starts");
+  if (fault.failed_starts > 0) text += ", then " + count_text(fault.failed_starts, "failed start", "failed starts");
   if (!fault.earliest) {
     text += fmt::format(", at {} or earlier", time_text(report, fault.latest));
   } else if (*fault.earliest < fault.latest) {
     text += fmt::format(", between {} and {}", time_text(report, *fault.earliest), time_text(report, fault.latest));
   }
-  return text + (fault.until ? ", for about " + length_text(*fault.until - fault.at) : ", with no end in the logs");
+  if (!fault.until) return text + ", with no end in the logs";
+  return text + (fault.is_vague() ? ", until " + time_text(report, *fault.until)
+                                  : ", for about " + length_text(*fault.until - fault.at));
 }
 
 std::string elections(const IncidentReport& report, bool complete) {

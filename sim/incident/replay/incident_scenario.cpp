@@ -1,4 +1,5 @@
-// A simulated cluster elects its own leader, so a fault targets the role that the real node had at the time.
+// A simulated cluster elects its own leader, so a fault targets the role that the real node had at the time, with a
+// label that keeps the real nodes apart.
 // Simulated processes start instantly, so a restart happens when the real node was listening again.
 #include "sim/incident/replay/incident_scenario.hpp"
 
@@ -142,12 +143,18 @@ class ScenarioWriter {
     return topics;
   }
 
+  [[nodiscard]] static std::string labelled(std::string_view role, Node node) {
+    return fmt::format("{} as {}-{}", role, node.is_zookeeper ? "zookeeper" : "node", node.id);
+  }
+
   [[nodiscard]] std::string target_of(const InferredFault& fault) const {
     const Node node = fault.node;
     if (node.is_zookeeper)
-      return incident_.history.ensemble.is_other(node, fault.at) ? "follower:any" : "coordinator:leader";
-    if (incident_.history.controller_at(fault.at) == node) return "active_controller";
-    return logs_.nodes.at(node).is_voter ? "follower:any" : fmt::format("broker:id={}", node.id);
+      return labelled(incident_.history.ensemble.is_other(node, fault.at) ? "follower:any" : "coordinator:leader",
+                      node);
+    if (incident_.history.controller_at(fault.at) == node) return labelled("active_controller", node);
+    if (logs_.nodes.at(node).is_voter) return labelled("follower:any", node);
+    return mode_ == Coordination::kKraft ? fmt::format("broker:id={}", node.id) : labelled("broker:any", node);
   }
 
   Document fault_item(const InferredFault& fault, Millis origin) {
@@ -167,14 +174,9 @@ class ScenarioWriter {
     }
     Document action{{type == FaultType::kPartition ? "isolate" : "node", target_of(fault)}};
     const NodeLog& log = logs_.nodes.at(fault.node);
-    if (type == FaultType::kPartition && log.is_voter && log.is_broker) {
-      // A network fault affects only the roles that it names, and no target names both by role.
-      action["isolate"] = {fmt::format("controller:id={}", fault.node.id), fmt::format("broker:id={}", fault.node.id)};
-      assumptions_.push_back(
-          fmt::format("The scenario isolates node {} whatever its role is in a run. Unlike this replay, sweep and "
-                      "compare include the runs in which it has another role.",
-                      fault.node.id));
-    }
+    // A network fault affects only the roles that it names.
+    if (type == FaultType::kPartition && log.is_voter && log.is_broker)
+      action["isolate"] = {target_of(fault), labelled("broker:any", fault.node)};
     if (type == FaultType::kCrash || type == FaultType::kStop) {
       if (fault.listening) action["restart_after"] = span_value(*fault.listening - fault.at);
       if (fault.is_machine) action["machine"] = true;

@@ -53,7 +53,7 @@ Consequences consequences_in(const measure::Measures& measures, kraft::Duration 
   return found;
 }
 
-/// A node that a fault names by its id is the controller in some runs and not in others.
+/// After an earlier fault, another node than in the incident may have been elected.
 bool has_same_roles(const Incident& incident, const measure::Measures& run) {
   return std::ranges::all_of(run.faults, [&](const measure::Struck& struck) {
     if (!struck.planned || !struck.controller) return true;

@@ -101,8 +101,8 @@ def test_partial_logs_lead_to_no_wrong_fault(incidents, tmp_path, name):
     injected = {(fault["type"], fault["node_id"]) for fault in truth_of(incidents / name)["faults"]}
     for arguments in partial_copies(incidents / name, tmp_path):
         done = command(*arguments, "--format", "json")
-        assert done.returncode in (0, 3), done.stderr
-        result = json.loads(done.stdout) if done.returncode == 0 else {"faults": []}
+        assert done.returncode in (0, 3, 4), done.stderr
+        result = json.loads(done.stdout) if done.returncode != 3 else {"faults": []}
         for fault in result["faults"]:
             if "ensemble" in name and fault["type"] == "unknown" and "attributed to a broker" in str(result["notes"]):
                 continue  # the broker did lose its session, and no ZooKeeper log shows why

@@ -94,7 +94,7 @@ def test_timestamps_in_whole_seconds(incidents, tmp_path):
     result = read(rewrite(incidents / PAUSE, tmp_path, lambda _, r: [f"{stamp(r[0])[:19]} {r[1]} {r[2]}", *r[4]]))
     assert conclusions(result) == conclusions(read(incidents / PAUSE))
     assert result["clock_skew"] == []
-    assert "whole seconds" in result["notes"][-1]
+    assert "whole seconds" in str(result["notes"])
 
 
 @pytest.mark.parametrize(
@@ -154,7 +154,8 @@ def test_a_period_selects_one_fault(incidents):
             "no recognised message",
         ),
         (bytes(range(256)), [], 3, "got binary data"),
-        (b"PK\x03\x04", [], 3, "extract it first"),
+        (b"PK\x03\x04", [], 3, "the archive is incomplete"),
+        (b"\xfd7zXZ\0", [], 3, "got xz; extract it first"),
         (
             b"[2026-12-27 00:00:00,000] INFO [KafkaServer id=1] started\n",
             ["--since", "2027-01-01"],

@@ -22,7 +22,7 @@ jobs:
       - run: >-
           sudo apt-get update && sudo apt-get install -y
           g++ libboost-dev libboost-program-options-dev nlohmann-json3-dev libfmt-dev libxxhash-dev
-          libyaml-cpp-dev zlib1g-dev libmbedtls-dev libmimalloc-dev
+          libyaml-cpp-dev zlib1g-dev libarchive-dev libmbedtls-dev libmimalloc-dev
       - run: pip install "kraftsim[test] @ ${KRAFTSIM_SOURCE:?fill in KRAFTSIM_SOURCE at the top of this CI file}"
       - uses: actions/cache/restore@v5  # lets Hypothesis retry earlier failures first
         with:

@@ -1,0 +1,342 @@
+// A condition lasts until a line shows its end, or until the node that reports it exits.
+#include "sim/incident/disruptions.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+
+#include "sim/support/layout.hpp"
+
+namespace kraftsim::incident {
+namespace {
+
+using enum EventType;
+using enum Disruption::Kind;
+
+class DisruptionFinder {
+ public:
+  DisruptionFinder(const Findings& findings, const Observed& observed)
+      : findings_(findings), logs_(findings.logs), history_(findings.history), observed_(observed) {
+    for (const InferredFault& fault : findings.faults) faults_of_[fault.node].push_back(&fault);
+  }
+
+  std::vector<Disruption> find() && {
+    add_faults();
+    add_no_broker();
+    add_failovers();
+    add_leaderless_quorum();
+    add_leaderless_ensemble();
+    add_zookeeper_connections();
+    add_unreachable_peers();
+    add_partition_effects();
+    add_fencings();
+    add_unfinished_starts();
+    std::ranges::stable_sort(found_, {}, [](const Disruption& each) { return std::pair(each.kind, each.from.at); });
+    return std::move(found_);
+  }
+
+ private:
+  /// Similar events of one node with short gaps between them.
+  struct Series {
+    const Event* first;
+    const Event* last;
+    std::uint64_t count;
+  };
+
+  static Line line_of(const Event& event) { return {event.at, event.source}; }
+  [[nodiscard]] std::string name(Node node) const { return node_name(logs_, node); }
+
+  /// Without an end, it lasts.
+  void add(Disruption::Kind kind, std::string text, Line from, std::optional<Millis> to) {
+    found_.push_back({kind, std::move(text), from, std::max(from.at, to.value_or(logs_.to)), !to});
+  }
+
+  /// It begins with a fault. If the logs give only a wide range for that, it is dated at the end of the range.
+  void add(Disruption::Kind kind, std::string text, const InferredFault& fault, std::optional<Millis> to) {
+    add(kind, std::move(text), {fault.is_vague() ? fault.latest : fault.at, fault.evidence.front().line.source}, to);
+    found_.back().may_begin_earlier = fault.is_vague();
+  }
+
+  /// The last fault of the node that began by then; null if there is none.
+  [[nodiscard]] const InferredFault* last_fault(Node node, Millis at) {
+    const std::vector<const InferredFault*>& faults = faults_of_[node];
+    const auto next = std::ranges::upper_bound(faults, at, {}, &InferredFault::at);
+    return next == faults.begin() ? nullptr : *std::prev(next);
+  }
+
+  [[nodiscard]] bool is_out_at_end(Node node) {
+    const InferredFault* const fault = last_fault(node, kNever);
+    return fault != nullptr && !fault->until;
+  }
+
+  [[nodiscard]] bool has_shut_down(Node node, Millis since) const {
+    return first_event(logs_, since - kMinute, kNever, [&](const Event& event) {
+             return event.node == node && is(event, kShutDown, kFatalError);
+           }) != nullptr;
+  }
+
+  /// When the node next exits, from `at` on.
+  [[nodiscard]] std::optional<Millis> next_exit(Node node, Millis at) {
+    const std::vector<const InferredFault*>& faults = faults_of_[node];
+    const auto next = std::find_if(std::ranges::lower_bound(faults, at, {}, &InferredFault::latest), faults.end(),
+                                   [](const InferredFault* fault) { return fault->types.front() <= FaultType::kStop; });
+    return next != faults.end() ? std::optional(std::max(at, (*next)->at)) : std::nullopt;
+  }
+
+  template <class Predicate>
+  [[nodiscard]] std::vector<Series> series_of(Millis longest_gap, Predicate is_wanted) const {
+    std::vector<Series> all;
+    std::map<std::pair<Node, std::int32_t>, std::size_t> open;
+    for (const Event& event : logs_.events) {
+      if (!is_wanted(event)) continue;
+      const auto [known, is_new] = open.try_emplace({event.node, event.peer_id}, all.size());
+      if (is_new || event.at > all[known->second].last->at + longest_gap) {
+        known->second = all.size();
+        all.push_back({&event, &event, 0});
+      }
+      all[known->second].last = &event;
+      all[known->second].count += static_cast<std::uint64_t>(event.count);
+    }
+    return all;
+  }
+
+  void add_faults() {
+    for (const InferredFault& fault : findings_.faults) {
+      const Line line{fault.at, fault.evidence.front().line.source};
+      if (fault.is_wiped)
+        add(kDataLoss, name(fault.node) + " returned without its data", line, fault.until.value_or(fault.at));
+      if (fault.until || last_fault(fault.node, kNever) != &fault) continue;
+      const char* const state = fault.types.front() > FaultType::kStop                                ? "unresponsive"
+                                : fault.types.front() == FaultType::kStop && fault.failed_starts == 0 ? "stopped"
+                                                                                                      : "down";
+      add(kNodeDown, fmt::format("{} {}", name(fault.node), state), fault, std::nullopt);
+    }
+  }
+
+  void add_no_broker() {
+    const auto brokers = std::ranges::count_if(logs_.nodes, [](const auto& each) { return each.second.is_broker; });
+    std::multimap<Millis, const InferredFault*> out;  // by the end of the fault
+    for (const InferredFault& fault : findings_.faults) {
+      if (!logs_.nodes.at(fault.node).is_broker || fault.types.front() == FaultType::kPartition) continue;
+      out.erase(out.begin(), out.upper_bound(fault.at));
+      std::erase_if(out, [&](const auto& each) { return each.second->node == fault.node; });
+      out.emplace(fault.listening.value_or(fault.until.value_or(kNever)), &fault);
+      if (std::ssize(out) < brokers) continue;
+      no_broker_from_.insert(fault.at);
+      add(kNoBroker, brokers == 1 ? "the only known broker unavailable" : "all known brokers unavailable", fault,
+          out.begin()->first < kNever ? std::optional(out.begin()->first) : std::nullopt);
+    }
+  }
+
+  void add_failovers() {
+    for (const auto* const failovers : {&observed_.measures.failovers, &observed_.measures.ensemble}) {
+      for (const measure::Failover& failover : *failovers) {
+        const auto& elected = failover.at(cluster::Phase::kElected);
+        if (!elected || (!failover.previous_leader && !failover.is_of_a_fault)) continue;
+        const Millis from = observed_.wall(failover.fault_at);
+        const Millis to = observed_.wall(failover.fault_at + failover.at(cluster::Phase::kActive).value_or(*elected));
+        const bool is_ensemble = failovers == &observed_.measures.ensemble;
+        const Terms& terms = is_ensemble                              ? history_.ensemble
+                             : history_.quorum.at_time(to) != nullptr ? history_.quorum
+                                                                      : history_.zookeeper_controllers;
+        if (to == from || terms.at_time(to) == nullptr || (!is_ensemble && no_broker_from_.contains(from))) continue;
+        add(is_ensemble ? kNoEnsembleLeader : kNoController,
+            is_ensemble ? "no ZooKeeper leader" : "no active controller", {from, terms.at_time(to)->source}, to);
+        const InferredFault* const fault =
+            failover.is_of_a_fault ? &findings_.faults[failover.faults.front()] : nullptr;
+        if (fault == nullptr || !fault->is_vague()) continue;
+        found_.back().from.at = std::min(fault->latest, to);
+        found_.back().may_begin_earlier = true;
+      }
+    }
+  }
+
+  /// An isolated voter campaigns too, so the leader itself must be gone, or every voter with a log must lack one.
+  void add_leaderless_quorum() {
+    const Term* const term = history_.quorum.at_time(kNever);
+    const std::int32_t epoch = term != nullptr ? term->epoch : 0;
+    std::set<Node> lacking;
+    const Event* first = nullptr;
+    std::pair<std::int32_t, std::int32_t> epochs{std::numeric_limits<std::int32_t>::max(), 0};
+    for (const Event& event : events_between(logs_, term != nullptr ? term->elected.value_or(0) : 0, kNever)) {
+      const bool is_sign = (is(event, kNoLeader, kCandidate) && event.epoch > epoch) ||
+                           (is(event, kProspective, kResigned) && event.epoch >= epoch) || is(event, kMajorityLost);
+      if (is(event, kFollower) && (term == nullptr || !lacking.contains(term->leader))) lacking.erase(event.node);
+      if (lacking.empty()) first = nullptr;
+      if (!is_sign) continue;
+      lacking.insert(event.node);
+      if (first == nullptr) first = &event;
+      if (event.epoch > epoch) epochs = {std::min(epochs.first, event.epoch), std::max(epochs.second, event.epoch)};
+    }
+    const InferredFault* const loss =
+        term != nullptr && is_out_at_end(term->leader) ? last_fault(term->leader, kNever) : nullptr;
+    const bool is_gone = term != nullptr && (loss != nullptr || lacking.contains(term->leader));
+    const auto follows = [&](const auto& each) {
+      return each.second.is_voter && each.second.server_log_from && !lacking.contains(each.first) &&
+             !is_out_at_end(each.first);
+    };
+    std::erase_if(lacking, [&](Node node) { return is_out_at_end(node); });
+    if (first == nullptr || lacking.empty() || (!is_gone && std::ranges::any_of(logs_.nodes, follows))) return;
+    std::string text = is_gone ? "no leader of the KRaft quorum"
+                               : "no leader of the KRaft quorum known to " + node_names(logs_, lacking);
+    if (epochs.second > epochs.first) text += fmt::format(" (epochs {} to {})", epochs.first, epochs.second);
+    add(kNoController, text, {std::min(first->at, loss != nullptr ? loss->at : kNever), first->source}, std::nullopt);
+  }
+
+  void add_leaderless_ensemble() {
+    std::map<Node, const Event*> looking;
+    for (const Event& event : logs_.events) {
+      if (is(event, kLooking, kElectionTimeout, kQuorumLost)) looking.try_emplace(event.node, &event);
+      if (is(event, kFollowing, kEnsembleEstablished)) looking.erase(event.node);
+    }
+    std::erase_if(looking, [&](const auto& each) { return is_out_at_end(each.first); });
+    const bool has_leader = std::ranges::any_of(logs_.nodes, [&](const auto& each) {
+      return each.first.is_zookeeper && has_log(logs_, each.first) && !looking.contains(each.first) &&
+             !is_out_at_end(each.first);
+    });
+    for (const auto& [node, since] : looking)
+      add(has_leader ? kUnreachablePeer : kNoEnsembleLeader, "no ZooKeeper leader known to " + name(node),
+          line_of(*since), std::nullopt);
+  }
+
+  void add_zookeeper_connections() {
+    constexpr Millis kReconnection = 5 * kSecond;  // to another server of a healthy ensemble
+    std::map<Node, Series> lost;
+    const auto end = [&](const Series& series, std::optional<Millis> to) {
+      if (to && *to < series.first->at + kReconnection) return;
+      add(kNoZookeeper, name(series.first->node) + " without a connection to ZooKeeper", line_of(*series.first), to);
+    };
+    for (const Event& event : logs_.events) {
+      if (is(event, kSessionInterrupted, kSessionTimeout, kSessionLost))
+        lost.try_emplace(event.node, Series{&event, &event, 0}).first->second.last = &event;
+      const auto open = is(event, kSessionEstablished, kStarting) ? lost.find(event.node) : lost.end();
+      if (open == lost.end()) continue;
+      end(open->second, is(event, kStarting) ? open->second.last->at : event.at);
+      lost.erase(open);
+    }
+    for (const auto& [node, series] : lost) {
+      // A broker cannot complete its shutdown without ZooKeeper.
+      const bool has_exited = is_out_at_end(node) && series.last->at < last_fault(node, kNever)->latest + kMinute;
+      const bool is_trying =
+          series.last->at + kMinute >= logs_.nodes.at(node).activity.back().to && !has_shut_down(node, series.last->at);
+      end(series, has_exited || !is_trying ? std::optional(series.last->at) : std::nullopt);
+    }
+  }
+
+  /// Of peers without a fault, such as one that never started or that advertises a wrong address.
+  void add_unreachable_peers() {
+    constexpr Millis kLongestBackoff = 65 * kSecond;
+    constexpr Millis kShortest = 10 * kSecond;
+    for (const Series& series :
+         series_of(kLongestBackoff, [](const Event& each) { return is(each, kConnectFailed); })) {
+      const Node node = series.first->node;
+      const Node peer = series.first->peer();
+      const Millis last = series.last->at;
+      const InferredFault* const fault = last_fault(peer, last + kSecond);
+      if (fault != nullptr && fault->until.value_or(kNever) + 2 * kMinute > series.first->at) continue;
+      const auto is_start = [&](const Event& each) { return each.node == peer && is(each, kListening); };
+      if (first_event(logs_, last - kMinute, last + kLongestBackoff, is_start) != nullptr &&
+          last < series.first->at + 2 * kMinute)
+        continue;
+      const Millis backoff = node.is_zookeeper ? kLongestBackoff : kShortest;
+      const bool lasts = last + backoff >= logs_.nodes.at(node).activity.back().to && !is_out_at_end(node);
+      if (last < series.first->at + (lasts ? kShortest : 3 * kShortest)) continue;
+      add(kUnreachablePeer,
+          fmt::format("{} unable to connect to {}", name(node),
+                      peer == node ? "its own advertised address" : name(peer)),
+          line_of(*series.first), lasts ? std::nullopt : std::optional(last));
+    }
+  }
+
+  void add_partition_effects() {
+    constexpr Millis kGap = 30 * kSecond;
+    Millis last_repair = 0;
+    const Event* unrepaired = nullptr;
+    for (const Event& event : logs_.events) {
+      if (is(event, kIsrExpanded, kUnfencing, kBrokerAdded, kReady)) last_repair = event.at;
+      if (is(event, kIsrExpanded, kReady)) unrepaired = nullptr;
+      if (is(event, kIsrShrunk) && unrepaired == nullptr) unrepaired = &event;
+      if (is(event, kLogDirectoryFailed) && next_exit(event.node, event.at).value_or(kNever) > event.at + 5 * kSecond)
+        add(kLogDirectoryOffline, "a log directory of " + name(event.node) + " offline", line_of(event),
+            next_exit(event.node, event.at));
+    }
+    if (unrepaired != nullptr && !is_out_at_end(unrepaired->node))
+      add(kUnderReplicated, "partitions of " + name(unrepaired->node) + " under-replicated", line_of(*unrepaired),
+          std::nullopt);
+    const auto add_series = [&](Disruption::Kind kind, auto is_wanted, const char* one, const char* many) {
+      for (const Series& series : series_of(kGap, is_wanted)) {
+        const Node node = series.first->node;
+        const bool lasts = kind != kDataLoss && last_repair < series.last->at && !is_out_at_end(node) &&
+                           (kind != kWritesRejected || series.last->at + kGap > logs_.to);
+        add(kind, fmt::format("{} on {}", report::count_text(series.count, one, many), name(node)),
+            line_of(*series.first), lasts ? std::nullopt : std::optional(series.last->at));
+      }
+    };
+    add_series(
+        kDataLoss, [&](const Event& each) { return is_unclean_election(logs_, history_, each); },
+        "unclean leader election", "unclean leader elections");
+    add_series(
+        kDataLoss, [](const Event& each) { return is(each, kTruncatedCommitted); },
+        "truncation below the high watermark", "truncations below the high watermark");
+    add_series(
+        kWritesRejected, [](const Event& each) { return is(each, kBelowMinIsr); },
+        "acks=all write rejected for too few in-sync replicas",
+        "acks=all writes rejected for too few in-sync replicas");
+    add_series(
+        kPartitionsOffline, [](const Event& each) { return is(each, kPartitionOffline); }, "partition without a leader",
+        "partitions without a leader");
+  }
+
+  void add_fencings() {
+    for (const Absence& absence : history_.absences) {
+      if (absence.left == nullptr || absence.reason == Absence::Reason::kShutdown) continue;
+      const InferredFault* const fault = last_fault(absence.broker, absence.left->at);
+      if (fault != nullptr && fault->types.front() != FaultType::kStop && fault->at + 2 * kMinute > absence.left->at &&
+          fault->types.front() != FaultType::kPartition) {
+        add(kPartitionsOffline,
+            fmt::format("any partition that broker {} led unavailable until its session expired", absence.broker.id),
+            *fault, absence.left->at);
+      }
+      // While a broker is down, its fault says more.
+      const bool is_down = fault != nullptr && fault->types.front() <= FaultType::kStop &&
+                           absence.left->at < fault->listening.value_or(kNever) + kMinute;
+      if (!is_down && (absence.returned != nullptr || !is_out_at_end(absence.broker))) {
+        add(kFenced, fmt::format("broker {} fenced or deregistered", absence.broker.id), line_of(*absence.left),
+            absence.returned != nullptr ? std::optional(absence.returned->at) : std::nullopt);
+      }
+    }
+  }
+
+  void add_unfinished_starts() {
+    for (const auto& [node, incarnations] : findings_.incarnations) {
+      const Incarnation& last = incarnations.back();
+      if (!node.is_zookeeper && last.start != nullptr && last.ready == nullptr && last.exit == nullptr &&
+          logs_.nodes.at(node).server_log_from && !is_out_at_end(node))
+        add(kStuckStarting, name(node) + " still starting", line_of(*last.start), std::nullopt);
+    }
+  }
+
+  const Findings& findings_;
+  const Logs& logs_;
+  const History& history_;
+  const Observed& observed_;
+  std::map<Node, std::vector<const InferredFault*>> faults_of_;
+  std::set<Millis> no_broker_from_;
+  std::vector<Disruption> found_;
+};
+
+}  // namespace
+
+std::string line(Disruption::Kind kind) {
+  constexpr std::array kNames{"data_loss",       "no_broker",        "no_controller",      "no_ensemble_leader",
+                              "no_zookeeper",    "writes_rejected",  "partitions_offline", "log_directory_offline",
+                              "node_down",       "unreachable_peer", "still_starting",     "fenced",
+                              "under_replicated"};
+  return kNames.at(static_cast<std::size_t>(kind));
+}
+
+std::vector<Disruption> find_disruptions(const Findings& findings, const Observed& observed) {
+  return DisruptionFinder(findings, observed).find();
+}
+
+}  // namespace kraftsim::incident

@@ -1,0 +1,165 @@
+// The text of an error is printed, so it ends at the first word that may introduce a credential.
+#include "sim/incident/logs/errors.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "sim/incident/logs/error_table.hpp"
+#include "sim/ops/config/secrets.hpp"
+#include "sim/ops/text_lines.hpp"
+
+namespace kraftsim::incident {
+namespace {
+
+using namespace tools::lines;
+
+constexpr std::size_t kLongestKept = 600;
+constexpr std::size_t kLongestShown = 240;
+constexpr std::size_t kTemplateLength = 160;
+constexpr std::size_t kMostTemplates = 5000;
+constexpr std::string_view kUncaught = "Exception in thread \"";
+
+bool is_name_character(char c) { return is_letter(c) || is_digit(c) || c == '.' || c == '_' || c == '-' || c == '$'; }
+
+std::string_view leading_name(std::string_view text) {
+  return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_name_character) - text.begin()));
+}
+
+/// Where a credential may begin; the size of the text if nowhere.
+std::size_t secret_position(std::string_view text) {
+  // Kafka quotes parts of a JAAS entry that it cannot parse, and an invalid value before its key.
+  if (contains(text, "JAAS") && contains(text, "'")) return text.find('\'');
+  const std::size_t value = text.find("Invalid value ");
+  if (value != kNowhere && tools::is_secret_key(leading_name(after(text, " for configuration ")))) return value + 14;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::string_view word = leading_name(text.substr(at));
+    at += word.size();
+    const std::string_view rest = text.substr(at);
+    if (rest.starts_with("://") && tools::contains_secret({}, rest.substr(0, rest.find(' ')))) return at + 3;
+    if (word.empty() || word == "apiKey") continue;
+    const bool is_assigned = trim(rest).starts_with('=') || rest.starts_with("\":");
+    const bool is_introduced = rest.starts_with(':') || rest.starts_with('\'') || rest.starts_with(" '") ||
+                               rest.starts_with(" \"") || rest.starts_with(" is ") || contains(word, ".");
+    const bool is_name = word.ends_with("Exception") || word.starts_with("user_");
+    if (word == "Bearer" || ((is_assigned || (is_introduced && !is_name)) && tools::is_secret_key(word))) return at;
+  }
+  return text.size();
+}
+
+std::string shown(std::string_view text) {
+  const std::size_t secret = secret_position(text);
+  std::size_t end = std::min(secret, kLongestShown);
+  while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;  // UTF-8
+  const char* const ending = end == text.size() ? "" : end == secret ? " <hidden>" : "...";
+  return tools::without_control_characters(trim(text.substr(0, end))) + ending;
+}
+
+std::string_view without_package(std::string_view exception) {
+  const std::string_view name = leading_name(exception);
+  return exception.substr(name.find_last_of(".$") + 1);
+}
+
+void append_template(std::string_view text, std::string& key) {
+  const std::size_t end = key.size() + kTemplateLength;
+  while (!text.empty() && key.size() < end) {
+    const std::string_view word = text.substr(0, std::max<std::size_t>(1, leading_name(text).size()));
+    text.remove_prefix(word.size());
+    key += std::ranges::any_of(word, is_digit) ? "#" : word;
+  }
+  key += '\n';
+}
+
+}  // namespace
+
+bool ErrorReader::begins_error(std::string_view text) {
+  constexpr std::array<std::string_view, 6> kStarts{kUncaught,
+                                                    "Error: ",
+                                                    "Error occurred during initialization of VM",
+                                                    "Terminating due to java.lang.OutOfMemoryError",
+                                                    "# There is insufficient memory",
+                                                    "# A fatal error has been detected"};
+  constexpr std::size_t kLatestLevel = 48;
+  if (text.starts_with('\t') || text.starts_with(' ')) return false;
+  if (std::ranges::any_of(kStarts, [&](std::string_view start) { return text.starts_with(start); })) return true;
+  return find_level(text.substr(0, kLatestLevel)).first >= Level::kError && exception_in(text).empty();
+}
+
+std::string_view ErrorReader::exception_in(std::string_view text) {
+  if (text.starts_with(kUncaught)) text = after(text, "\" ");
+  consume(text, "Caused by: ");
+  const std::string_view name = leading_name(text);
+  const bool is_exception = name.ends_with("Exception") || (contains(name, ".") && name.ends_with("Error"));
+  return is_exception && (name.size() == text.size() || text[name.size()] == ':') ? text : std::string_view();
+}
+
+void ErrorReader::begin(const LogLine& line) {
+  record_.level = line.level;
+  record_.message = line.text.substr(0, kLongestKept);
+  record_.exception.clear();
+  is_open_ = line.level != Level::kDebug;
+  if (!line.stamp) add_continuation(line.text);
+}
+
+void ErrorReader::add_continuation(std::string_view text) {
+  const std::string_view exception = is_open_ ? exception_in(text).substr(0, kLongestKept) : std::string_view();
+  if (exception.empty()) return;
+  if (record_.exception.empty()) {
+    record_.root_cause = record_.exception = exception;
+  } else if (text.starts_with("Caused by: ") || contains(exception, "OutOfMemoryError")) {
+    record_.root_cause = exception;
+  }
+}
+
+std::optional<LoggedError> ErrorReader::take() {
+  if (!std::exchange(is_open_, false) || (record_.level < Level::kError && record_.exception.empty()))
+    return std::nullopt;
+  LoggedError error = record_;
+  if (error.exception.empty()) error.root_cause.clear();
+  error.message = message_of({.text = record_.message, .level = record_.level});
+  return error;
+}
+
+void ErrorRuns::add(const ErrorRun& error) {
+  constexpr Millis kLongestGap = 5 * kSecond;
+  const auto [known, is_new] = latest.try_emplace({error.template_index, error.node}, runs.size());
+  if (!is_new) {
+    ErrorRun& run = runs[known->second];
+    if (error.from <= std::min(run.to + kLongestGap, run.from + kLongestErrorRun)) {
+      run.to = std::max(run.to, error.to);
+      ++run.count;
+      return;
+    }
+    known->second = runs.size();
+  }
+  runs.push_back(error);
+}
+
+std::uint32_t ErrorCatalog::index_of(const LoggedError& error) {
+  std::string key(level_name(error.level));
+  append_template(error.message, key);
+  append_template(error.root_cause, key);
+  const bool is_full = templates_->size() >= kMostTemplates;
+  if (is_full && !indexes_.contains(key)) key.clear();
+  const auto [known, is_new] = indexes_.try_emplace(std::move(key), static_cast<std::uint32_t>(templates_->size()));
+  if (!is_new) return known->second;
+  ErrorTemplate& added = templates_->emplace_back(ErrorTemplate{.level = is_full ? Level::kError : error.level});
+  if (is_full) {
+    added.message = fmt::format("(errors of more than {} templates; select a shorter period)", kMostTemplates);
+    return known->second;
+  }
+  added.message = shown(error.message);
+  added.root_cause = shown(without_package(error.root_cause));
+  for (const error_table::KnownError& each : error_table::kErrors) {
+    if (!contains(error.message, each.text) && !contains(error.exception, each.text) &&
+        !contains(error.root_cause, each.text))
+      continue;
+    added.kind = each.kind;
+    added.meaning = each.meaning;
+    break;
+  }
+  return known->second;
+}
+
+}  // namespace kraftsim::incident

@@ -1,0 +1,62 @@
+// Finds the ERROR and FATAL records and the exceptions among the lines of one source, and groups them by template.
+// It must not know which node wrote them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/incident/logs/events.hpp"
+
+namespace kraftsim::incident {
+
+/// An error as it was logged. Its texts are cut, and may hold secrets.
+struct LoggedError {
+  Level level{};
+  std::string message{};
+  std::string exception{};
+  std::string root_cause{};  // the innermost exception
+};
+
+/// Joins a record with the lines that continue it.
+class ErrorReader {
+ public:
+  /// Whether a line without a time is an error of its own, such as the output of the JVM or of a start script.
+  [[nodiscard]] static bool begins_error(std::string_view text);
+  /// The exception that a line of a stack trace names, with its message; empty if it names none.
+  [[nodiscard]] static std::string_view exception_in(std::string_view text);
+
+  void begin(const LogLine& line);
+  void add_continuation(std::string_view text);
+  [[nodiscard]] bool is_open() const { return is_open_; }
+  /// None if the record is not an error and has no exception, or has been taken.
+  [[nodiscard]] std::optional<LoggedError> take();
+
+ private:
+  LoggedError record_;  // its message still has the level and the logger
+  bool is_open_ = false;
+};
+
+/// The errors of one process, with repetitions counted.
+struct ErrorRuns {
+  void add(const ErrorRun& error);
+
+  std::vector<ErrorRun> runs{};
+  std::map<std::pair<std::uint32_t, Node>, std::size_t> latest{};  // by template and node
+};
+
+/// Gives equal indexes to errors that differ only in words with digits.
+class ErrorCatalog {
+ public:
+  explicit ErrorCatalog(std::vector<ErrorTemplate>& templates) : templates_(&templates) {}
+  [[nodiscard]] std::uint32_t index_of(const LoggedError& error);
+
+ private:
+  std::vector<ErrorTemplate>* templates_;
+  std::map<std::string, std::uint32_t> indexes_;
+};
+
+}  // namespace kraftsim::incident

@@ -1,0 +1,84 @@
+// A line that any process could have written is attributed to the server that logged last, but is not a sign of life.
+#include "sim/incident/logs/source.hpp"
+
+#include "sim/incident/logs/writers.hpp"
+
+namespace kraftsim::incident {
+
+Stream* Source::stream_of(Process process) {
+  return process == Process::kKafka ? &kafka : process == Process::kZookeeper ? &zookeeper : nullptr;
+}
+
+std::size_t Source::add(const LogLine& line, Citation source) {
+  const std::size_t before = size();
+  line.stamp ? add_record(line, source) : add_continuation(line, source);
+  return std::max(size(), before) - before;
+}
+
+bool Source::precedes_last(const LogLine& line) const {
+  return line.stamp && zone_->to_utc(*line.stamp, now_) < now_ - 3 * kSecond;
+}
+
+void Source::finish() {
+  end_error();
+  kafka.finish();
+  zookeeper.finish();
+}
+
+void Source::add_record(const LogLine& line, Citation source) {
+  const Millis at = zone_->to_utc(*line.stamp, now_);
+  if (records++ == 0) error_place_.from = error_place_.to = at;
+  end_error();
+  now_ = at;
+  match_patterns(line.text, matches_);
+  Writer writer = writer_of(line, matches_);
+  if (writer == Writer::kKafka) sessions_.add_broker_line(matches_);
+  if (writer == Writer::kZookeeperClient && !sessions_.add_client_line(line.text, matches_)) writer = Writer::kOther;
+  if (writer == Writer::kZookeeper) {
+    current_ = last_server_ = Process::kZookeeper;
+  } else if (writer == Writer::kKafka || writer == Writer::kKafkaAuxiliary) {
+    current_ = last_server_ = Process::kKafka;
+  } else if (writer == Writer::kOther) {
+    current_ = Process::kOther;
+  } else {
+    const bool is_of_kafka = !matches_.empty() && matches_.front().pattern->speaker != Speaker::kAnyServer;
+    current_ = is_of_kafka || writer == Writer::kZookeeperClient ? Process::kKafka : last_server_;
+  }
+  if (Stream* const stream = stream_of(current_)) {
+    if (!line.stamp->has_fraction && writer != Writer::kLibrary) logs_->resolution = kSecond;
+    stream->add_record({.line = line, .at = at, .source = source, .writer = writer, .matches = matches_});
+  } else {
+    ++logs_->lines_of_other_processes;
+  }
+  error_.begin(line);
+  error_place_ = {.from = at, .to = at, .source = source, .is_of_other_process = current_ == Process::kOther};
+  if (const Stream* const stream = stream_of(current_); stream != nullptr && line.level >= Level::kWarn)
+    error_place_.node = stream->node_of(line.text);
+}
+
+void Source::add_continuation(const LogLine& line, Citation source) {
+  constexpr std::size_t kLatestLevel = 64;
+  if (records == 0 && find_level(line.text.substr(0, kLatestLevel)).first != Level::kUnknown) ++undated_records;
+  const bool is_bare_exception = records == 0 && !error_.is_open() && !ErrorReader::exception_in(line.text).empty();
+  if (ErrorReader::begins_error(line.text) || is_bare_exception) {
+    end_error();
+    current_ = last_server_;
+    error_.begin({.text = line.text, .level = Level::kError});
+    error_place_ = {.from = now_, .to = now_, .source = source};
+    return;
+  }
+  error_.add_continuation(line.text);
+  if (Stream* const stream = stream_of(current_); stream != nullptr && records > 0)
+    stream->add_continuation(line.text, source);
+}
+
+void Source::end_error() {
+  const std::optional<LoggedError> error = error_.take();
+  const bool has_time = error_place_.from > 0;
+  if (!error || (has_time && (error_place_.from < period_.since || error_place_.from > period_.until))) return;
+  error_place_.template_index = catalog_->index_of(*error);
+  Stream* const stream = stream_of(current_);
+  (stream != nullptr ? stream->errors : other_errors).add(error_place_);
+}
+
+}  // namespace kraftsim::incident
